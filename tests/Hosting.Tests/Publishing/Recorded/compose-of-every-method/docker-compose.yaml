@@ -1,4 +1,4 @@
-# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.
+# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.
 services:
   pair-1:
     image: redis-topologies-test:7.0
@@ -22,7 +22,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: aa05785d
+      redis-topologies.script: d84afd10
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -1,4 +1,4 @@
-# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.
+# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.
 services:
   api:
     image: ${API_IMAGE:-api:latest}

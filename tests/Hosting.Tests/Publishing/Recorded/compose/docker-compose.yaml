@@ -1,4 +1,4 @@
-# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.
+# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.
 services:
   single-1:
     image: valkey/valkey:9.1
@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "077b19e8"
+      redis-topologies.script: d8470cd6
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -46,7 +46,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: aa05785d
+      redis-topologies.script: d84afd10
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -78,7 +78,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "7b3c074b"
+      redis-topologies.script: "9b2da04c"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -117,7 +117,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "9b8d1bec"
+      redis-topologies.script: "938a1803"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -156,7 +156,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "101bc67f"
+      redis-topologies.script: c873d159
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -217,7 +217,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: df590f10
+      redis-topologies.script: "67eda450"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:

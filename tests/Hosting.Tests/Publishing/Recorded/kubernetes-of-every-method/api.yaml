@@ -3,9 +3,6 @@ kind: Service
 metadata:
   name: api
 spec:
-  type: ClusterIP
-  selector:
-    app.kubernetes.io/name: api
   ports:
     - name: port-15181
       port: 15181
@@ -13,19 +10,22 @@ spec:
     - name: port-8080
       port: 8080
       targetPort: 8080
+  selector:
+    app.kubernetes.io/name: api
+  type: ClusterIP
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: api-public
 spec:
-  type: LoadBalancer
-  selector:
-    app.kubernetes.io/name: api
   ports:
     - name: port-15181
       port: 15181
       targetPort: 15181
+  selector:
+    app.kubernetes.io/name: api
+  type: LoadBalancer
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -43,10 +43,8 @@ spec:
       labels:
         app.kubernetes.io/name: api
     spec:
-      enableServiceLinks: false
       containers:
         - name: api
-          image: api:latest
           args:
             - "--Commit"
             - "80412e7"
@@ -87,36 +85,38 @@ spec:
               value: master-replica
             - name: MASTER_REPLICA_REGION
               value: north
-          ports:
-            - containerPort: 15181
-            - containerPort: 8080
-          startupProbe:
-            httpGet:
-              path: /alive
-              port: 15181
-              scheme: HTTP
-            initialDelaySeconds: 5
-            periodSeconds: 5
-            timeoutSeconds: 1
-            failureThreshold: 3
-            successThreshold: 1
+          image: api:latest
           livenessProbe:
+            failureThreshold: 3
             httpGet:
               path: /topologies
               port: 15181
               scheme: HTTP
             initialDelaySeconds: 5
             periodSeconds: 30
-            timeoutSeconds: 1
-            failureThreshold: 3
             successThreshold: 1
+            timeoutSeconds: 1
+          ports:
+            - containerPort: 15181
+            - containerPort: 8080
           readinessProbe:
+            failureThreshold: 3
             httpGet:
               path: /health
               port: 15181
               scheme: HTTP
             initialDelaySeconds: 5
             periodSeconds: 5
-            timeoutSeconds: 1
-            failureThreshold: 3
             successThreshold: 1
+            timeoutSeconds: 1
+          startupProbe:
+            failureThreshold: 3
+            httpGet:
+              path: /alive
+              port: 15181
+              scheme: HTTP
+            initialDelaySeconds: 5
+            periodSeconds: 5
+            successThreshold: 1
+            timeoutSeconds: 1
+      enableServiceLinks: false

@@ -14,12 +14,12 @@ spec:
       labels:
         app.kubernetes.io/name: built
     spec:
-      enableServiceLinks: false
       containers:
         - name: built
-          image: built:latest
-          command:
-            - /bin/sh
           args:
             - "-c"
             - exec redis-server
+          command:
+            - /bin/sh
+          image: built:latest
+      enableServiceLinks: false

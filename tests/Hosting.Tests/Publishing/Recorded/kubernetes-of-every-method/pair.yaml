@@ -4,12 +4,12 @@ metadata:
   name: pair
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: pair
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: pair
 ---
 apiVersion: v1
 kind: Service
@@ -17,12 +17,12 @@ metadata:
   name: pair-1
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: pair-1
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: pair-1
 ---
 apiVersion: v1
 kind: Service
@@ -30,12 +30,12 @@ metadata:
   name: pair-2
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: pair-2
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: pair-2
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -54,40 +54,31 @@ metadata:
   labels:
     app.kubernetes.io/name: pair
 spec:
-  serviceName: pair
-  replicas: 2
+  minReadySeconds: 5
   ordinals:
     start: 1
   podManagementPolicy: Parallel
-  minReadySeconds: 5
+  replicas: 2
   selector:
     matchLabels:
       app.kubernetes.io/name: pair
+  serviceName: pair
   template:
     metadata:
       labels:
         app.kubernetes.io/name: pair
     spec:
-      terminationGracePeriodSeconds: 60
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+            - podAffinityTerm:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: pair
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       containers:
         - name: redis
-          image: redis-topologies-test:7.0
           command:
             - /bin/sh
             - /topology/pair.sh
@@ -101,35 +92,27 @@ spec:
                 secretKeyRef:
                   name: pair-secrets
                   key: OWN_PASSWORD
-          ports:
-            - containerPort: 6379
-          startupProbe:
-            exec:
-              command:
-                - /bin/sh
-                - /topology/pair.sh
-                - alive
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 300
+          image: redis-topologies-test:7.0
           livenessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/pair.sh
                 - alive
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+          ports:
+            - containerPort: 6379
           readinessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/pair.sh
                 - ready
+            failureThreshold: 3
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 3
           resources:
             requests:
               cpu: "100m"
@@ -139,11 +122,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            exec:
+              command:
+                - /bin/sh
+                - /topology/pair.sh
+                - alive
+            failureThreshold: 300
+            periodSeconds: 2
+            timeoutSeconds: 5
           volumeMounts:
             - name: data
               mountPath: /data
             - name: topology
               mountPath: /topology
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+      terminationGracePeriodSeconds: 60
       volumes:
         - name: topology
           configMap:

@@ -16,7 +16,6 @@ metadata:
   labels:
     app.kubernetes.io/name: seed
 spec:
-  ttlSecondsAfterFinished: 100
   completions: 1
   parallelism: 1
   template:
@@ -24,23 +23,24 @@ spec:
       labels:
         app.kubernetes.io/name: seed
     spec:
-      enableServiceLinks: false
-      restartPolicy: OnFailure
       containers:
         - name: seed
-          image: redis-topologies-test:7.0
-          command:
-            - /bin/sh
           args:
             - "-c"
             - echo seeded >/shared/note
+          command:
+            - /bin/sh
           env:
             - name: SHARED
               value: /shared
+          image: redis-topologies-test:7.0
           volumeMounts:
             - name: shared
               mountPath: /shared
+      enableServiceLinks: false
+      restartPolicy: OnFailure
       volumes:
         - name: shared
           persistentVolumeClaim:
             claimName: shared
+  ttlSecondsAfterFinished: 100

@@ -3,31 +3,31 @@ kind: Service
 metadata:
   name: store
 spec:
-  type: ClusterIP
-  selector:
-    app.kubernetes.io/name: store
   ports:
     - name: port-6400
       port: 6400
       targetPort: 6400
     - name: udp-15181
       port: 15181
-      targetPort: 15181
       protocol: UDP
+      targetPort: 15181
+  selector:
+    app.kubernetes.io/name: store
+  type: ClusterIP
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: store-public
 spec:
-  type: LoadBalancer
-  selector:
-    app.kubernetes.io/name: store
   ports:
     - name: udp-15181
       port: 15181
-      targetPort: 15181
       protocol: UDP
+      targetPort: 15181
+  selector:
+    app.kubernetes.io/name: store
+  type: LoadBalancer
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -37,23 +37,18 @@ metadata:
     app.kubernetes.io/name: store
 spec:
   replicas: 1
-  strategy:
-    type: Recreate
   selector:
     matchLabels:
       app.kubernetes.io/name: store
+  strategy:
+    type: Recreate
   template:
     metadata:
       labels:
         app.kubernetes.io/name: store
     spec:
-      enableServiceLinks: false
       containers:
         - name: store
-          image: redis-topologies-test:7.0
-          imagePullPolicy: Never
-          command:
-            - redis-server
           args:
             - "--port"
             - "6400"
@@ -61,6 +56,8 @@ spec:
             - "no"
             - "--save"
             - ""
+          command:
+            - redis-server
           env:
             - name: PARAMETER_GREETING
               valueFrom:
@@ -104,6 +101,8 @@ spec:
               value: "False"
             - name: API_ADMIN
               value: http://api:8080
+          image: redis-topologies-test:7.0
+          imagePullPolicy: Never
           ports:
             - containerPort: 6400
             - containerPort: 15181
@@ -119,6 +118,7 @@ spec:
               mountPath: /again
             - name: scratch-ad861404
               mountPath: /scratch
+      enableServiceLinks: false
       volumes:
         - name: shared
           persistentVolumeClaim:

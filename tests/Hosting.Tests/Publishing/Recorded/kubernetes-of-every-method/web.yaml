@@ -3,26 +3,26 @@ kind: Service
 metadata:
   name: web
 spec:
-  type: ClusterIP
-  selector:
-    app.kubernetes.io/name: web
   ports:
     - name: port-15181
       port: 15181
       targetPort: 15181
+  selector:
+    app.kubernetes.io/name: web
+  type: ClusterIP
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: web-public
 spec:
-  type: LoadBalancer
-  selector:
-    app.kubernetes.io/name: web
   ports:
     - name: port-15181
       port: 15181
       targetPort: 15181
+  selector:
+    app.kubernetes.io/name: web
+  type: LoadBalancer
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -40,10 +40,8 @@ spec:
       labels:
         app.kubernetes.io/name: web
     spec:
-      enableServiceLinks: false
       containers:
         - name: web
-          image: web:latest
           env:
             - name: PARAMETER_OWN_PASSWORD
               valueFrom:
@@ -101,8 +99,10 @@ spec:
               value: https://pay.example/
             - name: services__pay__https__0
               value: https://pay.example/
+          image: web:latest
           ports:
             - containerPort: 15181
           readinessProbe:
             tcpSocket:
               port: 15181
+      enableServiceLinks: false

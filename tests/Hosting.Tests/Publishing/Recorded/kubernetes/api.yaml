@@ -3,26 +3,26 @@ kind: Service
 metadata:
   name: api
 spec:
-  type: ClusterIP
-  selector:
-    app.kubernetes.io/name: api
   ports:
     - name: port-5180
       port: 5180
       targetPort: 5180
+  selector:
+    app.kubernetes.io/name: api
+  type: ClusterIP
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: api-public
 spec:
-  type: LoadBalancer
-  selector:
-    app.kubernetes.io/name: api
   ports:
     - name: port-5180
       port: 5180
       targetPort: 5180
+  selector:
+    app.kubernetes.io/name: api
+  type: LoadBalancer
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -40,10 +40,8 @@ spec:
       labels:
         app.kubernetes.io/name: api
     spec:
-      enableServiceLinks: false
       containers:
         - name: api
-          image: api:latest
           env:
             - name: PARAMETER_PAIR_PASSWORD
               valueFrom:
@@ -165,8 +163,10 @@ spec:
                 secretKeyRef:
                   name: testhost-secrets
                   key: EXISTING_CONNECTIONSTRING
+          image: api:latest
           ports:
             - containerPort: 5180
           readinessProbe:
             tcpSocket:
               port: 5180
+      enableServiceLinks: false

@@ -4,14 +4,14 @@ metadata:
   name: cluster
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: cluster
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: cluster
 ---
 apiVersion: v1
 kind: Service
@@ -19,14 +19,14 @@ metadata:
   name: cluster-1
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: cluster-1
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: cluster-1
 ---
 apiVersion: v1
 kind: Service
@@ -34,14 +34,14 @@ metadata:
   name: cluster-2
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: cluster-2
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: cluster-2
 ---
 apiVersion: v1
 kind: Service
@@ -49,14 +49,14 @@ metadata:
   name: cluster-3
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: cluster-3
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: cluster-3
 ---
 apiVersion: v1
 kind: Service
@@ -64,14 +64,14 @@ metadata:
   name: cluster-4
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: cluster-4
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: cluster-4
 ---
 apiVersion: v1
 kind: Service
@@ -79,14 +79,14 @@ metadata:
   name: cluster-5
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: cluster-5
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: cluster-5
 ---
 apiVersion: v1
 kind: Service
@@ -94,14 +94,14 @@ metadata:
   name: cluster-6
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: cluster-6
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: cluster-6
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -120,40 +120,31 @@ metadata:
   labels:
     app.kubernetes.io/name: cluster
 spec:
-  serviceName: cluster
-  replicas: 6
+  minReadySeconds: 5
   ordinals:
     start: 1
   podManagementPolicy: Parallel
-  minReadySeconds: 5
+  replicas: 6
   selector:
     matchLabels:
       app.kubernetes.io/name: cluster
+  serviceName: cluster
   template:
     metadata:
       labels:
         app.kubernetes.io/name: cluster
     spec:
-      terminationGracePeriodSeconds: 60
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+            - podAffinityTerm:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: cluster
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       containers:
         - name: redis
-          image: redis:8.6
           command:
             - /bin/sh
             - /topology/cluster.sh
@@ -167,36 +158,28 @@ spec:
                 secretKeyRef:
                   name: cluster-secrets
                   key: CLUSTER_PASSWORD
-          ports:
-            - containerPort: 6379
-            - containerPort: 16379
-          startupProbe:
-            exec:
-              command:
-                - /bin/sh
-                - /topology/cluster.sh
-                - alive
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 300
+          image: redis:8.6
           livenessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/cluster.sh
                 - alive
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+          ports:
+            - containerPort: 6379
+            - containerPort: 16379
           readinessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/cluster.sh
                 - ready
+            failureThreshold: 3
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 3
           resources:
             requests:
               cpu: "100m"
@@ -206,11 +189,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            exec:
+              command:
+                - /bin/sh
+                - /topology/cluster.sh
+                - alive
+            failureThreshold: 300
+            periodSeconds: 2
+            timeoutSeconds: 5
           volumeMounts:
             - name: data
               mountPath: /data
             - name: topology
               mountPath: /topology
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+      terminationGracePeriodSeconds: 60
       volumes:
         - name: topology
           configMap:

@@ -4,14 +4,14 @@ metadata:
   name: group
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: group
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: group
 ---
 apiVersion: v1
 kind: Service
@@ -19,14 +19,14 @@ metadata:
   name: group-1
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: group-1
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: group-1
 ---
 apiVersion: v1
 kind: Service
@@ -34,14 +34,14 @@ metadata:
   name: group-2
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: group-2
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: group-2
 ---
 apiVersion: v1
 kind: Service
@@ -49,14 +49,14 @@ metadata:
   name: group-3
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: group-3
   ports:
     - name: redis
       port: 6379
     - name: bus
       port: 16379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: group-3
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -75,40 +75,31 @@ metadata:
   labels:
     app.kubernetes.io/name: group
 spec:
-  serviceName: group
-  replicas: 3
+  minReadySeconds: 5
   ordinals:
     start: 1
   podManagementPolicy: Parallel
-  minReadySeconds: 5
+  replicas: 3
   selector:
     matchLabels:
       app.kubernetes.io/name: group
+  serviceName: group
   template:
     metadata:
       labels:
         app.kubernetes.io/name: group
     spec:
-      terminationGracePeriodSeconds: 60
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+            - podAffinityTerm:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: group
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       containers:
         - name: redis
-          image: registry.example/raftnode:1.0
           command:
             - /bin/sh
             - /topology/group.sh
@@ -127,36 +118,28 @@ spec:
                 secretKeyRef:
                   name: group-secrets
                   key: GROUP_RAFT_SECRET
-          ports:
-            - containerPort: 6379
-            - containerPort: 16379
-          startupProbe:
-            exec:
-              command:
-                - /bin/sh
-                - /topology/group.sh
-                - alive
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 300
+          image: registry.example/raftnode:1.0
           livenessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/group.sh
                 - alive
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+          ports:
+            - containerPort: 6379
+            - containerPort: 16379
           readinessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/group.sh
                 - ready
+            failureThreshold: 3
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 3
           resources:
             requests:
               cpu: "100m"
@@ -166,11 +149,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            exec:
+              command:
+                - /bin/sh
+                - /topology/group.sh
+                - alive
+            failureThreshold: 300
+            periodSeconds: 2
+            timeoutSeconds: 5
           volumeMounts:
             - name: data
               mountPath: /data
             - name: topology
               mountPath: /topology
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+      terminationGracePeriodSeconds: 60
       volumes:
         - name: topology
           configMap:

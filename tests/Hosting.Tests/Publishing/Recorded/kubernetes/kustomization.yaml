@@ -1,4 +1,4 @@
-# Publishing writes these files anew. Your own changes belong in a kustomization that includes this one.
+# These files are overwritten on every publish. Put your changes in an overlay that includes this kustomization.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -4,12 +4,12 @@ metadata:
   name: single
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: single
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: single
 ---
 apiVersion: v1
 kind: Service
@@ -17,12 +17,12 @@ metadata:
   name: single-1
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: single-1
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: single-1
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -31,40 +31,31 @@ metadata:
   labels:
     app.kubernetes.io/name: single
 spec:
-  serviceName: single
-  replicas: 1
+  minReadySeconds: 5
   ordinals:
     start: 1
   podManagementPolicy: Parallel
-  minReadySeconds: 5
+  replicas: 1
   selector:
     matchLabels:
       app.kubernetes.io/name: single
+  serviceName: single
   template:
     metadata:
       labels:
         app.kubernetes.io/name: single
     spec:
-      terminationGracePeriodSeconds: 60
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+            - podAffinityTerm:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: single
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       containers:
         - name: redis
-          image: valkey/valkey:9.1
           command:
             - /bin/sh
             - /topology/single.sh
@@ -73,35 +64,27 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-          ports:
-            - containerPort: 6379
-          startupProbe:
-            exec:
-              command:
-                - /bin/sh
-                - /topology/single.sh
-                - alive
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 300
+          image: valkey/valkey:9.1
           livenessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/single.sh
                 - alive
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+          ports:
+            - containerPort: 6379
           readinessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/single.sh
                 - ready
+            failureThreshold: 3
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 3
           resources:
             requests:
               cpu: "100m"
@@ -111,11 +94,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            exec:
+              command:
+                - /bin/sh
+                - /topology/single.sh
+                - alive
+            failureThreshold: 300
+            periodSeconds: 2
+            timeoutSeconds: 5
           volumeMounts:
             - name: data
               mountPath: /data
             - name: topology
               mountPath: /topology
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+      terminationGracePeriodSeconds: 60
       volumes:
         - name: topology
           configMap:

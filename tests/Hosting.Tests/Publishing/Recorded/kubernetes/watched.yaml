@@ -4,12 +4,12 @@ metadata:
   name: watched
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: watched
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: watched
 ---
 apiVersion: v1
 kind: Service
@@ -17,12 +17,12 @@ metadata:
   name: watched-1
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: watched-1
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: watched-1
 ---
 apiVersion: v1
 kind: Service
@@ -30,12 +30,12 @@ metadata:
   name: watched-2
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: watched-2
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: watched-2
 ---
 apiVersion: v1
 kind: Service
@@ -43,12 +43,12 @@ metadata:
   name: watched-3
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: watched-3
   ports:
     - name: redis
       port: 6379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: watched-3
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -67,40 +67,31 @@ metadata:
   labels:
     app.kubernetes.io/name: watched
 spec:
-  serviceName: watched
-  replicas: 3
+  minReadySeconds: 5
   ordinals:
     start: 1
   podManagementPolicy: Parallel
-  minReadySeconds: 5
+  replicas: 3
   selector:
     matchLabels:
       app.kubernetes.io/name: watched
+  serviceName: watched
   template:
     metadata:
       labels:
         app.kubernetes.io/name: watched
     spec:
-      terminationGracePeriodSeconds: 60
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+            - podAffinityTerm:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: watched
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       containers:
         - name: redis
-          image: redis:8.6
           command:
             - /bin/sh
             - /topology/watched.sh
@@ -114,35 +105,27 @@ spec:
                 secretKeyRef:
                   name: watched-secrets
                   key: WATCHED_PASSWORD
-          ports:
-            - containerPort: 6379
-          startupProbe:
-            exec:
-              command:
-                - /bin/sh
-                - /topology/watched.sh
-                - alive
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 300
+          image: redis:8.6
           livenessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/watched.sh
                 - alive
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+          ports:
+            - containerPort: 6379
           readinessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/watched.sh
                 - ready
+            failureThreshold: 3
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 3
           resources:
             requests:
               cpu: "100m"
@@ -152,11 +135,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            exec:
+              command:
+                - /bin/sh
+                - /topology/watched.sh
+                - alive
+            failureThreshold: 300
+            periodSeconds: 2
+            timeoutSeconds: 5
           volumeMounts:
             - name: data
               mountPath: /data
             - name: topology
               mountPath: /topology
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+      terminationGracePeriodSeconds: 60
       volumes:
         - name: topology
           configMap:
@@ -177,12 +177,12 @@ metadata:
   name: watched-sentinel
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: watched-sentinel
   ports:
     - name: redis
       port: 26379
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: watched-sentinel
 ---
 apiVersion: v1
 kind: Service
@@ -190,12 +190,12 @@ metadata:
   name: watched-sentinel-1
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: watched-sentinel-1
   ports:
     - name: redis
       port: 26379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: watched-sentinel-1
 ---
 apiVersion: v1
 kind: Service
@@ -203,12 +203,12 @@ metadata:
   name: watched-sentinel-2
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: watched-sentinel-2
   ports:
     - name: redis
       port: 26379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: watched-sentinel-2
 ---
 apiVersion: v1
 kind: Service
@@ -216,12 +216,12 @@ metadata:
   name: watched-sentinel-3
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    statefulset.kubernetes.io/pod-name: watched-sentinel-3
   ports:
     - name: redis
       port: 26379
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: watched-sentinel-3
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -240,40 +240,31 @@ metadata:
   labels:
     app.kubernetes.io/name: watched-sentinel
 spec:
-  serviceName: watched-sentinel
-  replicas: 3
+  minReadySeconds: 5
   ordinals:
     start: 1
   podManagementPolicy: Parallel
-  minReadySeconds: 5
+  replicas: 3
   selector:
     matchLabels:
       app.kubernetes.io/name: watched-sentinel
+  serviceName: watched-sentinel
   template:
     metadata:
       labels:
         app.kubernetes.io/name: watched-sentinel
     spec:
-      terminationGracePeriodSeconds: 60
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+            - podAffinityTerm:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: watched-sentinel
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       containers:
         - name: redis
-          image: redis:8.6
           command:
             - /bin/sh
             - /topology/watched-sentinel.sh
@@ -287,35 +278,27 @@ spec:
                 secretKeyRef:
                   name: watched-secrets
                   key: WATCHED_PASSWORD
-          ports:
-            - containerPort: 26379
-          startupProbe:
-            exec:
-              command:
-                - /bin/sh
-                - /topology/watched-sentinel.sh
-                - alive
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 300
+          image: redis:8.6
           livenessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/watched-sentinel.sh
                 - alive
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+          ports:
+            - containerPort: 26379
           readinessProbe:
             exec:
               command:
                 - /bin/sh
                 - /topology/watched-sentinel.sh
                 - ready
+            failureThreshold: 3
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 3
           resources:
             requests:
               cpu: "100m"
@@ -325,11 +308,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            exec:
+              command:
+                - /bin/sh
+                - /topology/watched-sentinel.sh
+                - alive
+            failureThreshold: 300
+            periodSeconds: 2
+            timeoutSeconds: 5
           volumeMounts:
             - name: data
               mountPath: /data
             - name: topology
               mountPath: /topology
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+      terminationGracePeriodSeconds: 60
       volumes:
         - name: topology
           configMap:

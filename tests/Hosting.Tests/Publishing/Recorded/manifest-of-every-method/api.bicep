@@ -1,4 +1,4 @@
-// The container app of api.
+// Deploys api as a container app.
 param location string = resourceGroup().location
 param api_containerimage string
 @secure()

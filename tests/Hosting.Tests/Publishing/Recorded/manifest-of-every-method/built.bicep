@@ -1,4 +1,4 @@
-// The container app of built.
+// Deploys built as a container app.
 param location string = resourceGroup().location
 param built_containerimage string
 param redisenvironment_outputs_azure_container_apps_environment_id string

@@ -1,4 +1,4 @@
-// The container app of seed.
+// Deploys seed as a container app.
 param location string = resourceGroup().location
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string

@@ -1,4 +1,4 @@
-// The container app of store.
+// Deploys store as a container app.
 param location string = resourceGroup().location
 param greeting_value string
 @secure()

@@ -1,4 +1,4 @@
-// The container app of web.
+// Deploys web as a container app.
 param location string = resourceGroup().location
 @secure()
 param own_password_value string

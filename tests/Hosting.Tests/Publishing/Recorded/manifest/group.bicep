@@ -1,4 +1,4 @@
-// The nodes of group: a container app with a file share for each.
+// Deploys each node of group as a container app with its own file share.
 param location string = resourceGroup().location
 @secure()
 param group_password_value string
@@ -25,10 +25,10 @@ resource files 'Microsoft.Storage/storageAccounts/fileServices@2024-01-01' exist
 var group_nodes = ['group-1', 'group-2', 'group-3']
 var group_script = '''
 #!/bin/sh
-# Starts a node of group, forms the topology with the others and mends it: sh FILE [start|ready|alive|leave].
-# Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
+# Starts a node of group, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave].
+# If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
 line_end=
-[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
+[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
 
 nodes='group-1 group-2 group-3'
 port='6379'
@@ -45,42 +45,42 @@ node=$NODE
 configuration=/tmp/node.conf
 say() { echo "$node: $*"; }
 
-# A secret that was made with echo or in an editor ends with a line end. That is no part of it, here as in RedisLib.
+# Strip trailing line breaks from secrets, as RedisLib does. Secrets created with echo or an editor often end with one.
 line_ends=$(printf '\n\r')
 trimmed() { printf %s "${1%"${1##*[!$line_ends]}"}"; }
 [ -z "${REDIS_PASSWORD-}" ] || REDIS_PASSWORD=$(trimmed "$REDIS_PASSWORD")
 [ -z "${PEER_SECRET-}" ] || PEER_SECRET=$(trimmed "$PEER_SECRET")
 case ${REDIS_PASSWORD-}${PEER_SECRET-} in
-  *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
+  *[$line_ends]*) say 'cannot start: REDIS_PASSWORD or PEER_SECRET contains a line break. Use a single-line value.' && exit 1 ;;
 esac
 
-# An empty password would admit every client.
+# Reject empty secrets. An empty password would let any client connect.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
-  { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
+  { say 'cannot start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values in the published .env files.' && exit 1; }
 
-# A text as it stands between quotes in a file of settings.
+# Escapes a value for use inside double quotes in a configuration file.
 quoted() { printf %s "$1" | sed 's/[\\"]/\\&/g'; }
 password=$(quoted "${REDIS_PASSWORD-}")
 peer_secret=$(quoted "${PEER_SECRET-}")
 secret() { quoted "$(trimmed "$(printenv "$1")")"; }
 for variable in $user_passwords; do
   case $(secret "$variable") in
-    '' | *[$line_ends]*) say "does not start: $variable is empty or has several lines. Give it a value of one line." && exit 1 ;;
+    '' | *[$line_ends]*) say "cannot start: $variable is empty or contains a line break. Use a single-line value." && exit 1 ;;
   esac
 done
-# redis-cli reads it.
+# redis-cli reads its password from REDISCLI_AUTH.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# The functions that all kinds of nodes share. A kind defines those of the first six functions anew in which it has more to do.
-write_files() { :; }     # writes the files that the settings name
-wait_to_start() { :; }   # returns when the server may start
-note() { :; }            # notes what the next start of this node has to know
-settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
+# Default implementations of the six hooks that each topology can override.
+write_files() { :; }     # Writes the files that the configuration refers to.
+wait_to_start() { :; }   # Blocks until the server can start.
+note() { :; }            # Saves the state that the node needs after a restart.
+settle() { :; }          # Performs one reconciliation step, and fails if more steps may be needed.
 is_ready() { me ping | grep -q PONG; }
-hand_over() { :; }       # gives the duty of this node to another one
+hand_over() { :; }       # Transfers this node's role to another node before shutdown.
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
-# on the standard input as the last argument: every user of the machine can read the arguments of a process.
+# ask NODE COMMAND...: sends a command and prints the reply, or nothing if the server doesn't reply within two seconds. To send a secret,
+# use 'ask NODE -x COMMAND...' and pass the last argument on standard input, because process arguments are visible to all users.
 ask() {
   asked=$1
   shift
@@ -90,11 +90,11 @@ cli() { timeout 2 redis-cli "$@"; }
 me() { ask 127.0.0.1 "$@"; }
 others() { for other in $nodes; do [ "$other" = "$node" ] || echo "$other"; done; }
 
-# A line of INFO, without its name.
+# Prints the value of an INFO field.
 field() { sed -n "s/^$1://p"; }
 
-# Azure Container Apps starts the new revision of an app beside the former one, which it ends only when the new one is ready, and both have
-# the same folder. It belongs to the revision that came last; the former one hands over, and waits should it be started again.
+# Azure Container Apps runs a new revision alongside the old one until the new one is ready, and both mount the same data directory. The
+# latest revision takes ownership of the directory. The old revision fails over and exits, and waits here if it is restarted.
 revision=${CONTAINER_APP_REVISION-}
 revisions=/data/revisions
 is_last_revision() { [ -z "$revision" ] || [ "$(tail -n 1 $revisions)" = "$revision" ]; }
@@ -102,13 +102,13 @@ take_folder() {
   [ -n "$revision" ] || return 0
   grep -qsx "$revision" $revisions || echo "$revision" >>$revisions
   until is_last_revision; do sleep 1; done
-  # Held until the server has ended.
+  # Hold the lock until the server exits.
   exec 9>/data/in-use
   flock 9
 }
 
-# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
-# one to those that do not know it yet. So all understand each other, and programs with either password.
+# Supports password rotation during a rolling update. An updated node also accepts the previous password until its next restart, and adds
+# the new password to nodes that don't have it yet. Nodes and apps can therefore authenticate with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -134,11 +134,11 @@ start() {
   # shellcheck disable=SC2086 # Each word is an argument.
   $server "$configuration" $arguments &
   server_id=$!
-  # A step each second while there is something to do, then a look every ten seconds.
+  # Reconcile the topology every second while there is work to do, and every 10 seconds otherwise.
   while tell_password; if settle; then rest; else sleep 1; fi; do is_last_revision || kill -TERM $$; done &
   loop_id=$!
   trap stop TERM INT
-  # A signal ends the waiting, not the server.
+  # A signal interrupts 'wait' without stopping the server, so keep waiting until the server exits.
   while kill -0 $server_id 2>/dev/null; do
     wait $server_id
     status=$?
@@ -147,13 +147,13 @@ start() {
   exit $status
 }
 
-# A container is ended by TERM. The hand-over gets 15 seconds.
+# Handles SIGTERM: allows 15 seconds for a graceful failover, and then stops the server.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null
   timeout 15 sh "$0" leave
   kill -TERM $server_id
-  # redis-server refuses to end while it writes its first append-only file after a synchronization.
+  # Keep sending SIGTERM, because redis-server won't exit while it writes its first AOF after a synchronization.
   while sleep 5 && kill -TERM $server_id 2>/dev/null; do :; done &
 }
 
@@ -187,7 +187,7 @@ raft.secret "$peer_secret"
 END
 }
 
-# RaftNode's image has no redis-cli, but bash, which can talk to a server as well.
+# The RaftNode image doesn't include redis-cli, so send commands through bash's /dev/tcp instead.
 answer_seconds=2
 ask() {
   asked=$1
@@ -198,13 +198,13 @@ ask() {
 }
 talk() { timeout $answer_seconds bash -c 'exec 3<>"/dev/tcp/$0/$1" && cat >&3 && cat <&3' "$1" "$port"; }
 
-# A reply as redis-cli prints it, one value a line: without lengths and marks of types, and without the replies to AUTH and QUIT.
+# Formats a RESP reply like redis-cli, with one value per line. Removes lengths, type prefixes and the replies to AUTH and QUIT.
 values() { tr -d '\r' | sed "${password:+1d;}"'$d; /^[*$]/d; s/^[-+:]//'; }
 
-# A member of a Raft group, which is one again by itself when it comes back. Only a server without data needs a command to join.
+# Functions for a Raft node. A restarted node rejoins its group automatically. Only a node without data must be told to join.
 info() { ask "$1" raft.info; }
 
-# A member takes one password. Members need none for each other unless one has lost its data.
+# Disable password rotation. A Raft node accepts only one password, and needs its peers' password only to rejoin after losing its data.
 keep_password() { :; }
 
 settle() {
@@ -228,20 +228,20 @@ settle() {
   if [ -n "$leader" ]; then
     join "$leader" "$members"
   elif [ -z "$members$silent" ] && [ "$node" = "${nodes%% *}" ]; then
-    # A group is founded once, when no node is a member of one: a silent node may be, and have its data.
-    say 'founds the group' && me raft.cluster init >/dev/null
+    # Create the group only if all other nodes are uninitialized. An unreachable node might belong to an existing group with data.
+    say 'creating the Raft group' && me raft.cluster init >/dev/null
   fi
   return 1
 }
 
-# join LEADER MEMBERS: becomes another member in place of the one that this node was before it lost its data.
+# join LEADER MEMBERS: joins the group. If this node lost its data, first removes its old ID from the group.
 join() {
   former=$(info "$1" | sed -n "s/^raft_node[0-9]*:id=\([0-9]*\),.*client=$node:$port,.*/\1/p")
   if [ -n "$former" ]; then
     ask "$1" raft.node remove "$former" >/dev/null
   else
-    # The server copies all data before it answers.
-    say "joins the group of $1" && (answer_seconds=120 && me raft.cluster join "$2") >/dev/null
+    # Use a long timeout, because the server copies all data before it replies.
+    say "joining the Raft group led by $1" && (answer_seconds=120 && me raft.cluster join "$2") >/dev/null
   fi
 }
 
@@ -286,7 +286,7 @@ resource group_storages 'Microsoft.App/managedEnvironments/storages@2025-07-01' 
   ]
 }]
 
-// Update one node at a time, so that each can hand over to the others.
+// Update one node at a time, so that a master or leader can fail over to a running node.
 @batchSize(1)
 resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in group_nodes: {
   name: node
@@ -306,11 +306,11 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
     }
     template: {
       terminationGracePeriodSeconds: 60
-      // A second replica would write to the same share.
+      // Run exactly one replica, because a second one would write to the same share.
       scale: { minReplicas: 1, maxReplicas: 1 }
       initContainers: [
         {
-          // A new share belongs to root.
+          // A new share is owned by root, so change its owner to the server's user.
           name: 'owner'
           image: 'mcr.microsoft.com/azurelinux/base/core:3.0'
           command: ['/bin/chown', '999:999', '/data']

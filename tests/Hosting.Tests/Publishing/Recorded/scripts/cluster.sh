@@ -1,8 +1,8 @@
 #!/bin/sh
-# Starts a node of cluster, forms the topology with the others and mends it: sh FILE [start|ready|alive|leave].
-# Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
+# Starts a node of cluster, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave].
+# If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
 line_end=
-[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
+[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
 
 nodes='cluster-1 cluster-2 cluster-3 cluster-4 cluster-5 cluster-6'
 port='6379'
@@ -20,42 +20,42 @@ node=$NODE
 configuration=/tmp/node.conf
 say() { echo "$node: $*"; }
 
-# A secret that was made with echo or in an editor ends with a line end. That is no part of it, here as in RedisLib.
+# Strip trailing line breaks from secrets, as RedisLib does. Secrets created with echo or an editor often end with one.
 line_ends=$(printf '\n\r')
 trimmed() { printf %s "${1%"${1##*[!$line_ends]}"}"; }
 [ -z "${REDIS_PASSWORD-}" ] || REDIS_PASSWORD=$(trimmed "$REDIS_PASSWORD")
 [ -z "${PEER_SECRET-}" ] || PEER_SECRET=$(trimmed "$PEER_SECRET")
 case ${REDIS_PASSWORD-}${PEER_SECRET-} in
-  *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
+  *[$line_ends]*) say 'cannot start: REDIS_PASSWORD or PEER_SECRET contains a line break. Use a single-line value.' && exit 1 ;;
 esac
 
-# An empty password would admit every client.
+# Reject empty secrets. An empty password would let any client connect.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
-  { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
+  { say 'cannot start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values in the published .env files.' && exit 1; }
 
-# A text as it stands between quotes in a file of settings.
+# Escapes a value for use inside double quotes in a configuration file.
 quoted() { printf %s "$1" | sed 's/[\\"]/\\&/g'; }
 password=$(quoted "${REDIS_PASSWORD-}")
 peer_secret=$(quoted "${PEER_SECRET-}")
 secret() { quoted "$(trimmed "$(printenv "$1")")"; }
 for variable in $user_passwords; do
   case $(secret "$variable") in
-    '' | *[$line_ends]*) say "does not start: $variable is empty or has several lines. Give it a value of one line." && exit 1 ;;
+    '' | *[$line_ends]*) say "cannot start: $variable is empty or contains a line break. Use a single-line value." && exit 1 ;;
   esac
 done
-# redis-cli reads it.
+# redis-cli reads its password from REDISCLI_AUTH.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# The functions that all kinds of nodes share. A kind defines those of the first six functions anew in which it has more to do.
-write_files() { :; }     # writes the files that the settings name
-wait_to_start() { :; }   # returns when the server may start
-note() { :; }            # notes what the next start of this node has to know
-settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
+# Default implementations of the six hooks that each topology can override.
+write_files() { :; }     # Writes the files that the configuration refers to.
+wait_to_start() { :; }   # Blocks until the server can start.
+note() { :; }            # Saves the state that the node needs after a restart.
+settle() { :; }          # Performs one reconciliation step, and fails if more steps may be needed.
 is_ready() { me ping | grep -q PONG; }
-hand_over() { :; }       # gives the duty of this node to another one
+hand_over() { :; }       # Transfers this node's role to another node before shutdown.
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
-# on the standard input as the last argument: every user of the machine can read the arguments of a process.
+# ask NODE COMMAND...: sends a command and prints the reply, or nothing if the server doesn't reply within two seconds. To send a secret,
+# use 'ask NODE -x COMMAND...' and pass the last argument on standard input, because process arguments are visible to all users.
 ask() {
   asked=$1
   shift
@@ -65,11 +65,11 @@ cli() { timeout 2 redis-cli "$@"; }
 me() { ask 127.0.0.1 "$@"; }
 others() { for other in $nodes; do [ "$other" = "$node" ] || echo "$other"; done; }
 
-# A line of INFO, without its name.
+# Prints the value of an INFO field.
 field() { sed -n "s/^$1://p"; }
 
-# Azure Container Apps starts the new revision of an app beside the former one, which it ends only when the new one is ready, and both have
-# the same folder. It belongs to the revision that came last; the former one hands over, and waits should it be started again.
+# Azure Container Apps runs a new revision alongside the old one until the new one is ready, and both mount the same data directory. The
+# latest revision takes ownership of the directory. The old revision fails over and exits, and waits here if it is restarted.
 revision=${CONTAINER_APP_REVISION-}
 revisions=/data/revisions
 is_last_revision() { [ -z "$revision" ] || [ "$(tail -n 1 $revisions)" = "$revision" ]; }
@@ -77,13 +77,13 @@ take_folder() {
   [ -n "$revision" ] || return 0
   grep -qsx "$revision" $revisions || echo "$revision" >>$revisions
   until is_last_revision; do sleep 1; done
-  # Held until the server has ended.
+  # Hold the lock until the server exits.
   exec 9>/data/in-use
   flock 9
 }
 
-# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
-# one to those that do not know it yet. So all understand each other, and programs with either password.
+# Supports password rotation during a rolling update. An updated node also accepts the previous password until its next restart, and adds
+# the new password to nodes that don't have it yet. Nodes and apps can therefore authenticate with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -109,11 +109,11 @@ start() {
   # shellcheck disable=SC2086 # Each word is an argument.
   $server "$configuration" $arguments &
   server_id=$!
-  # A step each second while there is something to do, then a look every ten seconds.
+  # Reconcile the topology every second while there is work to do, and every 10 seconds otherwise.
   while tell_password; if settle; then rest; else sleep 1; fi; do is_last_revision || kill -TERM $$; done &
   loop_id=$!
   trap stop TERM INT
-  # A signal ends the waiting, not the server.
+  # A signal interrupts 'wait' without stopping the server, so keep waiting until the server exits.
   while kill -0 $server_id 2>/dev/null; do
     wait $server_id
     status=$?
@@ -122,13 +122,13 @@ start() {
   exit $status
 }
 
-# A container is ended by TERM. The hand-over gets 15 seconds.
+# Handles SIGTERM: allows 15 seconds for a graceful failover, and then stops the server.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null
   timeout 15 sh "$0" leave
   kill -TERM $server_id
-  # redis-server refuses to end while it writes its first append-only file after a synchronization.
+  # Keep sending SIGTERM, because redis-server won't exit while it writes its first AOF after a synchronization.
   while sleep 5 && kill -TERM $server_id 2>/dev/null; do :; done &
 }
 
@@ -172,22 +172,22 @@ cluster-allow-replica-migration no
 END
 }
 
-# A node of a Redis Cluster. Nodes know each other by address and by identity, and both can change: addresses with each start, the
-# identity with the volume. A line of CLUSTER NODES is: id ip:port@bus,name flags master ping pong epoch link slot...
+# Functions for a Redis Cluster node. Nodes track each other by IP address and node ID. The address can change on every restart, and the ID
+# changes if the volume is lost. A CLUSTER NODES line has the format: id ip:port@bus,name flags master ping pong epoch link slot...
 address_of() { getent ahostsv4 "$1" | awk '{ print $1; exit }'; }
 address=$(address_of "$node")
 slots_assigned() { ask "$1" cluster info | field cluster_slots_assigned; }
 
-# Replicas copy any server at the address of their master, also one that has lost its data. A node without data therefore waits until its
-# place is free: a replica has taken it, or there was none, and it has its slots back without their keys. It waits as a server that is asked
-# and gives nothing, so that nodes that are all new see each other.
+# Replicas synchronize with any server at their master's address, even one that has lost its data. A node without data therefore waits until
+# a replica has taken over its slots. If it had no replica, it reclaims the slots without their keys. While waiting, it runs a placeholder
+# server that responds but serves no data, so that the nodes of a new cluster can detect each other.
 lost_slots=/data/lost-slots
 wait_to_start() {
   [ ! -s /data/nodes.conf ] || return 0
   waiting_settings | $server - >/dev/null &
   waiting_id=$!
   trap 'kill $waiting_id; exit' TERM INT
-  say "has no data and waits until its place is free"
+  say "no data found; waiting until it is safe to join the cluster"
   until is_place_free; do sleep 1; done
   kill $waiting_id
   wait $waiting_id
@@ -224,7 +224,7 @@ settle() {
   [ -n "$(slots_assigned 127.0.0.1)" ] && meet && share_slots && take_back && take_place && forget
 }
 
-# Meets those that are not known at the address where they are now.
+# Sends CLUSTER MEET to each peer that isn't connected at its current IP address.
 meet() {
   known=$(me cluster nodes)
   is_meeting=0
@@ -239,7 +239,7 @@ meet() {
   return $is_meeting
 }
 
-# The first node gives the first ones their slots, when it knows all others and none has any.
+# In a new cluster, the first node assigns the slots to the initial masters once all nodes are reachable and none has any slots.
 share_slots() {
   [ "$(slots_assigned 127.0.0.1)" = 0 ] || return 0
   [ "$node" = "${nodes%% *}" ] || return 1
@@ -252,19 +252,19 @@ share_slots() {
     first=$next
     [ $number -lt "$masters" ] || break
   done
-  say 'has shared out the slots'
+  say 'assigned the hash slots'
 }
 
-# The others believe the node with the latest epoch.
+# Reclaims the slots that this node owned before it lost its data. Bump the epoch first, because the claim with the highest epoch wins.
 take_back() {
   [ -s $lost_slots ] || return 0
   # shellcheck disable=SC2046 # Each number is an argument.
   me cluster bumpepoch >/dev/null && [ "$(me cluster addslotsrange $(cat $lost_slots))" = OK ] && rm $lost_slots &&
-    say 'has its slots again, and has lost their keys'
+    say 'reclaimed its hash slots, but their keys were lost'
 }
 
-# A node without slots replicates the master with the fewest replicas; those that come before it by name have the choice before it. A
-# replica moves when its master has another address now, and the last of several does when another master has none.
+# Makes a node without slots a replica of the master with the fewest replicas. Nodes choose in name order. A replica reattaches if its
+# master's IP address has changed. If a master has no replicas, the last replica of a master that has several moves to it.
 take_place() {
   master=$(me cluster nodes | awk -v name="$node" -v asked="$(me info replication | field master_host)" '
     { split($2, part, ","); split($2, at, ":"); address[$1] = at[1] }
@@ -287,10 +287,10 @@ take_place() {
       for (; before > 0; before--) replicas[fewest()]++
       print fewest()
     }')
-  [ -z "$master" ] || { say "replicates $master" && me cluster replicate "$master" >/dev/null && return 1; }
+  [ -z "$master" ] || { say "replicating from $master" && me cluster replicate "$master" >/dev/null && return 1; }
 }
 
-# A node that lost its data has a new identity; the former one is unused.
+# Forgets the old IDs of nodes that lost their data and rejoined with a new ID.
 forget() {
   for id in $(me cluster nodes | awk '$3 ~ /fail/ && NF == 8 { split($2, at, ","); gone[$1] = at[2] }
     $3 !~ /fail/ { split($2, at, ","); is_here[at[2]] }
@@ -299,8 +299,8 @@ forget() {
   done
 }
 
-# Nodes hear of a new cluster's slots one after the other. Later a master that is gone with its slots does not take the others out of
-# service.
+# In a new cluster, a node isn't ready until it has learned about all slots. The check is skipped after it first succeeds, so that losing a
+# master and its slots doesn't make the other nodes unready.
 knows_all_slots() { [ -e /data/whole ] || { [ "$(slots_assigned 127.0.0.1)" = 16384 ] && touch /data/whole; }; }
 is_ready() {
   me cluster info | grep -q '^cluster_state:ok' && knows_all_slots &&
@@ -308,7 +308,7 @@ is_ready() {
 }
 serves_slots() { me cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }
 
-# A replica takes over in agreement with its master, which holds writes up until it has all of them.
+# Runs a manual failover. The master pauses writes until the replica has caught up.
 hand_over() {
   while serves_slots; do
     replica=$(me cluster nodes | awk '$3 ~ /myself/ { me = $1 }

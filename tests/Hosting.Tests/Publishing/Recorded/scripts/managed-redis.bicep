@@ -1,16 +1,16 @@
-// An Azure Managed Redis in place of the servers of a topology.
+// Deploys an Azure Managed Redis instance in place of a topology's nodes.
 param location string = resourceGroup().location
 
 @description('The name of the topology.')
 param topology string
 
-@description('What it is to clients: NoCluster or OSSCluster. It can not be changed later.')
+@description('The clustering policy: NoCluster or OSSCluster. The policy cannot be changed after deployment.')
 param clusteringPolicy string
 
-@description('The key vault that gets the connection string, password and URI; empty where programs read the access key themselves.')
+@description('The key vault that stores the connection string, password and URI. Empty if the apps read the access key directly.')
 param keyVaultName string = ''
 
-@description('The smallest size; see the documentation of Azure Managed Redis for others.')
+@description('The SKU. The default is the smallest size. See the Azure Managed Redis documentation for other sizes.')
 param sku string = 'Balanced_B0'
 
 resource redis 'Microsoft.Cache/redisEnterprise@2025-07-01' = {
@@ -33,7 +33,7 @@ resource database 'Microsoft.Cache/redisEnterprise/databases@2025-07-01' = {
     port: 10000
     clientProtocol: 'Encrypted'
     clusteringPolicy: clusteringPolicy
-    // Azure's default removes keys that expire when memory is short.
+    // Azure's default policy would evict keys that have a TTL when memory is low.
     evictionPolicy: 'NoEviction'
     accessKeysAuthentication: 'Enabled'
     persistence: {

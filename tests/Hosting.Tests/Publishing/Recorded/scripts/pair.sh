@@ -1,8 +1,8 @@
 #!/bin/sh
-# Starts a node of pair, forms the topology with the others and mends it: sh FILE [start|ready|alive|leave].
-# Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
+# Starts a node of pair, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave].
+# If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
 line_end=
-[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
+[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
 
 nodes='pair-1 pair-2'
 port='6379'
@@ -19,42 +19,42 @@ node=$NODE
 configuration=/tmp/node.conf
 say() { echo "$node: $*"; }
 
-# A secret that was made with echo or in an editor ends with a line end. That is no part of it, here as in RedisLib.
+# Strip trailing line breaks from secrets, as RedisLib does. Secrets created with echo or an editor often end with one.
 line_ends=$(printf '\n\r')
 trimmed() { printf %s "${1%"${1##*[!$line_ends]}"}"; }
 [ -z "${REDIS_PASSWORD-}" ] || REDIS_PASSWORD=$(trimmed "$REDIS_PASSWORD")
 [ -z "${PEER_SECRET-}" ] || PEER_SECRET=$(trimmed "$PEER_SECRET")
 case ${REDIS_PASSWORD-}${PEER_SECRET-} in
-  *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
+  *[$line_ends]*) say 'cannot start: REDIS_PASSWORD or PEER_SECRET contains a line break. Use a single-line value.' && exit 1 ;;
 esac
 
-# An empty password would admit every client.
+# Reject empty secrets. An empty password would let any client connect.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
-  { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
+  { say 'cannot start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values in the published .env files.' && exit 1; }
 
-# A text as it stands between quotes in a file of settings.
+# Escapes a value for use inside double quotes in a configuration file.
 quoted() { printf %s "$1" | sed 's/[\\"]/\\&/g'; }
 password=$(quoted "${REDIS_PASSWORD-}")
 peer_secret=$(quoted "${PEER_SECRET-}")
 secret() { quoted "$(trimmed "$(printenv "$1")")"; }
 for variable in $user_passwords; do
   case $(secret "$variable") in
-    '' | *[$line_ends]*) say "does not start: $variable is empty or has several lines. Give it a value of one line." && exit 1 ;;
+    '' | *[$line_ends]*) say "cannot start: $variable is empty or contains a line break. Use a single-line value." && exit 1 ;;
   esac
 done
-# redis-cli reads it.
+# redis-cli reads its password from REDISCLI_AUTH.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# The functions that all kinds of nodes share. A kind defines those of the first six functions anew in which it has more to do.
-write_files() { :; }     # writes the files that the settings name
-wait_to_start() { :; }   # returns when the server may start
-note() { :; }            # notes what the next start of this node has to know
-settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
+# Default implementations of the six hooks that each topology can override.
+write_files() { :; }     # Writes the files that the configuration refers to.
+wait_to_start() { :; }   # Blocks until the server can start.
+note() { :; }            # Saves the state that the node needs after a restart.
+settle() { :; }          # Performs one reconciliation step, and fails if more steps may be needed.
 is_ready() { me ping | grep -q PONG; }
-hand_over() { :; }       # gives the duty of this node to another one
+hand_over() { :; }       # Transfers this node's role to another node before shutdown.
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
-# on the standard input as the last argument: every user of the machine can read the arguments of a process.
+# ask NODE COMMAND...: sends a command and prints the reply, or nothing if the server doesn't reply within two seconds. To send a secret,
+# use 'ask NODE -x COMMAND...' and pass the last argument on standard input, because process arguments are visible to all users.
 ask() {
   asked=$1
   shift
@@ -64,11 +64,11 @@ cli() { timeout 2 redis-cli "$@"; }
 me() { ask 127.0.0.1 "$@"; }
 others() { for other in $nodes; do [ "$other" = "$node" ] || echo "$other"; done; }
 
-# A line of INFO, without its name.
+# Prints the value of an INFO field.
 field() { sed -n "s/^$1://p"; }
 
-# Azure Container Apps starts the new revision of an app beside the former one, which it ends only when the new one is ready, and both have
-# the same folder. It belongs to the revision that came last; the former one hands over, and waits should it be started again.
+# Azure Container Apps runs a new revision alongside the old one until the new one is ready, and both mount the same data directory. The
+# latest revision takes ownership of the directory. The old revision fails over and exits, and waits here if it is restarted.
 revision=${CONTAINER_APP_REVISION-}
 revisions=/data/revisions
 is_last_revision() { [ -z "$revision" ] || [ "$(tail -n 1 $revisions)" = "$revision" ]; }
@@ -76,13 +76,13 @@ take_folder() {
   [ -n "$revision" ] || return 0
   grep -qsx "$revision" $revisions || echo "$revision" >>$revisions
   until is_last_revision; do sleep 1; done
-  # Held until the server has ended.
+  # Hold the lock until the server exits.
   exec 9>/data/in-use
   flock 9
 }
 
-# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
-# one to those that do not know it yet. So all understand each other, and programs with either password.
+# Supports password rotation during a rolling update. An updated node also accepts the previous password until its next restart, and adds
+# the new password to nodes that don't have it yet. Nodes and apps can therefore authenticate with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -108,11 +108,11 @@ start() {
   # shellcheck disable=SC2086 # Each word is an argument.
   $server "$configuration" $arguments &
   server_id=$!
-  # A step each second while there is something to do, then a look every ten seconds.
+  # Reconcile the topology every second while there is work to do, and every 10 seconds otherwise.
   while tell_password; if settle; then rest; else sleep 1; fi; do is_last_revision || kill -TERM $$; done &
   loop_id=$!
   trap stop TERM INT
-  # A signal ends the waiting, not the server.
+  # A signal interrupts 'wait' without stopping the server, so keep waiting until the server exits.
   while kill -0 $server_id 2>/dev/null; do
     wait $server_id
     status=$?
@@ -121,13 +121,13 @@ start() {
   exit $status
 }
 
-# A container is ended by TERM. The hand-over gets 15 seconds.
+# Handles SIGTERM: allows 15 seconds for a graceful failover, and then stops the server.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null
   timeout 15 sh "$0" leave
   kill -TERM $server_id
-  # redis-server refuses to end while it writes its first append-only file after a synchronization.
+  # Keep sending SIGTERM, because redis-server won't exit while it writes its first AOF after a synchronization.
   while sleep 5 && kill -TERM $server_id 2>/dev/null; do :; done &
 }
 
@@ -164,8 +164,8 @@ maxmemory 100mb
 END
 }
 
-# A server that is a master or copies one. Each start begins as a replica that has no master yet: such a server takes no writes and gives
-# its data, or that it has none, to no other node. Its last known master stands in $belief, and in its ROLE for all to see.
+# Functions for a master or replica. Every node starts as a replica without a master, so it can't accept writes or replicate a stale or
+# empty data set to other nodes. The last known master is stored in the file $belief, and other nodes can read it with ROLE.
 belief=/data/master
 believed_master() { cat "$belief" 2>/dev/null || echo 127.0.0.1; }
 believe() { [ "$(believed_master)" = "$1" ] || echo "$1" >"$belief"; }
@@ -173,10 +173,10 @@ believe() { [ "$(believed_master)" = "$1" ] || echo "$1" >"$belief"; }
 is_master() { [ "$(ask "$1" role | head -n 1)" = master ]; }
 find_master() { for other in $(others); do if is_master "$other"; then echo "$other" && return; fi; done; }
 
-# The seconds for which a node that takes itself for the last master waits for those that may know better.
+# The number of seconds that a former master waits for unreachable nodes, which may know of a newer master, before promoting itself.
 patience=10
 settle() {
-  # Such as: slave cache-1 6379 connected 1234
+  # Example ROLE reply: slave cache-1 6379 connected 1234
   # shellcheck disable=SC2046 # Each line is an argument.
   set -- $(me role)
   case ${1-} in
@@ -188,24 +188,26 @@ settle() {
   patience=$((patience - 1))
   master=$(choose_master "$2")
   if [ "$master" = "$node" ]; then
-    say "leads" && me replicaof no one >/dev/null
+    say "becoming the master" && me replicaof no one >/dev/null
   elif [ -n "$master" ] && is_master "$master"; then
-    [ "$master" = "$2" ] || say "follows $master"
-    # A server tries its master's old address for a minute. With another address, it begins anew.
+    [ "$master" = "$2" ] || say "replicating from $master"
+    # A replica keeps trying its master's old IP address for a minute. Switch to another master first to force a new connection.
     [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$idle_port" >/dev/null
     me replicaof "$master" "$port" >/dev/null
   fi
   return 1
 }
 
-# choose_master BELIEVED: the master, or the next one when there is none; nothing while that can not be known.
+# choose_master LAST_KNOWN_MASTER: prints the current master or, if there is none, the node to promote. Prints nothing if that can't be
+# determined yet.
 choose_master() {
   master=$(find_master)
   echo "${master:-$(heir)}"
 }
 
-# The next master is a node that takes itself for the last one, by the number of nodes that agree. When all nodes have been seen and
-# none does, since the last master has lost its data, it is the replica with the most of them; and of nodes that are all new the first.
+# Prints the node to promote. Prefers a node that recorded itself as the last master, and among those, the one that the most nodes agree on.
+# If all nodes are reachable and there is no such node, the last master has lost its data, so the replica with the most data is chosen. If
+# all nodes are new, the first node is chosen.
 heir() {
   for one in $nodes; do
     ask "$one" info | awk -v name="$one" -F '[:=,]' '
@@ -224,7 +226,7 @@ heir() {
     }'
 }
 
-# A node that became the master must know it when it starts again, however soon that is.
+# Record a promotion promptly, so that the node remembers it even if it restarts soon afterward.
 note() { ! is_master 127.0.0.1 || believe "$node"; }
 
 is_ready() {
@@ -233,22 +235,23 @@ is_ready() {
   [ "${1-}" = master ] || [ "${4-}" = connected ]
 }
 
-# Whether this is a replica by now, or the master for good.
+# Succeeds if the failover has finished: this node is now a replica, or it remains the master and no failover is in progress.
 has_handed_over() {
   me info replication | grep -qE '^(role:slave|master_failover_state:no-failover)$' && [ -n "$(me role)" ]
 }
 
-# FAILOVER holds writes up until a replica has all of them, and then changes places with it.
+# FAILOVER pauses writes until a replica has caught up, and then swaps the roles of the master and that replica.
 hand_over() {
   is_master 127.0.0.1 && me info replication | grep -q state=online || return 0
   me failover timeout 10000 >/dev/null
-  # A busy server may not answer in time, which says nothing.
+  # Keep polling. A busy server may time out, which doesn't mean that the failover has finished.
   until has_handed_over; do sleep 0.2; done
   # shellcheck disable=SC2046 # Each line is an argument.
   set -- $(me role)
   [ "${1-}" = slave ] || return 0
   believe "$2"
-  # The other one looks at its role each second. Until it has, this one would have to lead again should both be started anew.
+  # Give the new master time to record its role, which it checks every second. If both nodes restarted before then, this node would have to
+  # become the master again.
   sleep 2
 }
 

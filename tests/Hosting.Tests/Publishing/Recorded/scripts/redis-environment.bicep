@@ -2,7 +2,7 @@
 // network, which NFS shares require. Don't rename these resources: a storage account with a new name would be empty.
 param location string = resourceGroup().location
 
-@description('Unused. Its presence tells azd not to generate an environment.')
+@description('Unused. Declaring this parameter tells azd not to generate its own environment.')
 #disable-next-line no-unused-params
 param userPrincipalId string = ''
 
@@ -42,7 +42,7 @@ resource network 'Microsoft.Network/virtualNetworks@2024-05-01' = {
   }
 }
 
-// NFS shares require a premium account. They have no authentication, so network rules control access.
+// NFS shares require a premium account. NFS has no authentication, so network rules control access.
 resource storage 'Microsoft.Storage/storageAccounts@2024-01-01' = {
   name: 'files${token}'
   location: location

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Starts a node of watched, forms the topology with the others and mends it: sh FILE [start|ready|alive|leave].
-# Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
+# Starts a node of watched, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave].
+# If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
 line_end=
-[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
+[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
 
 nodes='watched-sentinel-1 watched-sentinel-2 watched-sentinel-3'
 port='26379'
@@ -22,42 +22,42 @@ node=$NODE
 configuration=/tmp/node.conf
 say() { echo "$node: $*"; }
 
-# A secret that was made with echo or in an editor ends with a line end. That is no part of it, here as in RedisLib.
+# Strip trailing line breaks from secrets, as RedisLib does. Secrets created with echo or an editor often end with one.
 line_ends=$(printf '\n\r')
 trimmed() { printf %s "${1%"${1##*[!$line_ends]}"}"; }
 [ -z "${REDIS_PASSWORD-}" ] || REDIS_PASSWORD=$(trimmed "$REDIS_PASSWORD")
 [ -z "${PEER_SECRET-}" ] || PEER_SECRET=$(trimmed "$PEER_SECRET")
 case ${REDIS_PASSWORD-}${PEER_SECRET-} in
-  *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
+  *[$line_ends]*) say 'cannot start: REDIS_PASSWORD or PEER_SECRET contains a line break. Use a single-line value.' && exit 1 ;;
 esac
 
-# An empty password would admit every client.
+# Reject empty secrets. An empty password would let any client connect.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
-  { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
+  { say 'cannot start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values in the published .env files.' && exit 1; }
 
-# A text as it stands between quotes in a file of settings.
+# Escapes a value for use inside double quotes in a configuration file.
 quoted() { printf %s "$1" | sed 's/[\\"]/\\&/g'; }
 password=$(quoted "${REDIS_PASSWORD-}")
 peer_secret=$(quoted "${PEER_SECRET-}")
 secret() { quoted "$(trimmed "$(printenv "$1")")"; }
 for variable in $user_passwords; do
   case $(secret "$variable") in
-    '' | *[$line_ends]*) say "does not start: $variable is empty or has several lines. Give it a value of one line." && exit 1 ;;
+    '' | *[$line_ends]*) say "cannot start: $variable is empty or contains a line break. Use a single-line value." && exit 1 ;;
   esac
 done
-# redis-cli reads it.
+# redis-cli reads its password from REDISCLI_AUTH.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# The functions that all kinds of nodes share. A kind defines those of the first six functions anew in which it has more to do.
-write_files() { :; }     # writes the files that the settings name
-wait_to_start() { :; }   # returns when the server may start
-note() { :; }            # notes what the next start of this node has to know
-settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
+# Default implementations of the six hooks that each topology can override.
+write_files() { :; }     # Writes the files that the configuration refers to.
+wait_to_start() { :; }   # Blocks until the server can start.
+note() { :; }            # Saves the state that the node needs after a restart.
+settle() { :; }          # Performs one reconciliation step, and fails if more steps may be needed.
 is_ready() { me ping | grep -q PONG; }
-hand_over() { :; }       # gives the duty of this node to another one
+hand_over() { :; }       # Transfers this node's role to another node before shutdown.
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
-# on the standard input as the last argument: every user of the machine can read the arguments of a process.
+# ask NODE COMMAND...: sends a command and prints the reply, or nothing if the server doesn't reply within two seconds. To send a secret,
+# use 'ask NODE -x COMMAND...' and pass the last argument on standard input, because process arguments are visible to all users.
 ask() {
   asked=$1
   shift
@@ -67,11 +67,11 @@ cli() { timeout 2 redis-cli "$@"; }
 me() { ask 127.0.0.1 "$@"; }
 others() { for other in $nodes; do [ "$other" = "$node" ] || echo "$other"; done; }
 
-# A line of INFO, without its name.
+# Prints the value of an INFO field.
 field() { sed -n "s/^$1://p"; }
 
-# Azure Container Apps starts the new revision of an app beside the former one, which it ends only when the new one is ready, and both have
-# the same folder. It belongs to the revision that came last; the former one hands over, and waits should it be started again.
+# Azure Container Apps runs a new revision alongside the old one until the new one is ready, and both mount the same data directory. The
+# latest revision takes ownership of the directory. The old revision fails over and exits, and waits here if it is restarted.
 revision=${CONTAINER_APP_REVISION-}
 revisions=/data/revisions
 is_last_revision() { [ -z "$revision" ] || [ "$(tail -n 1 $revisions)" = "$revision" ]; }
@@ -79,13 +79,13 @@ take_folder() {
   [ -n "$revision" ] || return 0
   grep -qsx "$revision" $revisions || echo "$revision" >>$revisions
   until is_last_revision; do sleep 1; done
-  # Held until the server has ended.
+  # Hold the lock until the server exits.
   exec 9>/data/in-use
   flock 9
 }
 
-# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
-# one to those that do not know it yet. So all understand each other, and programs with either password.
+# Supports password rotation during a rolling update. An updated node also accepts the previous password until its next restart, and adds
+# the new password to nodes that don't have it yet. Nodes and apps can therefore authenticate with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -111,11 +111,11 @@ start() {
   # shellcheck disable=SC2086 # Each word is an argument.
   $server "$configuration" $arguments &
   server_id=$!
-  # A step each second while there is something to do, then a look every ten seconds.
+  # Reconcile the topology every second while there is work to do, and every 10 seconds otherwise.
   while tell_password; if settle; then rest; else sleep 1; fi; do is_last_revision || kill -TERM $$; done &
   loop_id=$!
   trap stop TERM INT
-  # A signal ends the waiting, not the server.
+  # A signal interrupts 'wait' without stopping the server, so keep waiting until the server exits.
   while kill -0 $server_id 2>/dev/null; do
     wait $server_id
     status=$?
@@ -124,13 +124,13 @@ start() {
   exit $status
 }
 
-# A container is ended by TERM. The hand-over gets 15 seconds.
+# Handles SIGTERM: allows 15 seconds for a graceful failover, and then stops the server.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null
   timeout 15 sh "$0" leave
   kill -TERM $server_id
-  # redis-server refuses to end while it writes its first append-only file after a synchronization.
+  # Keep sending SIGTERM, because redis-server won't exit while it writes its first AOF after a synchronization.
   while sleep 5 && kill -TERM $server_id 2>/dev/null; do :; done &
 }
 
@@ -149,7 +149,7 @@ run() {
 
 settings() {
   cat <<END
-# Written by the AppHost at the first start; the sentinel keeps its state here.
+# Generated by the AppHost on first start. The sentinel stores its state in this file.
 port 26379
 bind * -::*
 protected-mode no
@@ -163,17 +163,17 @@ sentinel announce-hostnames yes
 END
 }
 
-# A sentinel. Its file is what it knows of the others, and stays; settings are written anew at each start.
+# Functions for a sentinel. The state in sentinel.conf is preserved across restarts, and the settings are regenerated on every start.
 configuration=/data/sentinel.conf
 write_settings() {
   known=$(grep -sE '^sentinel (myid|current-epoch|monitor|config-epoch|leader-epoch|known-sentinel)' "$configuration")
-  # An identity that comes of the name: one that lost its file must not be one more for the others, which would count both for a majority.
+  # Derive the ID from the node name. Otherwise, a sentinel that lost its file would be counted twice when the others compute a majority.
   : "${known:=sentinel myid $(printf %s "$node" | sha1sum | cut -c 1-40)}"
   (umask 077 && { settings && echo "$known" && known_replicas; } >"$configuration")
 }
 
-# All servers but the master. A sentinel's own record of them is not taken over: one that was started before their names led anywhere has
-# noted the master among its own replicas, and no sentinel starts with that.
+# Lists every server except the master as a known replica. The sentinel's saved list isn't reused, because a sentinel that started before
+# the host names resolved may have recorded the master as a replica, and would then fail to start.
 known_replicas() {
   watched=$(echo "$known" | awk '$2 == "monitor" { print $4 }')
   [ -z "$watched" ] || for one in $servers; do [ "$one" = "$watched" ] || echo "sentinel known-replica $service $one $server_port"; done
@@ -183,7 +183,7 @@ is_told=
 settle() {
   if [ -z "$(me sentinel get-master-addr-by-name "$service")" ]; then
     master=$(find_master)
-    [ -n "$master" ] && say "watches $master" && me sentinel monitor "$service" "$master" "$server_port" "$quorum" >/dev/null || return 1
+    [ -n "$master" ] && say "monitoring $master" && me sentinel monitor "$service" "$master" "$server_port" "$quorum" >/dev/null || return 1
   fi
   [ -n "$is_told" ] || [ "$(tell_settings)" = OK ] && is_told=yes
 }
@@ -197,8 +197,8 @@ tell_settings() {
   fi
 }
 
-# The master that the other sentinels name; else the server that leads and has all replicas: a sentinel learns of replicas from their
-# master, and only now and then.
+# Prints the master that the other sentinels report or, failing that, the server that has all replicas connected. Waiting for all replicas
+# matters because a sentinel discovers replicas from the master only periodically.
 find_master() {
   for other in $(others); do ask "$other" sentinel get-master-addr-by-name "$service" | head -n 1; done |
     grep . | head -n 1 | grep . && return
