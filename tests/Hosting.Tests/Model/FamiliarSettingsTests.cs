@@ -30,7 +30,7 @@ public sealed class FamiliarSettingsTests : IDisposable
     {
         var builder = TestApplication.NewBuilder();
         builder.AddRedisRaft("group").WithPersistence();
-        Assert.StartsWith("group: WithPersistence means nothing to a Raft group", await RefusalAsync(builder), StringComparison.Ordinal);
+        Assert.StartsWith("group: WithPersistence doesn't apply to a Raft group", await RefusalAsync(builder), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -75,6 +75,6 @@ public sealed class RaftNodeChoiceTests
         Assert.All(
             ["raftnode:latest", "server='/app/RaftNode'", "/dev/tcp/", "me failover"],
             part => Assert.Contains(part, text, StringComparison.Ordinal));
-        Assert.DoesNotContain("left out", app.Log, StringComparison.Ordinal);
+        Assert.DoesNotMatch("is ignored|exclude|isn't published|No nodes are published|without TLS", app.Log);
     }
 }

@@ -19,7 +19,7 @@ public sealed class RaftMemberRunTests
 
         var added = await application.ExecuteAsync("cache", MemberCommands.AddNode);
 
-        Assert.Equal("cache-4 is a member of cache now, one of 4", added.Message);
+        Assert.Equal("cache-4 joined cache, which now has 4 nodes", added.Message);
         await application.WaitForRoleAsync("cache-4", "follower");
         await application.WaitForPropertyAsync(
             "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("4 of 4 up", StringComparison.Ordinal));
@@ -27,7 +27,7 @@ public sealed class RaftMemberRunTests
         await application.ExecuteAsync("cache-4", "transfer-leader-to-this");
         Assert.Equal("value", (await application.RunAsync("cache-4", "GET", "key")).AsString());
         var refused = await application.TryExecuteAsync("cache", MemberCommands.AddNode);
-        Assert.StartsWith("All nodes of cache are members: declare spare ones", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith("cache has no spare nodes. Declare some", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -46,7 +46,8 @@ public sealed class RaftMemberRunTests
             "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("2 of 2 up, leader ", StringComparison.Ordinal));
         await application.WaitUntilHealthyAsync("cache");
         Assert.DoesNotContain(Port(application, removed), (await application.ConnectionStringAsync("cache"))!, StringComparison.Ordinal);
-        Assert.Equal($"{removed} is no member of cache.", (await application.TryExecuteAsync(removed, MemberCommands.RemoveNode)).Message);
+        Assert.Equal(
+            $"{removed} isn't part of the Raft group cache.", (await application.TryExecuteAsync(removed, MemberCommands.RemoveNode)).Message);
 
         await application.ExecuteAsync("cache", MemberCommands.AddNode);
 
