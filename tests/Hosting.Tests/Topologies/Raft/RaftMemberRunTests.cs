@@ -47,7 +47,8 @@ public sealed class RaftMemberRunTests
         await application.WaitUntilHealthyAsync("cache");
         Assert.DoesNotContain(Port(application, removed), (await application.ConnectionStringAsync("cache"))!, StringComparison.Ordinal);
         Assert.Equal(
-            $"{removed} isn't part of the Raft group cache.", (await application.TryExecuteAsync(removed, MemberCommands.RemoveNode)).Message);
+            $"{removed} isn't part of the Raft group cache.",
+            (await application.TryExecuteAsync(removed, MemberCommands.RemoveNode)).Message);
 
         await application.ExecuteAsync("cache", MemberCommands.AddNode);
 
