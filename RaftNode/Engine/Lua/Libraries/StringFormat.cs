@@ -98,6 +98,13 @@ internal static class StringFormat
             'f' => PrintedNumber.Fixed(number, precision),
             _ => PrintedNumber.General(number, precision, item.IsAlternative),
         };
+
+        // The # flag forces a decimal point, even if no digits follow it.
+        if (item.IsAlternative && double.IsFinite(number) && !text.Contains('.'))
+        {
+            text = text.Contains('e') ? text.Replace("e", ".e") : text + ".";
+        }
+
         return char.IsUpper(item.Kind) ? text.ToUpperInvariant() : text;
     }
 

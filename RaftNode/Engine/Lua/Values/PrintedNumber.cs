@@ -62,6 +62,9 @@ internal static class PrintedNumber
         }
 
         var (digits, exponent) = DigitsOf(number, count);
+
+        // Rounding can add an integer digit, as when 9.9 becomes 10.
+        digits = digits.PadRight(Math.Max(0, exponent + 1), '0');
         var whole = exponent >= 0 ? digits[..(exponent + 1)] : "0";
         var fraction = exponent >= 0 ? digits[(exponent + 1)..] : new string('0', Math.Min(precision, -exponent - 1)) + digits;
         return Sign(number) + (precision == 0 ? whole : $"{whole}.{fraction.PadRight(precision, '0')[..precision]}");
