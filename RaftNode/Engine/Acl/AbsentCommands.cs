@@ -1,9 +1,12 @@
 namespace RaftNode.Acl;
 
 /// <summary>
-/// The commands and categories of Redis 8.8, Valkey 9.1, their bundled modules and Raft groups that this server may lack. Rules may name
-/// them, so that one ACL file works on all servers. Other unknown names are errors, since a misspelled rule would leave a command allowed.
+/// Lists the commands and ACL categories of Redis 8.8, Valkey 9.1, their bundled modules, and Raft mode that this server may not implement.
 /// </summary>
+/// <remarks>
+/// ACL rules can refer to these names, so the same ACL file works on every server. Any other unknown name is an error, because a misspelled
+/// rule could leave a command allowed.
+/// </remarks>
 internal static class AbsentCommands
 {
     public static readonly string[] Names =
@@ -11,11 +14,11 @@ internal static class AbsentCommands
         "asking", "client|import-source", "clusterscan", "commandlog", "hotkeys", "module", "restore-asking", "script|debug", "sentinel",
         "trimslots",
 
-        // Arrays
+        // Array commands
         "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset",
         "arnext", "arop", "arring", "arscan", "arseek", "arset",
 
-        // Vector sets
+        // Vector set commands
         "vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr", "vsim",
     ];
 
@@ -23,7 +26,7 @@ internal static class AbsentCommands
     [
         "cluster|", "commandlog|", "hotkeys|", "module|", "raft.", "sentinel|",
 
-        // Modules
+        // Module command prefixes
         "_ft.", "bf.", "cf.", "cms.", "ft.", "json.", "search.", "tdigest.", "timeseries.", "topk.", "ts.",
     ];
 
@@ -32,6 +35,8 @@ internal static class AbsentCommands
     public static bool Include(string name) =>
         Names.Contains(name) || Array.Exists(Families, family => name.StartsWith(family, StringComparison.Ordinal));
 
-    /// <summary>Whether a name, without <c>@</c>, is that of a category in which this server has no commands.</summary>
+    /// <summary>
+    /// Determines whether a name, without the <c>@</c> prefix, is a known ACL category for which this server has no commands.
+    /// </summary>
     public static bool IncludeCategory(string name) => Categories.Contains(name);
 }

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace RaftNode.Acl;
 
-/// <summary>Names and rules are any bytes. They are held as strings with one character a byte.</summary>
+/// <summary>
+/// Converts ACL user names and rules between bytes and strings. They can contain arbitrary bytes, so they are stored as Latin-1 strings
+/// with one character per byte.
+/// </summary>
 internal static class AclText
 {
     private static readonly char[] Blanks = [' ', '\t', '\r', '\n', '\v', '\f'];
@@ -11,11 +14,13 @@ internal static class AclText
 
     public static byte[] Encode(string text) => Encoding.Latin1.GetBytes(text);
 
-    /// <summary>Returns a text for the log, where its bytes are taken for UTF-8.</summary>
+    /// <summary>Reinterprets the bytes of an ACL string as UTF-8, for use in log messages.</summary>
     public static string Readable(string text) => Encoding.UTF8.GetString(Encode(text));
 
     public static string[] WordsOf(string text) => text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Whether a text stays one word in a line of a file.</summary>
+    /// <summary>
+    /// Determines whether the text is a single token in an ACL file, meaning that it is not empty and has no whitespace or null characters.
+    /// </summary>
     public static bool IsWord(string text) => text.Length > 0 && !text.Any(one => one == '\0' || Blanks.Contains(one));
 }

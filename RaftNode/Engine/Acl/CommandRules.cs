@@ -6,15 +6,15 @@ using RedisLib.Resp;
 namespace RaftNode.Acl;
 
 /// <summary>
-/// The commands that a selector allows: the last rule that covers a command decides. Rules are kept by name, so that stored rules hold for
-/// the commands of later versions too.
+/// Represents the command rules of an ACL selector. The last rule that matches a command determines whether it is allowed.
 /// </summary>
+/// <remarks>Rules are stored by name, so persisted rules also apply to commands added in later versions.</remarks>
 internal sealed class CommandRules
 {
     private readonly bool _allowsOthers;
     private readonly ImmutableList<CommandRule> _rules;
 
-    /// <summary>The verdicts so far, at most one for each row of the command table.</summary>
+    /// <summary>Caches the result of evaluating the rules, with at most one entry per command definition.</summary>
     private readonly Dictionary<Command, Verdict> _verdicts = new(ReferenceEqualityComparer.Instance);
 
     private CommandRules(bool allowsOthers, ImmutableList<CommandRule> rules) => (_allowsOthers, _rules) = (allowsOthers, rules);
@@ -27,7 +27,7 @@ internal sealed class CommandRules
 
     public bool NameAbsentCategory => _rules.Exists(static rule => rule.NamesAbsentCategory);
 
-    /// <summary>Adds a rule, and drops those that have no effect then.</summary>
+    /// <summary>Returns a copy with the specified rule appended and redundant rules removed.</summary>
     public CommandRules With(CommandRule rule) => new(
         _allowsOthers, [.. _rules.Where(one => !rule.Includes(one.Subject)).Append(rule).SkipWhile(one => one.Allows == _allowsOthers)]);
 

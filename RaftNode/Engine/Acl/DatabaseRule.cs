@@ -7,21 +7,24 @@ using RedisLib.Resp;
 
 namespace RaftNode.Acl;
 
-/// <summary>Valkey's rules <c>db=0,2</c> and <c>resetdbs</c>, which limit a selector to some databases.</summary>
+/// <summary>
+/// Represents Valkey's database ACL rules, such as <c>db=0,2</c> and <c>resetdbs</c>, which restrict a selector to specific databases.
+/// </summary>
 internal sealed class DatabaseRule(ImmutableSortedSet<int> numbers)
 {
     private const AclCategories OfKeys = AclCategories.Keyspace | AclCategories.Read | AclCategories.Write;
 
     public static DatabaseRule None { get; } = new([]);
 
-    /// <summary>Parses the comma-separated numbers after <c>db=</c>.</summary>
+    /// <summary>Parses the comma-separated database numbers that follow <c>db=</c>.</summary>
     /// <exception cref="RuleException">The list is malformed.</exception>
     public static DatabaseRule Parse(string list) => new([.. list.Split(',').Select(ParseNumber)]);
 
-    /// <summary>Returns the denial of a request that uses another database, or null.</summary>
-    /// <param name="command">The command of the request.</param>
-    /// <param name="request">The request.</param>
+    /// <summary>Checks whether a request accesses only permitted databases.</summary>
+    /// <param name="command">The command being run.</param>
+    /// <param name="request">The request to check.</param>
     /// <param name="selected">The database that is selected when the request runs.</param>
+    /// <returns>The denial, or <see langword="null"/> if the request is allowed.</returns>
     public Denial? Judge(Command command, in RespRequest request, int selected)
     {
         for (var position = 1; position < request.Count; position++)
@@ -56,7 +59,10 @@ internal sealed class DatabaseRule(ImmutableSortedSet<int> numbers)
         _ => false,
     };
 
-    /// <summary>WATCH and scripts have keys but none of the categories. KEYS, SCAN and FLUSHDB have a category but name no keys.</summary>
+    /// <summary>
+    /// Determines whether a command accesses the keyspace. Both checks are needed: WATCH and scripts take keys but have no keyspace
+    /// category, while KEYS, SCAN, and FLUSHDB have a category but take no keys.
+    /// </summary>
     private static bool UsesKeys(Command command) => (command.AllCategories & OfKeys) != AclCategories.None || command.Keys.HasKeys;
 
     private bool Allows(ReadOnlySpan<byte> argument) => Utf8Parser.TryParse(argument, out int number, out _) && numbers.Contains(number);

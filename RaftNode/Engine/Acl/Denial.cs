@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Acl;
 
-/// <summary>The kinds of rights, in the order in which a request is checked.</summary>
+/// <summary>Specifies the kinds of ACL permissions, in the order in which they are checked.</summary>
 internal enum Right
 {
     Database,
@@ -12,10 +12,10 @@ internal enum Right
     Channel,
 }
 
-/// <summary>The right that a request lacks, with Redis's words for it in each situation.</summary>
-/// <param name="Right">The kind of right.</param>
+/// <summary>Describes why an ACL check denied a request and provides the corresponding Redis error messages.</summary>
+/// <param name="Right">The kind of permission that is missing.</param>
 /// <param name="Command">The denied command.</param>
-/// <param name="Position">The position of the key, channel or database number in the request, or 0 for the command itself.</param>
+/// <param name="Position">The argument index of the denied key, channel, or database number, or 0 for the command itself.</param>
 internal readonly record struct Denial(Right Right, Command Command, int Position = 0)
 {
     public string Reason => Right switch
@@ -51,10 +51,10 @@ internal readonly record struct Denial(Right Right, Command Command, int Positio
         _ => "publish to the channel mentioned in the command",
     };
 
-    /// <summary>Returns the name of the command, key or channel, or the database number that the request names.</summary>
+    /// <summary>Returns the command name, key, channel, or database number to which access was denied.</summary>
     public ReadOnlySpan<byte> ObjectIn(in RespRequest request) =>
         Right == Right.Command || Position == 0 ? AclText.Encode(Command.Name) : request[Position];
 
-    /// <summary>Whether the request got further before this denial than before another one.</summary>
+    /// <summary>Determines whether this denial occurred at a later stage of the permission check than another denial.</summary>
     public bool IsLaterThan(Denial other) => Right != other.Right ? Right > other.Right : Position > other.Position;
 }

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Acl;
 
-/// <summary>A rule such as <c>~app:*</c> or <c>%R~shared:*</c>.</summary>
+/// <summary>Represents an ACL key pattern, such as <c>~app:*</c> or <c>%R~shared:*</c>.</summary>
 internal sealed record KeyPattern(byte[] Glob, bool Reads, bool Writes)
 {
     private const KeyUse Writing = KeyUse.Insert | KeyUse.Update | KeyUse.Delete;
@@ -11,6 +11,9 @@ internal sealed record KeyPattern(byte[] Glob, bool Reads, bool Writes)
 
     public bool Grants(KeyUse use) => (Reads || (use & KeyUse.Access) == KeyUse.Usual) && (Writes || (use & Writing) == KeyUse.Usual);
 
-    /// <summary>Never returns <c>~*</c>, after which no other pattern could be read back.</summary>
+    /// <summary>
+    /// Formats the pattern as an ACL rule. A read-write <c>*</c> pattern is written as <c>%RW~*</c>, because the parser rejects any pattern
+    /// that follows <c>~*</c>.
+    /// </summary>
     public override string ToString() => (!Writes ? "%R~" : !Reads ? "%W~" : MatchesAll ? "%RW~" : "~") + AclText.Decode(Glob);
 }

@@ -4,16 +4,16 @@ using System.Security.Cryptography;
 
 namespace RaftNode.Acl;
 
-/// <summary>The passwords of a user.</summary>
-/// <param name="AreWaived">Whether any password is accepted: <c>nopass</c>.</param>
-/// <param name="Hashes">The SHA-256 of each password, in lower-case hexadecimal digits.</param>
+/// <summary>Represents the passwords of an ACL user.</summary>
+/// <param name="AreWaived">Whether any password is accepted (<c>nopass</c>).</param>
+/// <param name="Hashes">The SHA-256 hash of each password, in lowercase hexadecimal.</param>
 internal sealed record Passwords(bool AreWaived, ImmutableList<string> Hashes)
 {
     public static Passwords None { get; } = new(AreWaived: false, []);
 
     public static Passwords Waived { get; } = new(AreWaived: true, []);
 
-    /// <summary>Returns the passwords that a value of <c>requirepass</c> stands for.</summary>
+    /// <summary>Returns the passwords that correspond to a <c>requirepass</c> value. An empty value means <c>nopass</c>.</summary>
     public static Passwords Required(ReadOnlySpan<byte> password) => password.IsEmpty ? Waived : None.With(HashOf(password));
 
     public static string HashOf(ReadOnlySpan<byte> password) => Convert.ToHexStringLower(SHA256.HashData(password));

@@ -1,8 +1,10 @@
 namespace RaftNode.Acl;
 
-/// <summary>A rule or a line is invalid. The message has no password.</summary>
-/// <param name="message">The reason, in Redis's words.</param>
-/// <param name="rule">The rule at fault, or null. It may be a password, so it is shown only to the client that sent it.</param>
+/// <summary>Thrown when an ACL rule or line is invalid. The message doesn't contain passwords.</summary>
+/// <param name="message">The error message, using Redis's wording where it exists.</param>
+/// <param name="rule">
+/// The invalid rule, or <see langword="null"/>. The rule may contain a password, so it is shown only to the client that sent it.
+/// </param>
 internal sealed class RuleException(string message, string? rule = null) : Exception(message)
 {
     public const string Syntax = "Syntax error";
@@ -10,6 +12,6 @@ internal sealed class RuleException(string message, string? rule = null) : Excep
 
     public string? Rule { get; } = rule;
 
-    /// <summary>The reason for a log. It quotes only rules that name a command or a category.</summary>
+    /// <summary>Gets a message that is safe to log. The rule is included only if it refers to an unknown command or category.</summary>
     public string SafeMessage => Message == UnknownName ? $"Error in applying operation '{Rule}': {Message}" : Message;
 }

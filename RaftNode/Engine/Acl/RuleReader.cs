@@ -2,9 +2,9 @@ using RaftNode.Commands;
 
 namespace RaftNode.Acl;
 
-/// <summary>Applies rules to users, from left to right. An invalid rule throws a <see cref="RuleException"/>.</summary>
-/// <param name="commands">The commands that rules may name; null accepts any name.</param>
-/// <param name="grantsChannels">Whether new users and selectors have all channels: <c>acl-pubsub-default</c>.</param>
+/// <summary>Parses ACL rules and applies them to users from left to right. An invalid rule causes a <see cref="RuleException"/>.</summary>
+/// <param name="commands">The commands that rules can refer to, or <see langword="null"/> to accept any command name.</param>
+/// <param name="grantsChannels">Whether new users and selectors can access all channels (<c>acl-pubsub-default</c>).</param>
 internal sealed class RuleReader(CommandTable? commands, bool grantsChannels)
 {
     public const string Unmatched = "Unmatched parenthesis in acl selector";
@@ -14,15 +14,15 @@ internal sealed class RuleReader(CommandTable? commands, bool grantsChannels)
     private readonly SelectorReader _selectors = new(commands);
     private readonly Selector _empty = new() { HasAllChannels = grantsChannels };
 
-    /// <summary>Reads rules whose commands were checked before, or will be.</summary>
+    /// <summary>Gets a parser that accepts any command name. Use it for rules whose command names are validated elsewhere.</summary>
     public static RuleReader Lenient { get; } = new(commands: null, grantsChannels: false);
 
-    /// <summary>Returns a disabled user without rights.</summary>
+    /// <summary>Creates a disabled user with no permissions.</summary>
     public User Create(string name) => AclText.IsWord(name)
         ? new User(name, [_empty])
         : throw new RuleException(name.Length == 0 ? "Usernames can't be empty" : "Usernames can't contain spaces or null characters");
 
-    /// <summary>Reads a name and the rules after it.</summary>
+    /// <summary>Parses a user name followed by its ACL rules.</summary>
     public User Read(IReadOnlyList<string> words) => Apply(Create(words.Count > 0 ? words[0] : ""), [.. words.Skip(1)]);
 
     public User Apply(User user, string[] words)
@@ -42,7 +42,7 @@ internal sealed class RuleReader(CommandTable? commands, bool grantsChannels)
         return user;
     }
 
-    /// <summary>Joins the words of each selector to one rule.</summary>
+    /// <summary>Groups tokens into rules, joining the tokens of each parenthesized selector into a single rule.</summary>
     private static List<string> RulesOf(string[] words)
     {
         var rules = new List<string>();
@@ -74,7 +74,10 @@ internal sealed class RuleReader(CommandTable? commands, bool grantsChannels)
 
     private static string HashIn(string rule) => rule[0] is '>' or '<' ? Passwords.HashOf(AclText.Encode(rule[1..])) : rule[1..];
 
-    /// <summary>A rule that ends with a parenthesis would end the selector when the user's line is read back.</summary>
+    /// <summary>
+    /// Parses the rules of a selector. A rule that ends with a closing parenthesis is rejected, because it would end the selector early
+    /// when the saved user is parsed again.
+    /// </summary>
     private Selector SelectorOf(string[] rules) => Array.Exists(rules, rule => rule.EndsWith(')'))
         ? throw new RuleException($"{RuleException.Syntax}: write [)] for a parenthesis at the end of a pattern in a selector")
         : rules.Aggregate(_empty, _selectors.Apply);

@@ -5,7 +5,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Acl;
 
-/// <summary>A set of commands, keys, channels and databases. One selector has to allow a whole request.</summary>
+/// <summary>
+/// Represents an ACL selector, which is a set of command, key, channel, and database permissions. A request is allowed only if a single
+/// selector permits all of it.
+/// </summary>
 internal sealed record Selector
 {
     public CommandRules Commands { get; init; } = CommandRules.None;
@@ -18,7 +21,7 @@ internal sealed record Selector
 
     public ImmutableArray<byte[]> Channels { get; init; } = [];
 
-    /// <summary>The allowed databases, or null for all.</summary>
+    /// <summary>Gets the allowed databases, or <see langword="null"/> if all databases are allowed.</summary>
     public DatabaseRule? Databases { get; init; }
 
     public bool IsUnrestricted => Commands.AllowAll && HasAllKeys && HasAllChannels && Databases is null;
@@ -29,7 +32,9 @@ internal sealed record Selector
 
     public string ChannelRules => HasAllChannels ? "&*" : string.Join(' ', Channels.Select(channel => $"&{AclText.Decode(channel)}"));
 
-    /// <summary>Returns the first right that a request with these keys lacks in the selected database, or null.</summary>
+    /// <summary>
+    /// Checks a request against this selector. Returns the first denial, or <see langword="null"/> if the request is allowed.
+    /// </summary>
     public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys, int database)
     {
         if (Databases?.Judge(command, request, database) is { } denial)
@@ -74,7 +79,9 @@ internal sealed record Selector
         return HasAllKeys;
     }
 
-    /// <summary>A pattern of PSUBSCRIBE has to be the very pattern of a rule.</summary>
+    /// <summary>
+    /// Determines whether a channel can be accessed. A PSUBSCRIBE pattern must be identical to one of the allowed patterns.
+    /// </summary>
     public bool AllowsChannel(ReadOnlySpan<byte> channel, bool isPattern)
     {
         foreach (var pattern in Channels)

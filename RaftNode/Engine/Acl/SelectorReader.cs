@@ -3,8 +3,8 @@ using RaftNode.Commands.Introspection;
 
 namespace RaftNode.Acl;
 
-/// <summary>Applies the rules about commands, keys, channels and databases.</summary>
-/// <param name="commands">The commands that rules may name; null accepts any name.</param>
+/// <summary>Parses command, key, channel, and database ACL rules and applies them to a selector.</summary>
+/// <param name="commands">The commands that rules can refer to, or <see langword="null"/> to accept any command name.</param>
 internal sealed class SelectorReader(CommandTable? commands)
 {
     public Selector Apply(Selector selector, string rule) => Lowered(rule) switch
@@ -25,7 +25,7 @@ internal sealed class SelectorReader(CommandTable? commands)
         _ => throw new RuleException(RuleException.Syntax),
     };
 
-    /// <summary>Lowers only ASCII letters, since other characters stand for bytes.</summary>
+    /// <summary>Converts ASCII letters to lowercase. Other characters represent raw bytes and are left unchanged.</summary>
     private static string Lowered(string rule) => new([.. rule.Select(one => char.IsAscii(one) ? char.ToLowerInvariant(one) : one)]);
 
     private static RuleException Superfluous(string kind, string list) => new(

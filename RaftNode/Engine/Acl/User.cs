@@ -4,14 +4,14 @@ using RedisLib.Resp;
 
 namespace RaftNode.Acl;
 
-/// <summary>An ACL user. A change makes a new one.</summary>
-/// <param name="Name">The name, as <see cref="AclText"/>.</param>
-/// <param name="Selectors">The user's own rules, then those in parentheses.</param>
+/// <summary>Represents an immutable ACL user.</summary>
+/// <param name="Name">The user name, encoded as described in <see cref="AclText"/>.</param>
+/// <param name="Selectors">The user's root permissions, followed by any additional selectors.</param>
 internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
 {
     public const string DefaultName = "default";
 
-    /// <summary>The default user of a server without settings.</summary>
+    /// <summary>Gets the default user of an unconfigured server, which has all permissions and requires no password.</summary>
     public static User Open { get; } =
         new(DefaultName, [new Selector { Commands = CommandRules.All, HasAllKeys = true, HasAllChannels = true }])
         {
@@ -22,18 +22,23 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
 
     public Passwords Passwords { get; init; } = Passwords.None;
 
-    /// <summary><c>sanitize-payload</c>, <c>skip-sanitize-payload</c> or empty. It is only shown: RESTORE checks every payload.</summary>
+    /// <summary>
+    /// Gets the payload sanitization flag: <c>sanitize-payload</c>, <c>skip-sanitize-payload</c>, or empty. The flag is for display only,
+    /// because RESTORE validates every payload.
+    /// </summary>
     public string Sanitizing { get; init; } = "";
 
     public bool IsUnrestricted => Selectors.Any(static selector => selector.IsUnrestricted);
 
-    /// <summary>Whether it has a rule that nodes of peer protocol 3 can't parse.</summary>
+    /// <summary>Gets a value indicating whether the user has a rule that nodes running peer protocol version 3 can't parse.</summary>
     public bool NeedsUpgradedGroup =>
         Selectors.Any(static selector => selector.Databases is not null || selector.Commands.NameAbsentCategory);
 
     public string[] Flags => AclText.WordsOf($"{(IsEnabled ? "on" : "off")} {(Passwords.AreWaived ? "nopass" : "")} {Sanitizing}");
 
-    /// <summary>The line of ACL LIST and of files, from which <see cref="RuleReader"/> makes the same user.</summary>
+    /// <summary>
+    /// Gets the user's definition in the format of ACL LIST and ACL files. <see cref="RuleReader"/> can recreate the user from it.
+    /// </summary>
     public string Line => string.Join(' ', (string[])
     [
         "user", Name, .. Flags, .. Passwords.Hashes.Select(hash => $"#{hash}"),
@@ -42,11 +47,14 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
 
     public bool Accepts(ReadOnlySpan<byte> password) => Passwords.Accept(password) && IsEnabled;
 
-    /// <summary>Returns the right that a request lacks in the selector that comes closest, or null.</summary>
-    /// <param name="command">The command of the request.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="keys">A buffer for the keys.</param>
+    /// <summary>Checks whether the user has permission to run a request.</summary>
+    /// <param name="command">The command being run.</param>
+    /// <param name="request">The request to check.</param>
+    /// <param name="keys">A reusable buffer for the request's key positions.</param>
     /// <param name="database">The database that is selected when the request runs.</param>
+    /// <returns>
+    /// <see langword="null"/> if the request is allowed; otherwise, the denial from the selector that came closest to allowing it.
+    /// </returns>
     public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys, int database)
     {
         if ((command.Flags & (CommandFlags.NoAuthentication | CommandFlags.AnyUser)) != CommandFlags.None)
@@ -69,7 +77,7 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
         return closest;
     }
 
-    /// <summary>Whether a selector that allows a request may also read keys that the request does not name.</summary>
+    /// <summary>Determines whether any selector both allows the request and grants read access to all keys.</summary>
     public bool MayReadAllKeys(Command command, RespRequest request, int database)
     {
         var keys = new List<KeyPosition>();
@@ -97,7 +105,7 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
         keys.Clear();
         if (!command.Accepts(request.Count) || !command.Keys.TryFind(request, keys))
         {
-            // The command refuses a wrong number of keys itself, before it touches any.
+            // Skip the key checks. The command rejects an invalid key count itself before it accesses any key.
             keys.Clear();
         }
     }

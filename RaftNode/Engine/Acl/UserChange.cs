@@ -1,17 +1,22 @@
 namespace RaftNode.Acl;
 
-/// <summary>The outcome of a change of a user, as a group stores it. It has hashes and no passwords.</summary>
-/// <param name="Name">The name of the user.</param>
-/// <param name="User">The user from now on; null if it is deleted.</param>
-/// <param name="KeepsPasswords">Whether each member keeps the passwords of its own settings.</param>
+/// <summary>
+/// Represents the result of modifying or deleting an ACL user, as stored by the Raft group. It contains password hashes but no plaintext
+/// passwords.
+/// </summary>
+/// <param name="Name">The user name.</param>
+/// <param name="User">The updated user, or <see langword="null"/> if the user was deleted.</param>
+/// <param name="KeepsPasswords">Whether each node keeps the passwords from its own configuration.</param>
 internal sealed record UserChange(string Name, User? User, bool KeepsPasswords = false)
 {
-    /// <summary>The stored form: <c>user name rules</c>, <c>rights user name rules</c> or <c>deleted name</c>.</summary>
+    /// <summary>
+    /// Gets the serialized form of the change: <c>user name rules</c>, <c>rights user name rules</c>, or <c>deleted name</c>.
+    /// </summary>
     public string Line { get; } = User is null ? $"deleted {Name}"
         : KeepsPasswords ? $"rights {(User with { Passwords = Passwords.None }).Line}"
         : User.Line;
 
-    /// <summary>Reads the stored form.</summary>
+    /// <summary>Parses a serialized user change.</summary>
     /// <exception cref="RuleException">The line is malformed.</exception>
     public static UserChange Parse(string line) => AclText.WordsOf(line) switch
     {
@@ -21,6 +26,6 @@ internal sealed record UserChange(string Name, User? User, bool KeepsPasswords =
         _ => throw new RuleException("A stored user is malformed"),
     };
 
-    /// <summary>Returns the user that counts on a member with this configured one.</summary>
+    /// <summary>Returns the effective user after applying this change to the user from the node's local configuration.</summary>
     public User? Over(User? configured) => KeepsPasswords ? User! with { Passwords = configured?.Passwords ?? Passwords.None } : User;
 }

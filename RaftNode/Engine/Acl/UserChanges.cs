@@ -2,30 +2,32 @@ using System.Collections.Immutable;
 
 namespace RaftNode.Acl;
 
-/// <summary>The latest change of each user in a group.</summary>
+/// <summary>Holds the most recent change to each ACL user in a Raft group.</summary>
 internal sealed class UserChanges
 {
-    /// <summary>The first line of the stored form, with its version.</summary>
+    /// <summary>The first line of the serialized form, which includes the format version.</summary>
     private const string Header = "raftnode-users 1";
 
     private readonly ImmutableSortedDictionary<string, UserChange> _changes;
 
     private UserChanges(ImmutableSortedDictionary<string, UserChange> changes, long length) => (_changes, Length) = (changes, length);
 
-    /// <summary>The state of a group whose log has never had a user.</summary>
+    /// <summary>Gets the initial state, for a Raft group whose log has never contained an ACL user change.</summary>
     public static UserChanges None { get; } =
         new(ImmutableSortedDictionary.Create<string, UserChange>(StringComparer.Ordinal), Header.Length);
 
-    /// <summary>The length of the header and all lines, which is known without building <see cref="Text"/>.</summary>
+    /// <summary>Gets the combined length of the header and all lines, without having to build <see cref="Text"/>.</summary>
     public long Length { get; }
 
     public IEnumerable<string> Names => _changes.Keys;
 
-    /// <summary>The stored form: the header and a line for each change, or nothing for <see cref="None"/>.</summary>
+    /// <summary>
+    /// Gets the serialized form, which is the header followed by one line per change. The text is empty for <see cref="None"/>.
+    /// </summary>
     public string Text => field ??= this == None ? "" : string.Join('\n', _changes.Values.Select(change => change.Line).Prepend(Header));
 
-    /// <summary>Reads the stored form.</summary>
-    /// <exception cref="RuleException">The text is malformed, or of a later version.</exception>
+    /// <summary>Parses serialized user changes.</summary>
+    /// <exception cref="RuleException">The text is malformed or uses a newer format version.</exception>
     public static UserChanges Parse(string text) => text.Split('\n') switch
     {
         [""] => None,

@@ -3,14 +3,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RaftNode.Network;
 
-/// <summary>The names in a verified certificate that can stand for a user.</summary>
-/// <param name="CommonName">The subject's CN, or null.</param>
-/// <param name="Uris">The URIs among its alternative names.</param>
+/// <summary>Contains the names from a verified certificate that can be mapped to an ACL user.</summary>
+/// <param name="CommonName">The subject's common name (CN), or <see langword="null"/> if it has none.</param>
+/// <param name="Uris">The URIs in the subject alternative name extension.</param>
 internal sealed record CertificateNames(string? CommonName, IReadOnlyList<string> Uris)
 {
     private const string CommonNameOid = "2.5.4.3";
 
-    /// <summary>The tag of a URI among alternative names: RFC 5280, 4.2.1.6.</summary>
+    /// <summary>The ASN.1 tag of a URI in the subject alternative name extension (RFC 5280, section 4.2.1.6).</summary>
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
     public static CertificateNames Of(X509Certificate2 certificate) => new(

@@ -1,6 +1,8 @@
 namespace RaftNode.Network;
 
-/// <summary>Why an attempt to connect has failed.</summary>
-/// <param name="Message">In the system's words.</param>
-/// <param name="IsRefused">Whether the machine answers but the port has no listener, which means that the process has ended.</param>
+/// <summary>Describes why a connection attempt failed.</summary>
+/// <param name="Message">The error message.</param>
+/// <param name="IsRefused">
+/// Whether the connection was refused. This means that the host is reachable but the process is no longer listening on the port.
+/// </param>
 internal sealed record ConnectProblem(string Message, bool IsRefused);

@@ -1,20 +1,20 @@
 namespace RaftNode.Network;
 
-/// <summary>The outcomes of an attempt to accept a connection.</summary>
+/// <summary>Specifies the result of an attempt to accept a connection.</summary>
 internal enum AcceptOutcome
 {
     Accepted,
 
-    /// <summary>There is none, or none any more.</summary>
+    /// <summary>No connection is pending, or the client disconnected before it was accepted.</summary>
     Nothing,
 
-    /// <summary>The process or the machine has no descriptor or memory left for it.</summary>
+    /// <summary>Accept failed because the process or system is out of file descriptors or memory.</summary>
     Exhausted,
 }
 
-/// <summary>Accepts the connections that come in, by TCP or a Unix socket.</summary>
+/// <summary>Accepts incoming TCP or Unix domain socket connections.</summary>
 internal interface IListener : IPollable
 {
-    /// <summary>Accepts a connection that waits; small replies go out on it at once.</summary>
+    /// <summary>Accepts a pending connection without blocking. TCP connections have Nagle's algorithm disabled.</summary>
     AcceptOutcome TryAccept(out INetworkSocket? socket);
 }

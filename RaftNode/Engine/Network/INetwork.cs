@@ -5,23 +5,26 @@ using RaftNode.Network.Portable;
 
 namespace RaftNode.Network;
 
-/// <summary>Gives the reactor its sockets, and the means to wait for them.</summary>
+/// <summary>Creates the sockets and pollers used by the event loop.</summary>
 internal interface INetwork
 {
-    /// <summary>The fastest way that this system has.</summary>
+    /// <summary>Gets the fastest implementation available on the current platform.</summary>
     static INetwork OfThisSystem => Platform.UsesLinuxCalls ? new LinuxNetwork() : new PortableNetwork();
 
     IPoller CreatePoller();
 
-    /// <summary>Takes over a socket that listens.</summary>
-    /// <param name="socket">The socket.</param>
-    /// <param name="path">The path of a Unix socket, or null.</param>
+    /// <summary>Creates a listener that takes ownership of a listening socket.</summary>
+    /// <param name="socket">The listening socket.</param>
+    /// <param name="path">The path of the Unix domain socket, or <see langword="null"/> for TCP.</param>
     IListener Accepting(Socket socket, string? path);
 
     /// <summary>
-    /// Begins to connect. The socket is ready for writing once that is over, and <see cref="INetworkSocket.ConnectProblem"/> says how.
+    /// Starts a non-blocking connect. The socket becomes writable when the attempt completes, and
+    /// <see cref="INetworkSocket.ConnectProblem"/> then reports any error.
     /// </summary>
-    /// <param name="endpoint">The address and the port.</param>
-    /// <exception cref="IOException">The address has no route, or no descriptor is left.</exception>
+    /// <param name="endpoint">The address and port to connect to.</param>
+    /// <exception cref="IOException">
+    /// The attempt failed immediately, for example because there is no route to the address or no file descriptor is available.
+    /// </exception>
     INetworkSocket Connecting(IPEndPoint endpoint);
 }

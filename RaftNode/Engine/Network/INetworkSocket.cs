@@ -1,51 +1,57 @@
 namespace RaftNode.Network;
 
-/// <summary>A connection whose calls never wait.</summary>
+/// <summary>Represents a non-blocking network connection.</summary>
 internal interface INetworkSocket : IPollable
 {
-    /// <summary>The address of a client that disconnected before its address was read.</summary>
+    /// <summary>The placeholder address for a client that disconnected before its address could be read.</summary>
     const string Gone = "?:0";
 
-    /// <summary>Probes that stay unanswered until a connection counts as broken.</summary>
+    /// <summary>The number of unacknowledged TCP keepalive probes after which a connection is considered dead.</summary>
     const int KeepAliveProbes = 3;
 
     /// <summary>
-    /// The address of the client: <c>127.0.0.1:50000</c>, <c>[::1]:50000</c>, or the path of the Unix socket and <c>:0</c>.
+    /// Gets the remote address, such as <c>127.0.0.1:50000</c> or <c>[::1]:50000</c>. For a Unix domain socket, this is the path followed
+    /// by <c>:0</c>.
     /// </summary>
     string RemoteAddress { get; }
 
-    /// <summary>The address that the client is connected to, in the same form.</summary>
+    /// <summary>Gets the local address, in the same format as <see cref="RemoteAddress"/>.</summary>
     string LocalAddress { get; }
 
-    /// <summary>Whether it came by a Unix socket.</summary>
+    /// <summary>Gets a value indicating whether the connection uses a Unix domain socket.</summary>
     bool IsUnix { get; }
 
-    /// <summary>Whether the client is on this machine.</summary>
+    /// <summary>Gets a value indicating whether the peer is connected over a loopback address or a Unix domain socket.</summary>
     bool IsLoopback { get; }
 
-    /// <summary>Whether the connection uses TLS.</summary>
+    /// <summary>Gets a value indicating whether the connection uses TLS.</summary>
     bool IsEncrypted => false;
 
-    /// <summary>The reason why TLS has ended the connection, or null.</summary>
+    /// <summary>Gets the TLS error that closed the connection, or <see langword="null"/> if there is none.</summary>
     string? TlsProblem => null;
 
-    /// <summary>The names of the other end's verified certificate, or null. Each call parses the certificate.</summary>
+    /// <summary>
+    /// Gets the names in the peer's verified certificate, or <see langword="null"/> if there is none. The certificate is parsed on every
+    /// access.
+    /// </summary>
     CertificateNames? PeerNames => null;
 
-    /// <summary>Turns on keep-alive probes after the given seconds of silence.</summary>
+    /// <summary>Enables TCP keepalive probes after the connection has been idle for the specified number of seconds.</summary>
     void KeepAlive(int seconds);
 
-    /// <summary>Limits the unsent bytes in the kernel, roughly, so that urgent data does not queue behind much other data.</summary>
+    /// <summary>
+    /// Sets an approximate limit on the unsent bytes buffered in the kernel, so that urgent messages aren't queued behind bulk data.
+    /// </summary>
     void LimitUnsent(int bytes);
 
-    /// <summary>Why the attempt to connect has failed, once it is over; null when it has not.</summary>
+    /// <summary>Returns the error from a completed connection attempt, or <see langword="null"/> if the attempt succeeded.</summary>
     ConnectProblem? ConnectProblem();
 
-    /// <summary>Receives the available bytes.</summary>
-    /// <returns>The number of bytes; 0 at the end of the stream or when the connection is broken; -1 when there is nothing yet.</returns>
+    /// <summary>Receives the available data without blocking.</summary>
+    /// <returns>The number of bytes received, 0 if the connection is closed or broken, or -1 if no data is available yet.</returns>
     int Receive(Span<byte> target);
 
-    /// <summary>Sends as many bytes as fit.</summary>
-    /// <returns>The number of bytes, 0 when there is no room now; -1 when the connection is broken.</returns>
+    /// <summary>Sends as much data as possible without blocking.</summary>
+    /// <returns>The number of bytes sent, 0 if the send buffer is full, or -1 if the connection is broken.</returns>
     int Send(ReadOnlySpan<byte> bytes);
 }

@@ -1,47 +1,48 @@
 namespace RaftNode.Network;
 
-/// <summary>The operations that a socket is ready for.</summary>
+/// <summary>Specifies the I/O operations that a socket is ready for.</summary>
 [Flags]
 internal enum Readiness
 {
     None = 0,
 
-    /// <summary>There are bytes, or the end, or a connection to accept.</summary>
+    /// <summary>The socket has data to read, has been closed by the peer, or has a connection to accept.</summary>
     Read = 1,
 
-    /// <summary>There is room for bytes.</summary>
+    /// <summary>The socket has space in its send buffer.</summary>
     Write = 2,
 }
 
-/// <summary>Waits for many sockets at once. One thread uses it; <see cref="Wake"/> is for any.</summary>
+/// <summary>Waits for I/O readiness on multiple sockets. Only <see cref="Wake"/> is thread-safe.</summary>
 internal interface IPoller : IDisposable
 {
-    /// <summary>Watches a socket from now on.</summary>
-    /// <param name="socket">A socket that does not block.</param>
-    /// <param name="token">The number that <see cref="Wait"/> answers for the socket, above 0.</param>
+    /// <summary>Registers a socket and starts monitoring it for reads.</summary>
+    /// <param name="socket">A non-blocking socket.</param>
+    /// <param name="token">A positive number that identifies the socket in the results of <see cref="Wait"/>.</param>
     void Add(IPollable socket, int token);
 
     /// <summary>
-    /// Watches a socket for bytes, for room, for both or for neither. Only epoll reports a broken connection in the last case.
+    /// Sets the events to monitor for a socket: read, write, both, or neither. If neither is monitored, only the epoll implementation
+    /// reports a broken connection.
     /// </summary>
     void Watch(IPollable socket, int token, Readiness readiness);
 
-    /// <summary>Forgets a socket, which is not closed yet.</summary>
+    /// <summary>Unregisters a socket. Call this method before closing the socket.</summary>
     void Remove(IPollable socket, int token);
 
-    /// <summary>Waits for a ready socket, a call of <see cref="Wake"/>, or the timeout.</summary>
-    /// <param name="ready">Receives token and readiness of each ready socket.</param>
-    /// <param name="milliseconds">The longest wait; 0 only looks.</param>
-    /// <returns>The number of sockets that are ready.</returns>
+    /// <summary>Blocks until a socket is ready, <see cref="Wake"/> is called, or the timeout elapses.</summary>
+    /// <param name="ready">Receives the token and readiness of each ready socket.</param>
+    /// <param name="milliseconds">The timeout, or 0 to poll without blocking.</param>
+    /// <returns>The number of ready sockets.</returns>
     int Wait(Span<(int Token, Readiness Readiness)> ready, int milliseconds);
 
-    /// <summary>Ends the wait of the thread that waits, or its next one.</summary>
+    /// <summary>Interrupts the current call to <see cref="Wait"/>, or the next call if none is in progress.</summary>
     void Wake();
 }
 
-/// <summary>A socket that a poller can watch.</summary>
+/// <summary>Represents a socket that can be registered with a poller.</summary>
 internal interface IPollable : IDisposable
 {
-    /// <summary>The descriptor, where the system has them.</summary>
+    /// <summary>Gets the socket's file descriptor, on platforms that use file descriptors.</summary>
     int Descriptor { get; }
 }

@@ -3,24 +3,24 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network;
 
-/// <summary>Makes sockets that listen.</summary>
+/// <summary>Creates listening sockets.</summary>
 internal static class ListeningSocket
 {
-    /// <summary>Listens on a port.</summary>
-    /// <param name="endpoint">The address and the port.</param>
-    /// <param name="backlog">Connections that the system keeps until they are accepted.</param>
-    /// <exception cref="SocketException">The port is in use, or the address is not this machine's.</exception>
+    /// <summary>Creates a socket that listens on a TCP endpoint.</summary>
+    /// <param name="endpoint">The address and port to listen on.</param>
+    /// <param name="backlog">The maximum length of the pending connections queue.</param>
+    /// <exception cref="SocketException">The port is in use, or the address is not local.</exception>
     public static Socket OfTcp(IPEndPoint endpoint, int backlog)
     {
-        // The runtime allows an address that was in use a moment ago by itself; its option ReuseAddress would share the port as well.
+        // .NET already allows binding to a recently used address. Setting ReuseAddress would also let other sockets share the port.
         return Bound(new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp), endpoint, backlog);
     }
 
-    /// <summary>Listens on a Unix socket.</summary>
-    /// <param name="path">A socket that was left there is replaced.</param>
-    /// <param name="mode">The permissions of the file, or null for those of the process.</param>
-    /// <param name="backlog">Connections that the system keeps until they are accepted.</param>
-    /// <exception cref="SocketException">The file cannot be made.</exception>
+    /// <summary>Creates a socket that listens on a Unix domain socket path.</summary>
+    /// <param name="path">The path of the socket file. An existing file is replaced.</param>
+    /// <param name="mode">The permissions of the socket file, or <see langword="null"/> to use the process default.</param>
+    /// <param name="backlog">The maximum length of the pending connections queue.</param>
+    /// <exception cref="SocketException">The socket file can't be created.</exception>
     public static Socket OfUnix(string path, UnixFileMode? mode, int backlog)
     {
         File.Delete(path);

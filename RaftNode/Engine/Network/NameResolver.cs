@@ -4,15 +4,18 @@ using System.Net.Sockets;
 namespace RaftNode.Network;
 
 /// <summary>Resolves host names without blocking the event loop.</summary>
-/// <param name="wake">Ends the wait of the event loop; called by other threads.</param>
+/// <param name="wake">A callback that wakes the event loop. It is invoked from other threads.</param>
 internal sealed class NameResolver(Action wake) : IDisposable
 {
     private readonly Lock _lock = new();
     private bool _isDisposed;
     private uint _attempts;
 
-    /// <summary>Asks for the addresses of a host.</summary>
-    /// <returns>The addresses: at once when the host is an address itself; else the event loop is woken once they are there.</returns>
+    /// <summary>Starts resolving a host name to its IP addresses.</summary>
+    /// <returns>
+    /// A task for the addresses. If the host is an IP address, the task is already complete. Otherwise, the event loop is woken when it
+    /// completes.
+    /// </returns>
     public Task<IPAddress[]> Resolve(string host)
     {
         if (IPAddress.TryParse(host, out var address))
@@ -25,13 +28,15 @@ internal sealed class NameResolver(Action wake) : IDisposable
         return addresses;
     }
 
-    /// <summary>Takes an address of a finished lookup. A host may have some that lead nowhere, so each call takes another.</summary>
-    /// <exception cref="IOException">The name has no address.</exception>
+    /// <summary>
+    /// Selects an address from a completed DNS lookup. Successive calls rotate through the addresses, because some may be unreachable.
+    /// </summary>
+    /// <exception cref="IOException">The lookup failed or returned no addresses.</exception>
     public IPAddress TakeAddress(Task<IPAddress[]> addresses) => addresses is { IsCompletedSuccessfully: true, Result: [_, ..] found }
         ? found[_attempts++ % found.Length]
         : throw new IOException(ProblemOf(addresses));
 
-    /// <summary>Returns the reason why a lookup has failed.</summary>
+    /// <summary>Returns the error message for a failed DNS lookup.</summary>
     public static string ProblemOf(Task<IPAddress[]> addresses) => addresses.Exception?.InnerException switch
     {
         SocketException problem => $"its name has no address: {problem.Message}",
@@ -39,7 +44,7 @@ internal sealed class NameResolver(Action wake) : IDisposable
         null => "its name has no address",
     };
 
-    /// <summary>Stops waking the event loop.</summary>
+    /// <summary>Prevents pending lookups from waking the event loop.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -48,7 +53,9 @@ internal sealed class NameResolver(Action wake) : IDisposable
         }
     }
 
-    /// <summary>Resolves a host name. An invalid name fails in the same way as a name without an address.</summary>
+    /// <summary>
+    /// Resolves a host name. An invalid name faults the task, like any other failed lookup, instead of throwing synchronously.
+    /// </summary>
     private static async Task<IPAddress[]> AskAsync(string host) => await Dns.GetHostAddressesAsync(host);
 
     private void Wake()

@@ -4,11 +4,11 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
-/// <summary>Waits with Linux's epoll.</summary>
+/// <summary>Implements socket polling with Linux epoll.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class EpollPoller : IPoller
 {
-    /// <summary>The most ready sockets that one wait answers; the others come with the next.</summary>
+    /// <summary>The maximum number of events returned by one wait. Any remaining events are returned by the next wait.</summary>
     private const int MaxEvents = 256;
 
     private const int WakeToken = 0;
@@ -55,7 +55,8 @@ internal sealed unsafe class EpollPoller : IPoller
 
     public void Wake()
     {
-        // Background work may end after the server, when the descriptor's number is that of another file.
+        // Background work can finish after the poller is disposed. Don't write to the descriptor then, because its number may have been
+        // reused.
         Interlocked.Increment(ref _wakers);
         if (!Volatile.Read(ref _isClosed))
         {
@@ -84,7 +85,7 @@ internal sealed unsafe class EpollPoller : IPoller
 
     private static Readiness ReadinessOf(int events)
     {
-        // The next read finds the error.
+        // Report errors and hangups as readable, so that the next read detects them.
         var readiness = (events & ~LinuxCalls.EventOut) != 0 ? Readiness.Read : Readiness.None;
         return (events & LinuxCalls.EventOut) != 0 ? readiness | Readiness.Write : readiness;
     }

@@ -3,7 +3,9 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
-/// <summary>The Linux calls that the reactor makes directly. They avoid the thread hops of the runtime's asynchronous sockets.</summary>
+/// <summary>
+/// Declares the Linux system calls that the event loop makes directly, to avoid the thread switches of .NET's asynchronous sockets.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal static unsafe partial class LinuxCalls
 {
@@ -19,7 +21,7 @@ internal static unsafe partial class LinuxCalls
     public const int CloseOnExec = 0x80000;
     public const int NonBlocking = 0x800;
 
-    /// <summary>A broken connection is an answer, not a signal that ends the process.</summary>
+    /// <summary>The MSG_NOSIGNAL flag, which makes a send on a broken connection return an error instead of raising SIGPIPE.</summary>
     public const int NoSignal = 0x4000;
 
     public const int Interrupted = 4;

@@ -4,7 +4,7 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
-/// <summary>Accepts the connections that come in, by TCP or a Unix socket.</summary>
+/// <summary>Accepts incoming TCP or Unix domain socket connections using Linux system calls.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class LinuxListener(Socket listener, string? path) : IListener
 {
@@ -16,7 +16,7 @@ internal sealed unsafe class LinuxListener(Socket listener, string? path) : ILis
         var descriptor = LinuxCalls.Accept(Descriptor, address: null, length: null, LinuxCalls.NonBlocking | LinuxCalls.CloseOnExec);
         if (descriptor < 0)
         {
-            // A client that has already disconnected is no reason to pause accepting.
+            // A client that disconnected before it was accepted shouldn't cause the server to pause accepting.
             return Marshal.GetLastPInvokeError() is LinuxCalls.TryAgain or LinuxCalls.Interrupted or LinuxCalls.ConnectionAborted
                 ? AcceptOutcome.Nothing
                 : AcceptOutcome.Exhausted;
@@ -34,7 +34,8 @@ internal sealed unsafe class LinuxListener(Socket listener, string? path) : ILis
 
     public void Dispose()
     {
-        // A child that the process is just starting has a copy of the descriptor, which would keep the port taken.
+        // Shut the socket down explicitly. A child process that is being spawned has a copy of the descriptor and would keep the port in
+        // use.
         if (!listener.SafeHandle.IsClosed)
         {
             _ = LinuxCalls.Shutdown(Descriptor, (int)SocketShutdown.Both);

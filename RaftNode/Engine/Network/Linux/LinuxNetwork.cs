@@ -5,7 +5,7 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
-/// <summary>Linux's own calls, without the runtime in between.</summary>
+/// <summary>Implements networking with direct Linux system calls, bypassing the .NET socket layer.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class LinuxNetwork : INetwork
 {

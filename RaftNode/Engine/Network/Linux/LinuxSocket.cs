@@ -3,9 +3,9 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
-/// <summary>A connection by its descriptor.</summary>
-/// <param name="descriptor">The descriptor, which is closed with this.</param>
-/// <param name="path">The path of the Unix socket that it came by, or null.</param>
+/// <summary>Represents a connection that is accessed directly through its Linux file descriptor.</summary>
+/// <param name="descriptor">The file descriptor, which is closed when this instance is disposed.</param>
+/// <param name="path">The path of the Unix domain socket, or <see langword="null"/> for TCP.</param>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetworkSocket
 {
@@ -37,11 +37,12 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
         }
     }
 
-    /// <summary>Sends small replies at once.</summary>
+    /// <summary>Disables Nagle's algorithm so that small replies are sent immediately.</summary>
     public void NoDelay() => Set(LinuxCalls.LevelTcp, LinuxCalls.OptionNoDelay, 1);
 
     /// <summary>
-    /// Lets a server listen on this connection's local port. The system chose the port, and it may be that of a member about to start.
+    /// Sets SO_REUSEADDR so that a server can still listen on this connection's local port. The ephemeral port may be the configured port
+    /// of a node that is about to start.
     /// </summary>
     public void GivePortToListeners() => Set(LinuxCalls.LevelSocket, LinuxCalls.OptionReuseAddress, 1);
 
@@ -67,12 +68,12 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
     {
         _ = LinuxCalls.Close(Descriptor);
 
-        // The system gives the number to the next file of the process.
+        // Invalidate the descriptor, because the kernel will reuse its number for the next file that is opened.
         Descriptor = -1;
     }
 
     private static bool IsTransient() => Marshal.GetLastPInvokeError() is LinuxCalls.TryAgain or LinuxCalls.Interrupted;
 
-    /// <summary>Failures are ignored: a connection works without the option.</summary>
+    /// <summary>Sets a socket option. Errors are ignored, because the connection works without the option.</summary>
     private void Set(int level, int option, int value) => _ = LinuxCalls.SetOption(Descriptor, level, option, &value, sizeof(int));
 }

@@ -4,14 +4,14 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
-/// <summary>The addresses of a connection, read from the <c>struct sockaddr</c> that Linux gives.</summary>
+/// <summary>Reads the local and remote addresses of a connection from the Linux <c>struct sockaddr</c>.</summary>
 [SupportedOSPlatform("linux")]
 internal static unsafe class SocketName
 {
     private const int FamilyInternet = 2;
     private const int FamilyInternet6 = 10;
 
-    /// <summary>The length of the longest address, that of a Unix socket.</summary>
+    /// <summary>The size of the largest socket address, <c>struct sockaddr_un</c>.</summary>
     private const int MaxBytes = 110;
 
     public static string OfPeer(int descriptor, string? path) =>

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network.Portable;
 
-/// <summary>A socket that the runtime's select can wait for.</summary>
+/// <summary>Represents a pollable object backed by a .NET socket, which can be passed to <c>Socket.Select</c>.</summary>
 internal interface IPortablePollable : IPollable
 {
     Socket Socket { get; }

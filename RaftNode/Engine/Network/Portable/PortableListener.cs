@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network.Portable;
 
-/// <summary>Accepts the connections that come in, on any system.</summary>
+/// <summary>Accepts incoming connections using the cross-platform .NET socket API.</summary>
 internal sealed class PortableListener(Socket listener, string? path) : IListener, IPortablePollable
 {
     public Socket Socket => listener;
@@ -31,7 +31,7 @@ internal sealed class PortableListener(Socket listener, string? path) : IListene
         }
         catch (SocketException problem)
         {
-            // A client that has already disconnected is no reason to pause accepting.
+            // A client that disconnected before it was accepted shouldn't cause the server to pause accepting.
             return problem.SocketErrorCode
                 is SocketError.WouldBlock or SocketError.Interrupted or SocketError.ConnectionAborted or SocketError.ConnectionReset
                 ? AcceptOutcome.Nothing

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network.Portable;
 
-/// <summary>The runtime's sockets, on any system.</summary>
+/// <summary>Implements networking with the cross-platform .NET socket API.</summary>
 internal sealed class PortableNetwork : INetwork
 {
     public IPoller CreatePoller() => new SelectPoller();
@@ -28,7 +28,8 @@ internal sealed class PortableNetwork : INetwork
     {
         try
         {
-            // The runtime lets a listener take the port of a socket that it has bound. The port may be that of a member that starts later.
+            // Bind explicitly, because .NET then allows a listener to reuse the port.
+            // The ephemeral port may be the configured port of a node that starts later.
             socket.Bind(new IPEndPoint(endpoint.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0));
             socket.Connect(endpoint);
         }

@@ -3,9 +3,9 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network.Portable;
 
-/// <summary>A connection by way of the runtime, on any system.</summary>
-/// <param name="socket">The socket, which does not block and is closed with this.</param>
-/// <param name="path">The path of the Unix socket that it came by, or null.</param>
+/// <summary>Represents a connection that uses the cross-platform .NET socket API.</summary>
+/// <param name="socket">The non-blocking socket, which is closed when this instance is disposed.</param>
+/// <param name="path">The path of the Unix domain socket, or <see langword="null"/> for TCP.</param>
 internal sealed class PortableSocket(Socket socket, string? path) : INetworkSocket, IPortablePollable
 {
     private bool _wasAwaited;
@@ -22,7 +22,7 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
 
     public string LocalAddress => NameOf(EndpointOf(isRemote: false));
 
-    /// <summary>Sends small replies at once.</summary>
+    /// <summary>Disables Nagle's algorithm so that small replies are sent immediately.</summary>
     public void NoDelay() => Set(SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1);
 
     public void KeepAlive(int seconds)
@@ -55,7 +55,7 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
         return error == SocketError.Success ? count : IsTransient(error) ? 0 : -1;
     }
 
-    /// <summary>Completes when there are bytes, or when the connection has ended in any way. It takes no bytes.</summary>
+    /// <summary>Waits until data is available or the connection is closed, without consuming any data.</summary>
     public async Task WaitUntilReadableAsync()
     {
         _wasAwaited = true;
@@ -65,7 +65,7 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
         }
         catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
         {
-            // The next receive reports the end.
+            // The next receive will report that the connection is closed.
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
     {
         try
         {
-            // Without this the runtime resets a connection that has a pending receive, and the client loses the last reply.
+            // Shut down gracefully first. Otherwise, .NET resets a connection with a pending receive, and the client loses the last reply.
             if (_wasAwaited)
             {
                 Socket.Shutdown(SocketShutdown.Send);
@@ -81,7 +81,7 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
         }
         catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
         {
-            // The connection has ended already.
+            // The connection is already closed.
         }
 
         Socket.Dispose();
@@ -112,7 +112,8 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
         }
         catch (SocketException)
         {
-            // A connection works without the option. Systems differ in their ranges, and macOS refuses all options after a reset.
+            // The connection works without the option. Valid ranges vary by platform, and macOS rejects all options after a connection
+            // reset.
         }
     }
 }

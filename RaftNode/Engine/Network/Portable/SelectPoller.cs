@@ -3,23 +3,29 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network.Portable;
 
-/// <summary>Waits with the runtime's select, on any system.</summary>
+/// <summary>Implements cross-platform socket polling with <c>Socket.Select</c>.</summary>
 /// <remarks>
-/// A select takes time for every socket in it, so silent connections are parked. A receive of zero bytes leaves such a connection to the
-/// runtime (completion ports on Windows, kqueue on macOS), and its completion brings the connection back into the select.
+/// The cost of a select call grows with the number of sockets, so idle connections are parked. A parked connection is removed from the
+/// select set and monitored with an asynchronous zero-byte receive (using completion ports on Windows and kqueue on macOS). It rejoins the
+/// set when the receive completes.
 /// </remarks>
 internal sealed class SelectPoller : IPoller
 {
-    /// <summary>The selects that a connection stays silent in before it is parked. Together they cost about as much as parking.</summary>
+    /// <summary>
+    /// The number of consecutive select calls for which a connection can be idle before it is parked. Polling it this many times costs
+    /// about as much as parking it.
+    /// </summary>
     public const int MaxSilentSelects = 256;
 
-    /// <summary>Up to this many sockets none is parked: a select of them all is as quick as a hop between threads.</summary>
+    /// <summary>
+    /// The socket count at or below which idle connections stay in the select set. Polling this many sockets is as fast as a thread switch.
+    /// </summary>
     private const int FewSockets = 128;
 
     private readonly Dictionary<Socket, Entry> _entries = [];
     private readonly HashSet<Entry> _selected = [];
 
-    // Each queue has a socket at most once.
+    // A socket appears at most once in each queue.
     private readonly Queue<Entry> _ready = [];
     private readonly ConcurrentQueue<Entry> _received = [];
 
@@ -28,7 +34,7 @@ internal sealed class SelectPoller : IPoller
     private readonly List<Socket> _failed = [];
     private readonly WakeSocket _wake = new();
 
-    /// <summary>The number of sockets that the next select looks at.</summary>
+    /// <summary>Gets the number of sockets in the next select call.</summary>
     public int SelectedCount => _selected.Count;
 
     public void Add(IPollable socket, int token)
@@ -52,7 +58,7 @@ internal sealed class SelectPoller : IPoller
 
     public int Wait(Span<(int Token, Readiness Readiness)> ready, int milliseconds)
     {
-        // All sockets of one select are served before the next, so busy connections cannot starve the others.
+        // Report all sockets from the previous select before selecting again, so that busy connections can't starve the others.
         if (_ready.Count == 0)
         {
             FillLists();
@@ -145,7 +151,7 @@ internal sealed class SelectPoller : IPoller
             _wake.Reset();
         }
 
-        // Windows reports a failed attempt to connect only in the list of errors.
+        // Windows reports a failed connection attempt only in the error list.
         Enqueue(_failed, Readiness.Write);
         Enqueue(_writable, Readiness.Write);
         Enqueue(_readable, Readiness.Read);
@@ -170,19 +176,22 @@ internal sealed class SelectPoller : IPoller
     {
         public Socket Socket => socket;
 
-        /// <summary>Null for a listener, which is never parked.</summary>
+        /// <summary>Gets the connection, or <see langword="null"/> for a listener. Listeners always stay in the select set.</summary>
         public PortableSocket? Connection => connection;
 
         public int Token { get; set; }
 
         public Readiness Wanted { get; set; }
 
-        /// <summary>The readiness that the last select found and no wait has reported yet.</summary>
+        /// <summary>Gets or sets the events that the last select found and that haven't been reported yet.</summary>
         public Readiness Found { get; set; }
 
         public int SilentSelects { get; set; }
 
-        /// <summary>Whether a receive of zero bytes is pending. It stays so when a change of the watch ends the parking.</summary>
+        /// <summary>
+        /// Gets or sets a value indicating whether a zero-byte receive is pending. The receive stays pending even if the socket rejoins the
+        /// select set because its monitored events changed.
+        /// </summary>
         public bool IsReceiving { get; set; }
     }
 }

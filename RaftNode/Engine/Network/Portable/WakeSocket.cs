@@ -3,7 +3,10 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network.Portable;
 
-/// <summary>A socket that other threads make readable to end a select. It is connected to itself, so it receives nothing else.</summary>
+/// <summary>
+/// A loopback UDP socket that other threads use to interrupt a select call. The socket is connected to itself, so it receives no other
+/// traffic.
+/// </summary>
 internal sealed class WakeSocket : IDisposable
 {
     private bool _isSet;
@@ -17,7 +20,7 @@ internal sealed class WakeSocket : IDisposable
 
     public Socket Socket { get; } = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
 
-    /// <summary>Makes the socket readable. One datagram stands for all calls until the next <see cref="Reset"/>.</summary>
+    /// <summary>Makes the socket readable. Multiple calls before the next <see cref="Reset"/> send only one datagram.</summary>
     public void Set()
     {
         if (Interlocked.Exchange(ref _isSet, true))
@@ -31,7 +34,7 @@ internal sealed class WakeSocket : IDisposable
         }
         catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
         {
-            // The event loop has ended, or the system is out of buffers and the wait ends by its timeout.
+            // Either the event loop has exited, or the system is out of buffers and the wait will end at its timeout.
             Volatile.Write(ref _isSet, false);
         }
     }

@@ -10,14 +10,17 @@ using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls;
 
-/// <summary>Checked settings and certificates, for any thread. A change makes a new context, and open connections keep theirs.</summary>
+/// <summary>
+/// Holds validated TLS settings and certificates, and can be used from any thread. A configuration change creates a new context, while
+/// existing connections keep using the old one.
+/// </summary>
 internal sealed class TlsContext
 {
     private readonly (OpenSslContext Accepting, OpenSslContext Dialing)? _openSsl;
     private SslStreamOptions? _options;
 
-    /// <summary>Checks the files and their settings.</summary>
-    /// <exception cref="TlsException">A setting or a file is unusable.</exception>
+    /// <summary>Creates a context after validating the TLS files and settings.</summary>
+    /// <exception cref="TlsException">A setting or file is invalid.</exception>
     public TlsContext(TlsFiles files, DateTimeOffset now)
     {
         try
@@ -48,16 +51,18 @@ internal sealed class TlsContext
 
     private SslStreamOptions Options => _options ??= new SslStreamOptions(Credentials);
 
-    /// <summary>Returns the options for a connection to a member outside the event loop.</summary>
+    /// <summary>Returns the TLS client options for connecting to another node from outside the event loop.</summary>
     public SslClientAuthenticationOptions DialingOptions(string host = "") =>
         Options.ForDialing(TlsRole.DialsMember, ServerNameOf(host), problem => throw new AuthenticationException(problem));
 
-    /// <summary>Creates the engine for one connection. <paramref name="host"/> is empty for an accepted connection.</summary>
+    /// <summary>Creates the TLS engine for a connection. <paramref name="host"/> is empty for an incoming connection.</summary>
     public ITlsEngine CreateEngine(TlsRole role, string host, ByteQueue input, ByteQueue output) =>
         Platform.UsesLinuxCalls && _openSsl is var (accepting, dialing)
             ? new OpenSslEngine(role.IsOutgoing() ? dialing : accepting, role, ServerNameOf(host), role.Demand(Settings), input, output)
             : new SslStreamEngine(Options, role, ServerNameOf(host), input, output);
 
-    /// <summary>Returns the name to send as SNI, or an empty string. RFC 6066 doesn't allow IP addresses or a trailing dot.</summary>
+    /// <summary>
+    /// Returns the host name to send as SNI, or an empty string for an IP address. RFC 6066 doesn't allow IP addresses or a trailing dot.
+    /// </summary>
     private static string ServerNameOf(string host) => IPAddress.TryParse(host, out _) ? "" : host.TrimEnd('.');
 }

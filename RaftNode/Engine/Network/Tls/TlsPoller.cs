@@ -1,17 +1,17 @@
 namespace RaftNode.Network.Tls;
 
 /// <summary>
-/// Makes a <see cref="TlsSocket"/> look like any other to its owner. It drives the handshake and reports the socket once at its end.
-/// It also reports decrypted bytes that are left over, which the system cannot.
+/// Wraps a poller so that a <see cref="TlsSocket"/> can be polled like a plain socket. It drives the TLS handshake and reports the socket
+/// when the handshake finishes. It also reports buffered data that the operating system's poller can't see.
 /// </summary>
 internal sealed class TlsPoller(IPoller inner) : IPoller
 {
-    /// <summary>The steps of handshakes in one wait. A step takes about a millisecond, in which no client is served.</summary>
+    /// <summary>The maximum number of handshake steps per wait. Each step blocks the event loop for about a millisecond.</summary>
     private const int MaxSteps = 4;
 
     private readonly Dictionary<int, Entry> _entries = [];
 
-    // Each queue has an entry at most once.
+    // An entry appears at most once in each queue.
     private readonly Queue<Entry> _steps = [];
     private readonly Queue<Entry> _unread = [];
     private int _handshakes;
@@ -62,7 +62,7 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
             return inner.Wait(ready, milliseconds);
         }
 
-        // Half of the room is kept for the reports that are added here.
+        // Reserve half of the result buffer for the handshake and buffered-data events added below.
         var count = inner.Wait(ready[..(ready.Length / 2)], _steps.Count + _unread.Count > 0 ? 0 : milliseconds);
         count = QueueSteps(ready[..count]);
         count += TakeSteps(ready[count..]);
@@ -73,7 +73,10 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
 
     public void Dispose() => inner.Dispose();
 
-    /// <summary>Takes the reports about handshakes out, and returns the number of the others.</summary>
+    /// <summary>
+    /// Removes the events of sockets that are still handshaking and queues those sockets for a handshake step. Returns the number of
+    /// remaining events.
+    /// </summary>
     private int QueueSteps(Span<(int Token, Readiness Readiness)> ready)
     {
         var kept = 0;
@@ -85,7 +88,7 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
             }
             else if (entry.AwaitsStep)
             {
-                // The queue is long. Further reports would crowd out those of established connections.
+                // This socket is already queued. Stop polling it so that its events don't crowd out those of established connections.
                 WatchInner(entry, Readiness.None);
             }
             else
@@ -98,7 +101,7 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
         return kept;
     }
 
-    /// <summary>Continues some handshakes, and reports those that end.</summary>
+    /// <summary>Advances a limited number of queued handshakes and reports the sockets whose handshake has finished.</summary>
     private int TakeSteps(Span<(int Token, Readiness Readiness)> ready)
     {
         var count = 0;
@@ -122,7 +125,9 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
         return count;
     }
 
-    /// <summary>Reports the sockets with unread bytes in turns, for as long as they have any. A socket gets one report.</summary>
+    /// <summary>
+    /// Reports sockets that have buffered data as readable, in round-robin order. Each socket appears at most once in the results.
+    /// </summary>
     private int AddUnread(Span<(int Token, Readiness Readiness)> ready, int count)
     {
         for (var left = _unread.Count; left > 0 && count < ready.Length; left--)
@@ -174,10 +179,10 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
 
         public int Token => token;
 
-        /// <summary>The readiness that the owner waits for.</summary>
+        /// <summary>Gets or sets the events that the socket's owner is waiting for.</summary>
         public Readiness Wanted { get; set; } = Readiness.Read;
 
-        /// <summary>The readiness that the inner poller waits for.</summary>
+        /// <summary>Gets or sets the events that are registered with the underlying poller.</summary>
         public Readiness Watched { get; set; } = Readiness.Read;
 
         public bool AwaitsStep { get; set; }

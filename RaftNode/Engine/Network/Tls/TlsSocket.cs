@@ -6,23 +6,31 @@ using RaftNode.Network.Tls.Files;
 namespace RaftNode.Network.Tls;
 
 /// <summary>
-/// TLS around a socket. A <see cref="TlsPoller"/> drives the handshake, and reports the socket once that is over. The port for members
-/// takes clear text too, so that a group can change over member by member; the transport judges <see cref="IsEncrypted"/>.
+/// Wraps a socket with TLS. A <see cref="TlsPoller"/> drives the handshake and reports the socket when the handshake finishes.
 /// </summary>
+/// <remarks>
+/// The Raft peer port also accepts plaintext connections, so that a group can switch to TLS one node at a time. The transport checks
+/// <see cref="IsEncrypted"/> to decide whether to allow them.
+/// </remarks>
 /// <param name="inner">The underlying socket.</param>
-/// <param name="context">The certificates and settings.</param>
-/// <param name="role">The role of this end.</param>
-/// <param name="host">The host of an outgoing connection, which is sent as SNI. Empty for an accepted connection.</param>
+/// <param name="context">The TLS certificates and settings.</param>
+/// <param name="role">The role of the local endpoint.</param>
+/// <param name="host">The host name to send as SNI for an outgoing connection. Empty for an incoming connection.</param>
 internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRole role, string host = "") : INetworkSocket
 {
     private const byte AlertRecord = 21;
     private const byte HandshakeRecord = 22;
     private const byte MajorVersion = 3;
 
-    /// <summary>The bytes of one system call: four records. A slow reader has no more than this waiting in encrypted form.</summary>
+    /// <summary>
+    /// The number of bytes to process per system call, equal to four TLS records. This also limits the encrypted data buffered for a slow
+    /// reader.
+    /// </summary>
     private const int BatchBytes = 64 * 1024;
 
-    /// <summary>More output than a batch and a handshake: the other end provokes answers of the protocol without reading them.</summary>
+    /// <summary>
+    /// The maximum size of the output buffer. Exceeding it means that the peer is triggering TLS protocol responses without reading them.
+    /// </summary>
     private const int MaxOutputBytes = 4 * BatchBytes;
 
     private readonly ByteQueue _input = new();
@@ -32,7 +40,9 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     private bool _isOpen;
     private bool _hasInputEnded;
 
-    /// <summary>The output that has to leave before the last byte of a <see cref="Send"/> counts as sent.</summary>
+    /// <summary>
+    /// The number of encrypted bytes that must still be flushed before the last byte passed to <see cref="Send"/> is reported as sent.
+    /// </summary>
     private int _owedBytes;
 
     public INetworkSocket Inner => inner;
@@ -53,19 +63,26 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
 
     public CertificateNames? PeerNames => ReadPeerCertificate(CertificateNames.Of);
 
-    /// <summary>Whether any byte of a handshake has come. A probe of the port sends none.</summary>
+    /// <summary>
+    /// Gets a value indicating whether any data has been received from the peer. Port probes connect without sending data.
+    /// </summary>
     public bool HasHeard { get; private set; }
 
-    /// <summary>The readiness that the handshake waits for; none once it has succeeded or failed.</summary>
+    /// <summary>
+    /// Gets the I/O event that the handshake is waiting for, or <see cref="Readiness.None"/> once the handshake has succeeded or failed.
+    /// </summary>
     public Readiness Awaited { get; private set; } = role.IsOutgoing() ? Readiness.Write : Readiness.Read;
 
-    /// <summary>Whether <see cref="Receive"/> may have bytes or the end to report, of which the system knows nothing any more.</summary>
+    /// <summary>
+    /// Gets a value indicating whether <see cref="Receive"/> may have buffered data or an end of stream to report, even if the underlying
+    /// socket isn't readable.
+    /// </summary>
     public bool HasUnread { get; private set; }
 
-    /// <summary>Is called when a receive leaves <see cref="HasUnread"/> set.</summary>
+    /// <summary>Gets or sets a callback that is invoked when <see cref="HasUnread"/> is still set after a receive.</summary>
     public Action? LeftUnread { get; set; }
 
-    /// <summary>Whether the first bytes of a connection begin a handshake.</summary>
+    /// <summary>Determines whether the first bytes received on a connection are the start of a TLS handshake.</summary>
     public static bool IsGreeting(ReadOnlySpan<byte> bytes) => bytes is [HandshakeRecord, MajorVersion, ..];
 
     public void KeepAlive(int seconds) => inner.KeepAlive(seconds);
@@ -92,7 +109,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
 
         Awaited = _problem is not null ? Readiness.None : _output.Length > 0 ? Readiness.Write : _isOpen ? Readiness.None : Readiness.Read;
 
-        // The first request may have come with the end of the handshake.
+        // The first request may have arrived together with the last handshake message.
         HasUnread = Awaited == Readiness.None;
     }
 
@@ -114,10 +131,12 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
         return count > 0 ? count : _hasInputEnded ? 0 : -1;
     }
 
-    /// <summary>
-    /// Encrypted bytes cannot be taken back. So the last byte counts as unsent until the system has them all, and the caller offers it
-    /// again. No other call sends these bytes: the other end never gets a byte that counts as unsent.
-    /// </summary>
+    /// <summary>Encrypts and sends data.</summary>
+    /// <remarks>
+    /// Encryption can't be undone, so the last byte is reported as unsent until all of the encrypted data has been written to the socket,
+    /// and the caller must pass that byte again. No other method flushes this data, so the peer never receives a byte that was reported as
+    /// unsent.
+    /// </remarks>
     public int Send(ReadOnlySpan<byte> bytes)
     {
         if (_problem is not null || Awaited != Readiness.None || bytes.IsEmpty)
@@ -186,7 +205,10 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
             : isComplete;
     }
 
-    /// <summary>A cipher without authentication, if <c>tls-ciphers</c> allows one, completes a handshake without a certificate.</summary>
+    /// <summary>
+    /// Validates the peer's certificate and returns an error message, or <see langword="null"/> if it is acceptable. The certificate can be
+    /// missing after a successful handshake if <c>tls-ciphers</c> allows an anonymous cipher.
+    /// </summary>
     private string? MemberProblem() => _engine!.PeerCertificate is null ? TlsProblems.NoCertificate
         : role == TlsRole.DialsSource || context.Settings.PeerNames.Length == 0 ? null
         : ReadPeerCertificate(context.Credentials.MemberProblem, fallback: "its certificate is malformed");
@@ -226,7 +248,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
         }
     }
 
-    /// <summary>Receives records, and returns whether more may come.</summary>
+    /// <summary>Reads encrypted data into the input buffer. Returns <see langword="false"/> if the connection is closed.</summary>
     private bool TryFill()
     {
         var count = inner.Receive(_input.Reserve(BatchBytes));
@@ -234,7 +256,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
         return count != 0;
     }
 
-    /// <summary>Sends as many records as fit, and returns whether the connection is intact.</summary>
+    /// <summary>Sends as much buffered output as possible. Returns <see langword="false"/> if the connection is broken.</summary>
     private bool TryFlush()
     {
         var sent = _output.Length == 0 ? 0 : inner.Send(_output.Bytes);
@@ -252,7 +274,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
         }
     }
 
-    /// <summary>Notes the cause, and sends the alert that tells it to the other end.</summary>
+    /// <summary>Records the error and tries to send the pending TLS alert to the peer.</summary>
     private void Fail(string problem)
     {
         _problem ??= new ConnectProblem($"TLS has failed: {problem}", IsRefused: false);

@@ -6,38 +6,47 @@ using RedisLib.Resp;
 namespace RaftNode.Persistence.Aof;
 
 /// <summary>
-/// Appends changes to the last increment of the log. A round of the event loop is one write, before its replies are sent. Syncs follow the
-/// policy, and one sync serves all clients of the round.
+/// Appends writes to the current incremental AOF file. The changes from an event loop iteration are written as a batch before the replies
+/// are sent, and then fsynced according to the <c>appendfsync</c> policy.
 /// </summary>
 /// <remarks>
-/// With <c>everysec</c> another thread syncs. On some systems a sync blocks writes to the same file. Redis assumes so, and keeps
-/// acknowledged changes in memory meanwhile. Here that begins only after a write was in fact blocked. Until then a killed process has
-/// written all that it has acknowledged.
+/// With <c>everysec</c>, fsync runs on a background thread. On some systems, an fsync blocks writes to the same file. Redis assumes that it
+/// does, and buffers acknowledged changes in memory while an fsync is running. This class does so only after it has seen a write block.
+/// Until then, killing the process loses no acknowledged writes.
 /// </remarks>
 internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeProvider time, ILogger log)
 {
     private const int NoDatabase = -1;
 
     /// <summary>
-    /// A round that changes more is written in parts of about this: they stay in the processor's cache, and their buffer is kept.
+    /// The buffer size, in bytes, above which pending data is written without waiting for the end of the event loop iteration. Chunks of
+    /// this size stay in the CPU cache and allow the buffer to be reused.
     /// </summary>
     private const int PartBytes = 512 * 1024;
 
-    /// <summary>The most bytes that wait for a disk that holds writes up: more would take as much memory again as the data.</summary>
+    /// <summary>
+    /// The maximum number of bytes to buffer while the disk is blocking writes. Without a limit, the buffer could grow as large as the
+    /// dataset.
+    /// </summary>
     private const int MaxPendingBytes = 64 * 1024 * 1024;
 
     private static readonly TimeSpan SyncInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest time that a write is postponed before it blocks all clients.</summary>
+    /// <summary>The maximum time to postpone a write. After this time, the write is performed even if it blocks all clients.</summary>
     private static readonly TimeSpan MaxPostponement = TimeSpan.FromSeconds(2);
 
-    /// <summary>A write that takes longer was held up by the disk. Into the memory of the system it takes microseconds.</summary>
+    /// <summary>
+    /// The duration above which a write is considered to have been blocked by the disk. A write to the page cache normally takes
+    /// microseconds.
+    /// </summary>
     private static readonly TimeSpan LongWrite = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The time for which further writes are expected to block.</summary>
+    /// <summary>How long after a blocked write further writes are expected to block too.</summary>
     private static readonly TimeSpan Caution = TimeSpan.FromMinutes(1);
 
-    /// <summary>A disk that is full fails each round anew.</summary>
+    /// <summary>
+    /// The minimum interval between logged write errors. A full disk would otherwise log an error on every event loop iteration.
+    /// </summary>
     private static readonly TimeSpan ErrorLogInterval = TimeSpan.FromSeconds(30);
 
     private readonly RespWriter _pending = new(RespVersion.Resp2);
@@ -56,46 +65,50 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     private volatile SyncProblem? _syncProblem;
     private volatile bool _isSyncing;
 
-    /// <summary>Whether a file is open for appending.</summary>
+    /// <summary>Gets a value indicating whether a file is open for appending.</summary>
     public bool IsOpen => _file is not null;
 
-    /// <summary>The length of the increment, in bytes.</summary>
+    /// <summary>Gets the length of the current incremental file, in bytes.</summary>
     public long Length => _file?.Length ?? 0;
 
-    /// <summary>The number of bytes that wait to be written.</summary>
+    /// <summary>Gets the number of buffered bytes that have not been written yet.</summary>
     public int PendingBytes => _pending.WrittenCount;
 
-    /// <summary>The number of commands and transactions appended so far, across all files.</summary>
+    /// <summary>Gets the number of commands and transactions appended so far, across all files.</summary>
     public long Appended { get; private set; }
 
-    /// <summary>The part of <see cref="Appended"/> that is on disk, or null if a sync has failed.</summary>
+    /// <summary>
+    /// Gets the number of appended commands and transactions that have been fsynced, or <see langword="null"/> if an fsync has failed.
+    /// </summary>
     public long? Synced => Volatile.Read(ref _synced) is var synced && !HasLostSync ? synced : null;
 
-    /// <summary>Whether a sync is running.</summary>
+    /// <summary>Gets a value indicating whether a background fsync is in progress.</summary>
     public bool IsSyncing => _isSyncing;
 
     /// <summary>
-    /// The number of times that a write has waited for the disk as long as it may, and was done while the disk was still busy with the
-    /// file.
+    /// Gets the number of writes that were postponed for the maximum time and then performed while an fsync was still in progress.
     /// </summary>
     public long DelayedSyncs { get; private set; }
 
-    /// <summary>Whether a snapshot is being written to the same disk.</summary>
+    /// <summary>Gets or sets a value indicating whether a snapshot is being written to the same disk.</summary>
     public bool IsSnapshotting { get; set; }
 
-    /// <summary>Why writes are refused, in the system's words, or null.</summary>
+    /// <summary>
+    /// Gets the operating system's error message for the failed write or fsync, or <see langword="null"/> if there is no error.
+    /// </summary>
     public string? Problem => _writeProblem ?? _syncProblem?.Message;
 
-    /// <summary>Whether the bytes of a failed write are still pending.</summary>
+    /// <summary>Gets a value indicating whether the last write failed and its data is still buffered.</summary>
     public bool IsStuck => _writeProblem is not null;
 
-    /// <summary>
-    /// Whether written data may never have reached the disk. Only a new base repairs that: the system drops pages that it could not write,
-    /// and the next sync reports success.
-    /// </summary>
+    /// <summary>Gets a value indicating whether an fsync has failed, so written data may not be on disk.</summary>
+    /// <remarks>
+    /// Only a new base file recovers from this state. The kernel drops the pages that it failed to write, and the next fsync reports
+    /// success.
+    /// </remarks>
     public bool HasLostSync => _syncProblem is not null;
 
-    /// <summary>Appends to a file from now on. All that is in it counts as being on the disk.</summary>
+    /// <summary>Starts appending to the specified file. The existing contents of the file are assumed to be on disk.</summary>
     public void Open(IAppendFile file)
     {
         if (_file is null)
@@ -110,13 +123,14 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         _syncedAt = time.GetTimestamp();
     }
 
-    /// <summary>
-    /// Switches to another file. The previous one is synced in the background, except with <c>always</c>: its part of this round is
-    /// acknowledged with the rest, and no later <see cref="Flush"/> would sync it.
-    /// </summary>
-    /// <param name="open">Returns the file. It is called once no bytes are pending.</param>
-    /// <returns>False, with nothing changed, if the pending bytes cannot be written.</returns>
-    /// <exception cref="AofException">As <see cref="Flush"/>.</exception>
+    /// <summary>Switches to a new incremental file and fsyncs the previous file.</summary>
+    /// <remarks>
+    /// The fsync runs in the background unless the policy is <c>always</c>. With that policy, the previous file may contain writes that are
+    /// about to be acknowledged, and a later <see cref="Flush"/> would not fsync it.
+    /// </remarks>
+    /// <param name="open">Opens the new file. Called after all buffered data has been written.</param>
+    /// <returns><see langword="false"/> if the buffered data could not be written, in which case the file is not switched.</returns>
+    /// <exception cref="AofException">An unrecoverable error occurred. See <see cref="Flush"/>.</exception>
     public bool TrySwitch(Func<IAppendFile> open)
     {
         if (!TryWrite(isForced: true))
@@ -140,7 +154,9 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         return true;
     }
 
-    /// <summary>Clears a lost sync, once a new base with all data of the earlier files is on the disk.</summary>
+    /// <summary>
+    /// Clears the fsync error of a previous file. Call this method once a new base file with the data of all previous files is on disk.
+    /// </summary>
     public void ForgetLostSync()
     {
         if (_syncProblem?.File != _file)
@@ -149,7 +165,10 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Begins requests that belong together: all of them are loaded again, or none.</summary>
+    /// <summary>
+    /// Begins a batch of commands that must be replayed atomically. A batch of more than one command is wrapped in
+    /// <c>MULTI</c>/<c>EXEC</c>.
+    /// </summary>
     public void Begin(int database, int count)
     {
         WriteTimestamp();
@@ -161,14 +180,14 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Appends one request of those that belong together, in RESP.</summary>
+    /// <summary>Appends a RESP-encoded command to the current batch.</summary>
     public void Append(int database, ReadOnlySpan<byte> request)
     {
         Select(database);
         _pending.WriteRaw(request);
     }
 
-    /// <summary>Ends the requests that belong together.</summary>
+    /// <summary>Ends the current batch of commands.</summary>
     public void End()
     {
         Appended++;
@@ -183,8 +202,11 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Writes the pending bytes, and syncs if that is due. Replies may be sent afterwards.</summary>
-    /// <exception cref="AofException">The policy allows no failure: the round can be neither acknowledged nor undone.</exception>
+    /// <summary>Writes the buffered data and fsyncs it if the policy requires. Call this method before sending replies.</summary>
+    /// <exception cref="AofException">
+    /// An unrecoverable error occurred, such as a failed write or fsync under the <c>always</c> policy. The changes can be neither
+    /// acknowledged nor rolled back.
+    /// </exception>
     public void Flush()
     {
         if (_file is not null && TryWrite(isForced: false))
@@ -193,8 +215,8 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Writes the pending bytes, syncs and closes the file.</summary>
-    /// <exception cref="AofException">The write or the sync failed.</exception>
+    /// <summary>Writes the buffered data, fsyncs the file, and closes it.</summary>
+    /// <exception cref="AofException">The write or the fsync failed.</exception>
     public void Close()
     {
         if (_file is null)
@@ -224,7 +246,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Drops the pending bytes and closes a file that is no part of the log.</summary>
+    /// <summary>Discards the buffered data and closes the file without an fsync. Used for a file that is not part of the AOF.</summary>
     public void Abandon()
     {
         if (_file is not null)
@@ -233,7 +255,9 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Hands the file to the worker, which disposes of it after any queued sync.</summary>
+    /// <summary>
+    /// Resets the appender and returns its current file. The caller must dispose the file on the worker thread, after any queued fsync.
+    /// </summary>
     private IAppendFile Leave()
     {
         var file = _file!;
@@ -317,7 +341,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         return true;
     }
 
-    /// <summary>Whether the pending bytes may wait for the running sync.</summary>
+    /// <summary>Determines whether the write can be postponed until the background fsync completes.</summary>
     private bool MayPostpone()
     {
         if (settings.Sync != AofSync.EverySecond || !_isSyncing || _heldUpAt is not { } heldUpAt || time.GetElapsedTime(heldUpAt) > Caution)
@@ -398,7 +422,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         });
     }
 
-    /// <summary>On the thread of the worker.</summary>
+    /// <summary>Fsyncs a file and records the result. Runs on the worker thread.</summary>
     private void Bring(IAppendFile file, long written)
     {
         try
@@ -411,11 +435,14 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
             log.AofSyncFailed(problem.Message);
         }
 
-        // After a failure, this count becomes visible only once a new base has the same data.
+        // After a failed fsync, this count is not exposed until a new base file contains the same data.
         NoteSynced(written);
     }
 
-    /// <summary>Raises the synced count. A background sync can finish after a later one on the event loop's thread.</summary>
+    /// <summary>
+    /// Advances the count of fsynced commands. The count never decreases, because a background fsync can complete after a later fsync on
+    /// the event loop thread.
+    /// </summary>
     private void NoteSynced(long written)
     {
         for (var seen = Volatile.Read(ref _synced); seen < written;)

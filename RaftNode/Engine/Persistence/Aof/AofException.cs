@@ -1,8 +1,6 @@
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>
-/// The append-only log cannot be used, and the server cannot go on without it. The message names the file and where in it.
-/// </summary>
+/// <summary>Thrown when the append-only file (AOF) can't be read or written and the server can't continue without it.</summary>
 internal sealed class AofException : Exception
 {
     public AofException(string message)

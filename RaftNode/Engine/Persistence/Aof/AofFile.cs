@@ -1,30 +1,30 @@
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>The kind of a file of an append-only log.</summary>
+/// <summary>Specifies the type of a file in a multi-part AOF.</summary>
 internal enum AofFileKind
 {
-    /// <summary>All data of a moment.</summary>
+    /// <summary>A base file, which contains a point-in-time snapshot of the dataset.</summary>
     Base = 'b',
 
-    /// <summary>The changes after that moment.</summary>
+    /// <summary>An incremental file, which contains the changes made after the base file was created.</summary>
     Increment = 'i',
 
-    /// <summary>Not needed any more, and about to be removed.</summary>
+    /// <summary>An obsolete file that is waiting to be deleted.</summary>
     History = 'h',
 }
 
-/// <summary>A file as the manifest names it.</summary>
-/// <param name="Name">Without its folder.</param>
-/// <param name="Sequence">From 1 on, for bases and for increments.</param>
-/// <param name="Kind">The kind of the file.</param>
+/// <summary>Represents a file listed in the AOF manifest.</summary>
+/// <param name="Name">The file name, without a directory.</param>
+/// <param name="Sequence">The sequence number of the file, starting at 1.</param>
+/// <param name="Kind">The type of the file.</param>
 internal sealed record AofFile(string Name, long Sequence, AofFileKind Kind)
 {
     private const string RdbEnding = ".rdb";
 
-    /// <summary>Whether it is a base in the format of RDB.</summary>
+    /// <summary>Gets a value indicating whether this is a base file in RDB format.</summary>
     public bool IsRdb => Kind == AofFileKind.Base && Name.EndsWith(RdbEnding, StringComparison.Ordinal);
 
-    /// <summary>A base in the format of RDB, or in that of the log itself.</summary>
+    /// <summary>Creates the manifest entry for a base file in either RDB or AOF format.</summary>
     public static AofFile Base(string name, long sequence, bool isRdb) =>
         new($"{name}.{sequence}.base{(isRdb ? RdbEnding : ".aof")}", sequence, AofFileKind.Base);
 

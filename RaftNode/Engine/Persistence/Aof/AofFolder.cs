@@ -4,66 +4,71 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>The folder that the log is in, with its files and the manifest that says which of them count.</summary>
-/// <param name="dataFolder">The folder of all data, in which this one is.</param>
-/// <param name="settings">The settings, which name the folder and its files.</param>
-/// <param name="log">The server's log.</param>
-/// <param name="bringToDisk">Syncs a folder, or throws an <see cref="IOException"/>.</param>
+/// <summary>Manages the AOF directory, which contains the base file, the incremental files, and the manifest that lists them.</summary>
+/// <param name="dataFolder">The data directory that contains the AOF directory.</param>
+/// <param name="settings">The settings that specify the directory and file names.</param>
+/// <param name="log">The server's logger.</param>
+/// <param name="bringToDisk">A callback that fsyncs a directory and throws an <see cref="IOException"/> on failure.</param>
 internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger log, Action<string> bringToDisk)
 {
     private const string TemporaryPrefix = "temp-";
 
     private readonly string _folder = Path.Combine(dataFolder, settings.FolderName);
 
-    /// <summary>The files of the log. The manifest is on the disk unless there is a <see cref="Problem"/>.</summary>
+    /// <summary>Gets the current manifest. The manifest is durable unless <see cref="Problem"/> is set.</summary>
     public AofManifest Manifest { get; private set; } = AofManifest.Empty;
 
-    /// <summary>
-    /// The reason why a power loss may bring the previous manifest back, or null. New changes may then be in a file that it does not name,
-    /// so no write may be acknowledged.
-    /// </summary>
+    /// <summary>Gets the error from the last attempt to fsync the AOF directory, or <see langword="null"/> if it succeeded.</summary>
+    /// <remarks>
+    /// While this error is set, a power loss could restore the previous manifest, which may not list the file that receives new writes.
+    /// Writes must not be acknowledged in this state.
+    /// </remarks>
     public string? Problem { get; private set; }
 
     private string ManifestName => $"{settings.FileName}.manifest";
 
     private string ManifestPath => Path.Combine(_folder, ManifestName);
 
-    /// <summary>Whether there is a log, of one file or of several.</summary>
+    /// <summary>Gets a value indicating whether an AOF exists, in either the multi-part or the legacy single-file layout.</summary>
     public bool HasLog => File.Exists(ManifestPath) || File.Exists(OldPath);
 
-    /// <summary>The path that a log of one file had before there was a folder.</summary>
+    /// <summary>Gets the path of the legacy single-file AOF, as used before Redis 7.0.</summary>
     private string OldPath => Path.Combine(dataFolder, settings.FileName);
 
     /// <summary>
-    /// Whether a snapshot is newer than the log as it is: <see cref="NoteOutdated"/> has said so, and nothing was written to the log since.
+    /// Gets a value indicating whether the AOF is older than the RDB snapshot. This is the case if <see cref="NoteOutdated"/> was called
+    /// and the AOF has not changed since.
     /// </summary>
     public bool IsOutdated => HasLog && File.Exists(OutdatedPath) && DataFiles.ReadText(OutdatedPath) == Description;
 
-    /// <summary>The file that records the outdated state of the log.</summary>
+    /// <summary>Gets the path of the marker file that indicates that the AOF is outdated.</summary>
     private string OutdatedPath => Path.Combine(dataFolder, $"{settings.FileName}.outdated");
 
-    /// <summary>The files of the log with their lengths, which change with all that is written to it.</summary>
+    /// <summary>Gets the names and lengths of the AOF files as text. The text changes whenever the AOF is written to.</summary>
     private string Description => string.Concat(
         (Directory.Exists(_folder) ? DataFiles.In(_folder, "*") : []).Append(OldPath).Order(StringComparer.Ordinal)
             .Select(path => $"{Path.GetFileName(path)} {DataFiles.LengthOf(path)}\n"));
 
-    /// <summary>The length of all files that count, in bytes.</summary>
+    /// <summary>Gets the total length of the base and incremental files, in bytes.</summary>
     public long Length => Manifest.Files.Sum(LengthOf);
 
-    /// <summary>The length of the base, in bytes.</summary>
+    /// <summary>Gets the length of the base file, in bytes.</summary>
     public long BaseLength => Manifest.Base is { } file ? LengthOf(file) : 0;
 
     private string TemporaryIncrementPath => Path.Combine(_folder, $"{TemporaryPrefix}{settings.FileName}.incr");
 
     public string PathOf(AofFile file) => Path.Combine(_folder, file.Name);
 
-    /// <summary>A path for temporary data while a file is made. Leftovers of a crash there are removed.</summary>
+    /// <summary>
+    /// Returns a path for temporary RDB data used while creating the specified file. If a crash leaves the data behind, it is deleted on
+    /// the next startup.
+    /// </summary>
     public string TemporaryPathOf(AofFile file) => Path.Combine(_folder, $"{TemporaryPrefix}{file.Name}.rdb");
 
-    /// <summary>Reads the manifest, if there is one, and removes the leftovers of a crash.</summary>
-    /// <param name="migrates">Whether a log of one file, as servers had it before Redis 7.0, is taken over.</param>
-    /// <exception cref="AofException">The manifest is damaged, or names a file that is not there.</exception>
-    /// <exception cref="IOException">The folder cannot be read.</exception>
+    /// <summary>Reads the manifest, if it exists, and deletes files left over from a crash.</summary>
+    /// <param name="migrates">Whether to migrate a single-file AOF, as used before Redis 7.0, to the multi-part layout.</param>
+    /// <exception cref="AofException">The manifest is corrupt or lists a file that doesn't exist.</exception>
+    /// <exception cref="IOException">The directory can't be read.</exception>
     public void Open(bool migrates)
     {
         if (File.Exists(ManifestPath))
@@ -84,8 +89,8 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         RemoveLeftovers();
     }
 
-    /// <summary>Notes that a snapshot is newer than the log as it is.</summary>
-    /// <exception cref="IOException">The note cannot be written or synced.</exception>
+    /// <summary>Writes a marker file to record that the RDB snapshot is newer than the current AOF.</summary>
+    /// <exception cref="IOException">The marker file can't be written or fsynced.</exception>
     public void NoteOutdated()
     {
         using var file = new AtomicFile(OutdatedPath, TemporaryPrefix + Path.GetFileName(OutdatedPath));
@@ -94,8 +99,8 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         bringToDisk(dataFolder);
     }
 
-    /// <summary>Gives the log another name, so that it is not taken for the data any more. Nothing of it is removed.</summary>
-    /// <exception cref="IOException">A file or folder of the log cannot be renamed.</exception>
+    /// <summary>Renames the AOF so that it is no longer loaded on startup. No AOF data is deleted.</summary>
+    /// <exception cref="IOException">The AOF file or directory can't be renamed.</exception>
     public void SetAside()
     {
         foreach (var path in new[] { _folder, OldPath }.Where(Path.Exists))
@@ -107,8 +112,11 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         bringToDisk(dataFolder);
     }
 
-    /// <summary>Replaces the manifest. If the folder cannot be synced, the new one applies anyway, with a <see cref="Problem"/>.</summary>
-    /// <exception cref="IOException">The one before still counts.</exception>
+    /// <summary>
+    /// Atomically replaces the manifest. If the directory can't be fsynced afterward, the new manifest still takes effect and
+    /// <see cref="Problem"/> is set.
+    /// </summary>
+    /// <exception cref="IOException">The manifest can't be written. The previous manifest remains in effect.</exception>
     public void Replace(AofManifest manifest)
     {
         Create();
@@ -128,8 +136,8 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         }
     }
 
-    /// <summary>Begins a base, which appears when it is complete.</summary>
-    /// <exception cref="IOException">The base file cannot be written.</exception>
+    /// <summary>Starts writing a base file. The file gets its final name only when it is complete.</summary>
+    /// <exception cref="IOException">The base file can't be written.</exception>
     public AtomicFile CreateBase(AofFile file)
     {
         Create();
@@ -137,8 +145,8 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         return new AtomicFile(PathOf(file), TemporaryPrefix + file.Name);
     }
 
-    /// <summary>Makes another increment the last one.</summary>
-    /// <exception cref="IOException">The increment or the manifest cannot be written. The log is unchanged.</exception>
+    /// <summary>Creates a new incremental file and adds it to the end of the manifest.</summary>
+    /// <exception cref="IOException">The incremental file or the manifest can't be written. The AOF is unchanged.</exception>
     public AppendFile AddIncrement()
     {
         var manifest = Manifest.WithIncrement(settings.FileName);
@@ -159,20 +167,20 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         return file;
     }
 
-    /// <summary>The last increment, to go on with; one is added where there is none.</summary>
-    /// <exception cref="IOException">The increment or the manifest cannot be written.</exception>
+    /// <summary>Opens the last incremental file for appending, or creates one if the manifest has none.</summary>
+    /// <exception cref="IOException">The incremental file or the manifest can't be written.</exception>
     public AppendFile OpenLastIncrement() =>
         Manifest.Increments.Count == 0 ? AddIncrement() : new AppendFile(PathOf(Manifest.Increments[^1]));
 
-    /// <summary>Begins an increment that does not count until its base is there.</summary>
-    /// <exception cref="IOException">The increment cannot be written.</exception>
+    /// <summary>Creates a temporary incremental file, which is added to the manifest once its base file is complete.</summary>
+    /// <exception cref="IOException">The incremental file can't be written.</exception>
     public AppendFile CreateTemporaryIncrement() => Create(TemporaryIncrementPath);
 
-    /// <summary>Removes an increment that never counted.</summary>
+    /// <summary>Deletes the temporary incremental file, which was never added to the manifest.</summary>
     public void RemoveTemporaryIncrement() => Remove(TemporaryIncrementPath);
 
-    /// <summary>Makes an existing base the start of the log. The files that it covers become history.</summary>
-    /// <exception cref="IOException">The log is unchanged.</exception>
+    /// <summary>Updates the manifest to use a newly written base file, and marks the files that it supersedes as history files.</summary>
+    /// <exception cref="IOException">The update failed. The AOF is unchanged.</exception>
     public void AdoptBase(AofFile file, NextIncrement increment)
     {
         var manifest = Manifest.WithBase(file, increments: increment == NextIncrement.Another ? 1 : 0);
@@ -185,10 +193,10 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         Replace(manifest);
     }
 
-    /// <summary>Removes a file that does not count.</summary>
+    /// <summary>Deletes a file that is not part of the active AOF. Failures are logged and ignored.</summary>
     public void Remove(AofFile file) => Remove(PathOf(file));
 
-    /// <summary>Creates an empty file, in place of any that an earlier attempt left.</summary>
+    /// <summary>Creates an empty file, replacing any file left over from an earlier attempt.</summary>
     private AppendFile Create(string path)
     {
         Create();
@@ -196,7 +204,10 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         return new AppendFile(path);
     }
 
-    /// <summary>Returns the length of a file on the disk: 0 when it is gone, which the data of a server that runs does not need.</summary>
+    /// <summary>
+    /// Returns the length of a file, or 0 if the file is missing. A missing file is only logged, because the running server has the data in
+    /// memory.
+    /// </summary>
     private long LengthOf(AofFile file)
     {
         if (DataFiles.LengthOf(PathOf(file)) is { } length)
@@ -229,11 +240,16 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         }
     }
 
-    /// <summary>Whether the log is the one of one file: it may have been taken over in part before a crash.</summary>
+    /// <summary>
+    /// Determines whether the AOF still uses the legacy single-file layout. This includes a migration that was interrupted by a crash.
+    /// </summary>
     private bool IsOldStyle() =>
         Manifest.IsEmpty || (Manifest.Files is [var only] && only.Name == settings.FileName && !File.Exists(PathOf(only)));
 
-    /// <summary>A manifest that names the file comes before the file: nothing is lost whenever this is broken off.</summary>
+    /// <summary>
+    /// Moves a legacy single-file AOF into the AOF directory. The manifest is written before the file is moved, so a crash at any point
+    /// loses no data.
+    /// </summary>
     private void Migrate()
     {
         var old = new AofFile(settings.FileName, 1, AofFileKind.Base);
@@ -275,7 +291,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         }
         catch (IOException problem)
         {
-            // It does not count, and costs its room only.
+            // The file is not part of the active AOF, so leaving it behind only wastes disk space.
             log.AofNotRemoved(problem.Message);
         }
     }

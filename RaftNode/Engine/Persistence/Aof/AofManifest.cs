@@ -4,11 +4,11 @@ using RedisLib.Resp;
 namespace RaftNode.Persistence.Aof;
 
 /// <summary>
-/// The files of the append-only log, in loading order. The manifest is a file itself, replaced atomically. Files that it does not name are
-/// no part of the log.
+/// Represents the AOF manifest, which lists the files of a multi-part AOF in load order. The manifest file is replaced atomically, and
+/// files that it doesn't list are not part of the AOF.
 /// </summary>
 /// <remarks>
-/// The format is that of Redis 7.0, a line for a file:
+/// The format is the same as in Redis 7.0, with one line per file:
 /// <code>
 /// file appendonly.aof.2.base.rdb seq 2 type b
 /// file appendonly.aof.1.incr.aof seq 1 type h
@@ -21,10 +21,10 @@ internal sealed record AofManifest
     private const string SequenceKey = "seq";
     private const string KindKey = "type";
 
-    /// <summary>The three keys with their values. Newer versions may add more.</summary>
+    /// <summary>The minimum number of tokens on a manifest line: three keys and their values. Newer Redis versions may add more.</summary>
     private const int LeastWords = 6;
 
-    /// <summary>The length from which on Redis does not read a line.</summary>
+    /// <summary>The length limit for a manifest line. Redis rejects lines of this length or longer.</summary>
     private const int MaxLineLength = 1024;
 
     public static AofManifest Empty { get; } = new();
@@ -33,16 +33,16 @@ internal sealed record AofManifest
 
     public IReadOnlyList<AofFile> Increments { get; init; } = [];
 
-    /// <summary>The files that a rewrite has made superfluous.</summary>
+    /// <summary>Gets the files that an AOF rewrite has made obsolete.</summary>
     public IReadOnlyList<AofFile> History { get; init; } = [];
 
-    /// <summary>The files to load, in order.</summary>
+    /// <summary>Gets the files to load, in order.</summary>
     public IReadOnlyList<AofFile> Files => Base is null ? Increments : [Base, .. Increments];
 
     public bool IsEmpty => Base is null && Increments.Count == 0;
 
-    /// <summary>Reads the text of a manifest.</summary>
-    /// <exception cref="AofException">The text is invalid; the message names the line.</exception>
+    /// <summary>Parses the contents of a manifest file.</summary>
+    /// <exception cref="AofException">The manifest is empty or contains an invalid line.</exception>
     public static AofManifest Parse(string text)
     {
         if (text.Length == 0)
@@ -75,16 +75,19 @@ internal sealed record AofManifest
         return manifest;
     }
 
-    /// <summary>The same log with another increment at its end.</summary>
+    /// <summary>Returns a copy of this manifest with a new incremental file appended.</summary>
     public AofManifest WithIncrement(string name) => this with { Increments = [.. Increments, NextIncrement(name)] };
 
     public AofFile NextIncrement(string name) => AofFile.Increment(name, Next(Increments));
 
     public AofFile NextBase(string name, bool isRdb) => AofFile.Base(name, Next(Base is null ? [] : [Base]), isRdb);
 
-    /// <summary>The log with a new base, which covers all but the last increments.</summary>
-    /// <param name="file">The base, the <see cref="NextBase"/> of this.</param>
-    /// <param name="increments">The number of increments that stay.</param>
+    /// <summary>
+    /// Returns a copy of this manifest with a new base file. The old base file and the incremental files that are not kept become history
+    /// files.
+    /// </summary>
+    /// <param name="file">The new base file, as returned by <see cref="NextBase"/>.</param>
+    /// <param name="increments">The number of most recent incremental files to keep.</param>
     public AofManifest WithBase(AofFile file, int increments)
     {
         var superfluous = Increments.SkipLast(increments);
@@ -100,7 +103,7 @@ internal sealed record AofManifest
         };
     }
 
-    /// <summary>The same log without files of its history that are gone.</summary>
+    /// <summary>Returns a copy of this manifest without the specified history files.</summary>
     public AofManifest Without(IReadOnlyList<AofFile> removed) => this with { History = [.. History.Except(removed)] };
 
     public override string ToString()
@@ -138,7 +141,7 @@ internal sealed record AofManifest
 
     private static AofException InvalidFormat() => new("Invalid AOF manifest file format");
 
-    /// <summary>A name that needs it in the quotes of redis-cli.</summary>
+    /// <summary>Quotes and escapes a file name using redis-cli syntax if it is empty or contains special characters.</summary>
     private static string Quoted(string name)
     {
         if (name.Length > 0
@@ -161,7 +164,9 @@ internal sealed record AofManifest
         return text.Append('"').ToString();
     }
 
-    /// <summary>Not a number of the history either: its files may still be there.</summary>
+    /// <summary>
+    /// Returns the next unused sequence number. The numbers of history files are skipped too, because those files may still exist.
+    /// </summary>
     private long Next(IReadOnlyList<AofFile> files) => files.Concat(History).Select(file => file.Sequence).DefaultIfEmpty(0).Max() + 1;
 
     private AofManifest With(AofFile file) => file.Kind switch

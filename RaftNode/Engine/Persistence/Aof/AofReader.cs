@@ -2,13 +2,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>Reads the requests of a file, one after the other, and knows where each begins.</summary>
-/// <param name="stream">The file.</param>
-/// <param name="name">The file's name, for messages.</param>
-/// <param name="start">The position of the first request, in bytes; the stream stands there.</param>
+/// <summary>Reads commands sequentially from an AOF file and tracks the offset of each command.</summary>
+/// <param name="stream">The stream to read from.</param>
+/// <param name="name">The file name, used in error messages.</param>
+/// <param name="start">The byte offset of the first command. The stream must already be positioned there.</param>
 internal sealed class AofReader(Stream stream, string name, long start)
 {
-    /// <summary>Many requests at once.</summary>
+    /// <summary>The initial size of the read buffer, which is large enough to hold many typical commands.</summary>
     private const int FirstBufferBytes = 256 * 1024;
 
     private readonly RespLogReader _reader = new();
@@ -18,16 +18,16 @@ internal sealed class AofReader(Stream stream, string name, long start)
     private int _end;
     private bool _isAtEnd;
 
-    /// <summary>The position of the next request, or the end of the file: in bytes from the start of the file.</summary>
+    /// <summary>Gets the byte offset of the next command, or the length of the file if all commands have been read.</summary>
     public long Offset => _bufferStart + _at;
 
-    /// <summary>Whether the file ends within a request, after the last one that was read.</summary>
+    /// <summary>Gets a value indicating whether the file ends with an incomplete command.</summary>
     public bool IsTruncated => _isAtEnd && _at < _end;
 
-    /// <summary>Reads a request, which is valid until the next one is read.</summary>
-    /// <returns>False at the end of the file.</returns>
-    /// <exception cref="AofException">There is something else than requests.</exception>
-    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <summary>Reads the next command. The command is valid only until the next call.</summary>
+    /// <returns><see langword="false"/> if the end of the file has been reached.</returns>
+    /// <exception cref="AofException">The file contains invalid data.</exception>
+    /// <exception cref="IOException">The file can't be read.</exception>
     public bool TryRead(out RespRequest request)
     {
         try
@@ -56,7 +56,10 @@ internal sealed class AofReader(Stream stream, string name, long start)
         }
     }
 
-    /// <summary>Moves the unread bytes to the front, and grows the buffer for a longer request.</summary>
+    /// <summary>
+    /// Reads more data into the buffer, after moving the unread bytes to the front. Grows the buffer if the unread bytes fill more than
+    /// half of it.
+    /// </summary>
     private void Fill()
     {
         var unread = _buffer.AsSpan(_at, _end - _at);

@@ -1,50 +1,62 @@
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>The policies for syncing appended data.</summary>
+/// <summary>Specifies when the AOF is fsynced (<c>appendfsync</c>).</summary>
 internal enum AofSync
 {
-    /// <summary>Before the reply: no acknowledged write is ever lost.</summary>
+    /// <summary>Fsync before replying, so that acknowledged writes survive a power loss.</summary>
     Always,
 
-    /// <summary>Each second: a machine that loses its power loses a second, or two when the disk is slow.</summary>
+    /// <summary>Fsync once per second. A power loss can lose one second of writes, or two if the disk is slow.</summary>
     EverySecond,
 
-    /// <summary>At a time that the system chooses.</summary>
+    /// <summary>Let the operating system decide when to flush data to disk.</summary>
     Never,
 }
 
-/// <summary>Whether and how changes are appended to a log. Names, defaults and meanings are those of redis.conf.</summary>
+/// <summary>Contains the append-only file (AOF) settings. Their names, defaults, and meanings match redis.conf.</summary>
 internal sealed class AofSettings
 {
-    /// <summary>Whether there is one (<c>appendonly</c>).</summary>
+    /// <summary>Gets or sets a value indicating whether the AOF is enabled (<c>appendonly</c>).</summary>
     public bool IsOn { get; set; }
 
-    /// <summary>Called before <see cref="IsOn"/> changes while the server runs.</summary>
+    /// <summary>Gets or sets a callback that is invoked before <see cref="IsOn"/> changes at run time.</summary>
     public Action<bool> Turning { get; set; } = static _ => { };
 
-    /// <summary>The name of its files before the dot (<c>appendfilename</c>).</summary>
+    /// <summary>Gets or sets the prefix of the AOF file names (<c>appendfilename</c>).</summary>
     public string FileName { get; set; } = "appendonly.aof";
 
-    /// <summary>The folder that they are in, in the server's own (<c>appenddirname</c>).</summary>
+    /// <summary>Gets or sets the name of the AOF directory within the data directory (<c>appenddirname</c>).</summary>
     public string FolderName { get; set; } = "appendonlydir";
 
     public AofSync Sync { get; set; } = AofSync.EverySecond;
 
-    /// <summary>Whether nothing is brought to the disk while a snapshot is written there (<c>no-appendfsync-on-rewrite</c>).</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether fsync is skipped while a snapshot is being written (<c>no-appendfsync-on-rewrite</c>).
+    /// </summary>
     public bool HasNoSyncOnRewrite { get; set; }
 
-    /// <summary>Whether a log that ends within a request is cut there, and not refused (<c>aof-load-truncated</c>).</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether an AOF that ends with an incomplete command is truncated and loaded instead of rejected
+    /// (<c>aof-load-truncated</c>).
+    /// </summary>
     public bool LoadsTruncated { get; set; } = true;
 
-    /// <summary>Whether a base is written as RDB, and not as requests (<c>aof-use-rdb-preamble</c>).</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the base file is written in RDB format instead of as commands (<c>aof-use-rdb-preamble</c>).
+    /// </summary>
     public bool HasRdbBase { get; set; } = true;
 
-    /// <summary>Whether the time is noted in comments (<c>aof-timestamp-enabled</c>).</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether timestamp annotations are written to the AOF (<c>aof-timestamp-enabled</c>).
+    /// </summary>
     public bool HasTimestamps { get; set; }
 
-    /// <summary>The growth of the log beyond its base, in percent, at which a rewrite begins by itself; 0 for never.</summary>
+    /// <summary>
+    /// Gets or sets the percentage by which the AOF must grow over its base size to trigger an automatic rewrite. A value of 0 disables
+    /// automatic rewrites.
+    /// </summary>
     public int RewritePercentage { get; set; } = 100;
 
-    /// <summary>A log shorter than this is not rewritten by itself, in bytes.</summary>
+    /// <summary>Gets or sets the minimum AOF size, in bytes, for an automatic rewrite.</summary>
     public long RewriteMinBytes { get; set; } = 64L * 1024 * 1024;
 }

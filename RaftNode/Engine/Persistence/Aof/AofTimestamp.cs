@@ -3,11 +3,11 @@ using System.Text;
 namespace RaftNode.Persistence.Aof;
 
 /// <summary>
-/// The comment with the time of the requests after it (<c>aof-timestamp-enabled</c>). <c>redis-check-aof --truncate-to-timestamp</c> looks
-/// for it.
+/// Formats AOF timestamp annotations (<c>aof-timestamp-enabled</c>). An annotation gives the time of the commands that follow it and is
+/// used by <c>redis-check-aof --truncate-to-timestamp</c>.
 /// </summary>
 internal static class AofTimestamp
 {
-    /// <summary>The line for a time in seconds of Unix time.</summary>
+    /// <summary>Returns the annotation line for the specified Unix time in seconds.</summary>
     public static byte[] LineOf(long seconds) => Encoding.ASCII.GetBytes($"#TS:{seconds}\r\n");
 }

@@ -1,14 +1,14 @@
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>The places at which a log can go on when a new base is begun.</summary>
+/// <summary>Specifies which incremental file receives writes while a new AOF base file is being written.</summary>
 internal enum NextIncrement
 {
-    /// <summary>Nowhere: nothing is appended.</summary>
+    /// <summary>No incremental file is used, because no writes are being appended.</summary>
     None,
 
-    /// <summary>In its first one, which counts once the base does.</summary>
+    /// <summary>Writes go to a temporary first incremental file, which is added to the manifest together with the base file.</summary>
     First,
 
-    /// <summary>In another one, which counts at once.</summary>
+    /// <summary>Writes go to an additional incremental file, which is added to the manifest immediately.</summary>
     Another,
 }

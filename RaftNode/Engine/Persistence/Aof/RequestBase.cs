@@ -6,15 +6,16 @@ using RedisLib.Resp;
 
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>
-/// Writes the data of an RDB file as requests, for a base that people can read. It goes key by key, so that no more than one value is in
-/// memory, and knows nothing of the server's own data: any thread may do it.
-/// </summary>
+/// <summary>Converts an RDB file to commands, to produce a human-readable AOF base file.</summary>
+/// <remarks>
+/// Keys are converted one at a time, so at most one value is in memory. The conversion doesn't access the server's dataset and can run on
+/// any thread.
+/// </remarks>
 internal sealed class RequestBase : IStoreObserver, IRequestTarget
 {
     /// <summary>
-    /// The length from which on the written requests are handed on, in bytes, between two requests: a key may have far more than memory
-    /// should hold twice.
+    /// The buffer size, in bytes, above which buffered commands are flushed to the output stream. Flushing between commands avoids holding
+    /// a large value in memory twice.
     /// </summary>
     private const int PieceBytes = 256 * 1024;
 
@@ -33,14 +34,14 @@ internal sealed class RequestBase : IStoreObserver, IRequestTarget
         _loader = new RdbLoader(rdb, _databases, _state, storeSettings, rdbSettings) { KeepsExpired = true };
     }
 
-    /// <summary>Writes all keys.</summary>
-    /// <param name="rdb">The file.</param>
-    /// <param name="target">Takes the requests.</param>
+    /// <summary>Converts all keys in an RDB file to commands.</summary>
+    /// <param name="rdb">The RDB file to read.</param>
+    /// <param name="target">The stream to write the commands to.</param>
     /// <param name="databases">The number of databases.</param>
-    /// <param name="storeSettings">The settings for how values are held.</param>
-    /// <param name="rdbSettings">Whether the checksum is looked at.</param>
-    /// <exception cref="RdbException">The file is damaged.</exception>
-    /// <exception cref="IOException">The file cannot be read, the target cannot be written, or a request would exceed 2 GB.</exception>
+    /// <param name="storeSettings">The settings that control value encodings.</param>
+    /// <param name="rdbSettings">The settings that control whether the checksum is verified.</param>
+    /// <exception cref="RdbException">The RDB file is corrupt.</exception>
+    /// <exception cref="IOException">The RDB file can't be read, the output can't be written, or a command would exceed 2 GB.</exception>
     public static void Write(Stream rdb, Stream target, int databases, StoreSettings storeSettings, RdbSettings rdbSettings)
     {
         var requests = new RequestBase(rdb, target, databases, storeSettings, rdbSettings);
@@ -56,7 +57,7 @@ internal sealed class RequestBase : IStoreObserver, IRequestTarget
 
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
-        // No key is looked up.
+        // The conversion doesn't look up keys, so no key expires.
     }
 
     public void Discarded(IStoredObject value) => value.Free();

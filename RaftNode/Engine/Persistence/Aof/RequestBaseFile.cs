@@ -5,12 +5,15 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>A base of requests: a snapshot comes as RDB, which is put aside and written as requests once it is complete.</summary>
-/// <param name="target">The base; it is disposed of with this.</param>
-/// <param name="rdbPath">The path of the snapshot until it is written as requests.</param>
+/// <summary>
+/// A snapshot target that produces an AOF base file in command format. The snapshot is first written to a temporary RDB file and is
+/// converted to commands once it is complete.
+/// </summary>
+/// <param name="target">The base file, which is disposed together with this instance.</param>
+/// <param name="rdbPath">The path of the temporary RDB file.</param>
 /// <param name="databases">The number of databases.</param>
-/// <param name="storeSettings">The settings for how values are held.</param>
-/// <param name="rdbSettings">Whether there is a checksum.</param>
+/// <param name="storeSettings">The settings that control value encodings.</param>
+/// <param name="rdbSettings">The settings that control whether the checksum is verified.</param>
 internal sealed class RequestBaseFile(
     AtomicFile target, string rdbPath, int databases, StoreSettings storeSettings, RdbSettings rdbSettings) : ISnapshotTarget
 {

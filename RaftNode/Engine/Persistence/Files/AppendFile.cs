@@ -2,13 +2,13 @@ using Microsoft.Win32.SafeHandles;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>A file of the system that only grows at its end. Clients read the messages of its failures, so those name no path.</summary>
+/// <summary>An append-only file on disk. Write and fsync error messages omit the file path, because they are sent to clients.</summary>
 internal sealed class AppendFile : IAppendFile
 {
     private readonly SafeFileHandle _handle;
 
-    /// <summary>Opens a file, which is made if it is not there.</summary>
-    /// <exception cref="IOException">The file cannot be written.</exception>
+    /// <summary>Opens a file for appending, creating it if it doesn't exist.</summary>
+    /// <exception cref="IOException">The file can't be opened for writing.</exception>
     public AppendFile(string path)
     {
         _handle = DataFiles.OpenAppend(path);
@@ -46,7 +46,9 @@ internal sealed class AppendFile : IAppendFile
 
     public void Dispose() => _handle.Dispose();
 
-    /// <summary>Removes the bytes of an append that failed. If that fails too, the next append is written over them.</summary>
+    /// <summary>
+    /// Truncates the file to remove the bytes of a failed append. If truncation also fails, the next append overwrites them.
+    /// </summary>
     private void RemoveTail()
     {
         try
@@ -55,7 +57,7 @@ internal sealed class AppendFile : IAppendFile
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            // A server that ends before that leaves a request that is not complete, which the next start cuts off.
+            // If the server exits before the next append, the file ends with an incomplete command, which is truncated on the next startup.
         }
     }
 }

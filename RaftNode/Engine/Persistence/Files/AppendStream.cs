@@ -1,12 +1,14 @@
 namespace RaftNode.Persistence.Files;
 
 /// <summary>
-/// A stream that appends to a file. Every failure of the system is an <see cref="IOException"/>, the limit of a file's length too.
+/// A write-only stream that appends to a file. All operating system errors, including exceeding the file size limit, are thrown as
+/// <see cref="IOException"/>.
 /// </summary>
 internal sealed class AppendStream(IAppendFile file) : Stream
 {
     /// <summary>
-    /// The bytes between two syncs. A system with much memory would otherwise flush all at the end, and stall other users of the disk.
+    /// The number of bytes to write between fsyncs. Otherwise, a machine with a large page cache would flush everything at the end and
+    /// stall other disk I/O.
     /// </summary>
     private const int SyncBytes = 4 * 1024 * 1024;
 
@@ -40,7 +42,7 @@ internal sealed class AppendStream(IAppendFile file) : Stream
 
     public override void Flush()
     {
-        // This stream has no buffer.
+        // This stream is unbuffered, so there is nothing to flush.
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();

@@ -3,12 +3,12 @@ using RaftNode.Persistence.Snapshots;
 namespace RaftNode.Persistence.Files;
 
 /// <summary>
-/// A file that appears as a whole or not at all: it is written beside its place, and renamed when all of it is on the disk.
+/// Writes a file atomically. The data goes to a temporary file in the same directory, which is fsynced and then renamed to the final path.
 /// </summary>
-/// <remarks>Any thread may use it, one at a time.</remarks>
+/// <remarks>An instance can be used from any thread, but not concurrently.</remarks>
 internal sealed class AtomicFile : ISnapshotTarget
 {
-    /// <summary>The size of RDB pieces. The buffer collects smaller writes.</summary>
+    /// <summary>The size of the write buffer, which matches the size of an RDB chunk. Smaller writes are coalesced.</summary>
     private const int BufferBytes = 64 * 1024;
 
     private readonly string _path;
@@ -18,10 +18,10 @@ internal sealed class AtomicFile : ISnapshotTarget
     private bool _isComplete;
     private bool _isInPlace;
 
-    /// <summary>Begins to write.</summary>
-    /// <param name="path">The path at which the file is to appear.</param>
-    /// <param name="temporaryName">The name of the file until then, in the same folder.</param>
-    /// <exception cref="IOException">The temporary file cannot be written in that folder.</exception>
+    /// <summary>Creates the temporary file and prepares it for writing.</summary>
+    /// <param name="path">The final path of the file.</param>
+    /// <param name="temporaryName">The name of the temporary file, which is created in the same directory.</param>
+    /// <exception cref="IOException">The temporary file can't be created.</exception>
     public AtomicFile(string path, string temporaryName)
     {
         _path = path;
@@ -41,9 +41,9 @@ internal sealed class AtomicFile : ISnapshotTarget
     }
 
     /// <summary>
-    /// Puts the file in its place, once it is on the disk; a loss of power may undo that until its folder is on the disk as well.
+    /// Fsyncs the temporary file and renames it to the final path. The rename is not durable until the directory is also fsynced.
     /// </summary>
-    /// <exception cref="IOException">The previous file is still in place.</exception>
+    /// <exception cref="IOException">The operation failed. The previous file is still in place.</exception>
     public void PutInPlace()
     {
         if (!_isComplete)
@@ -51,21 +51,23 @@ internal sealed class AtomicFile : ISnapshotTarget
             Complete();
         }
 
-        // Windows replaces no file that is open, and the next one may come before this one is disposed of.
+        // Close the file first. Windows can't replace an open file, and a newer version may replace this file before it is disposed.
         _file.Dispose();
         DataFiles.Move(_temporaryPath, _path, overwrites: true);
         _isInPlace = true;
     }
 
-    /// <summary>Puts the file in its place for good.</summary>
-    /// <exception cref="IOException">The previous file is still in place, or may return after a power loss.</exception>
+    /// <summary>Renames the file to its final path and fsyncs the directory to make the rename durable.</summary>
+    /// <exception cref="IOException">
+    /// The operation failed. The previous file is still in place or may reappear after a power loss.
+    /// </exception>
     public void Commit()
     {
         PutInPlace();
         FolderSync.Flush(Path.GetDirectoryName(_temporaryPath)!);
     }
 
-    /// <summary>Removes the temporary file, unless it was put in place.</summary>
+    /// <summary>Closes the temporary file and deletes it unless it was renamed to the final path.</summary>
     public void Dispose()
     {
         _file.Dispose();
@@ -83,7 +85,7 @@ internal sealed class AtomicFile : ISnapshotTarget
         }
         catch (IOException)
         {
-            // Where it cannot be removed nothing can be written either, which the next attempt will say.
+            // If the file can't be deleted, the directory isn't writable either, and the next write will report the error.
         }
     }
 }

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>Reads the system's error in the exception of a file operation. Its HResult is the errno, or wraps Windows's code.</summary>
+/// <summary>
+/// Classifies the operating system error behind a file I/O exception. The exception's HResult is the errno on Unix and wraps the Win32
+/// error code on Windows.
+/// </summary>
 internal static class FileErrors
 {
     private const int WindowsError = unchecked((int)0x80070000);
@@ -24,34 +27,34 @@ internal static class FileErrors
     private const int WindowsNotSupported = WindowsError | 50;
     private const int WindowsInvalidParameter = WindowsError | 87;
 
-    /// <summary>EDQUOT has another number on macOS and the BSDs.</summary>
+    /// <summary>Gets the value of EDQUOT, which differs between Linux and macOS or BSD.</summary>
     private static int QuotaExceeded => OperatingSystem.IsLinux() ? 122 : 69;
 
-    /// <summary>The error of the last native call.</summary>
+    /// <summary>Creates an exception for the error from the last P/Invoke call.</summary>
     public static IOException Last()
     {
         var error = Marshal.GetLastPInvokeError();
         return new IOException(Marshal.GetPInvokeErrorMessage(error), error);
     }
 
-    /// <summary>Whether the disk or the user's quota is full.</summary>
+    /// <summary>Determines whether the exception indicates a full disk or an exceeded disk quota.</summary>
     public static bool IsFull(Exception problem) =>
         problem.HResult is NoSpace or WindowsHandleDiskFull or WindowsDiskFull or WindowsQuotaExceeded || problem.HResult == QuotaExceeded;
 
     public static bool IsDenied(Exception problem) => problem.HResult is AccessDenied or WindowsAccessDenied;
 
-    /// <summary>Whether Windows may have refused because another program has the file open.</summary>
+    /// <summary>Determines whether the exception may have been caused by another process having the file open on Windows.</summary>
     public static bool IsInUse(Exception problem) =>
         OperatingSystem.IsWindows() && problem.HResult is WindowsAccessDenied or WindowsSharingViolation;
 
-    /// <summary>Whether the file system has no such operation for a folder.</summary>
+    /// <summary>Determines whether the exception indicates that the file system doesn't support the operation on a directory.</summary>
     public static bool IsUnsupported(Exception problem) => problem.HResult
         is BadDescriptor or IsFolder or InvalidArgument or WindowsInvalidFunction or WindowsNotSupported or WindowsInvalidParameter;
 
-    /// <summary>The system's own words, without the path that the runtime adds.</summary>
+    /// <summary>Returns the operating system's error message, without the file path that .NET adds.</summary>
     public static string Describe(Exception problem) => problem switch
     {
-        // The runtime reports EFBIG so.
+        // .NET reports EFBIG as an ArgumentOutOfRangeException.
         ArgumentOutOfRangeException => "File too large",
         UnauthorizedAccessException => "Permission denied",
         _ when (problem.HResult & ~CodeMask) is 0 or WindowsError => Marshal.GetPInvokeErrorMessage(problem.HResult & CodeMask).TrimEnd(),

@@ -4,22 +4,27 @@ using Microsoft.Win32.SafeHandles;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>Brings a file to the disk, through the drive's own cache.</summary>
-/// <remarks>The runtime's FlushToDisk serves on Windows alone: elsewhere .NET 10 reports success when the system's call fails.</remarks>
+/// <summary>Flushes files to stable storage, including the drive's write cache.</summary>
+/// <remarks>
+/// The runtime's FlushToDisk is used only on Windows. On other platforms, .NET 10 reports success even when the system call fails.
+/// </remarks>
 internal static partial class FileSync
 {
     private const string Library = "libc";
 
-    /// <summary>F_FULLFSYNC of macOS, whose fsync leaves the data in the drive's cache.</summary>
+    /// <summary>The F_FULLFSYNC command on macOS, where a plain fsync leaves data in the drive's write cache.</summary>
     private const int FullSync = 51;
 
     private const int Interrupted = 4;
 
-    /// <summary>ENODEV, EINVAL, ENOTTY, ENOTSUP and EOPNOTSUPP of macOS: the file system has no full sync, as on a network share.</summary>
+    /// <summary>
+    /// Gets the macOS errors (ENODEV, EINVAL, ENOTTY, ENOTSUP, and EOPNOTSUPP) that indicate that the file system doesn't support
+    /// F_FULLFSYNC, as on a network share.
+    /// </summary>
     private static ReadOnlySpan<int> NoFullSync => [19, 22, 25, 45, 102];
 
-    /// <summary>Returns when the data and the length of a file are on the disk. Its time of change may not be.</summary>
-    /// <exception cref="IOException">The data may not be on the disk.</exception>
+    /// <summary>Flushes the data and length of a file to disk. Other metadata, such as the modification time, may not be flushed.</summary>
+    /// <exception cref="IOException">The flush failed, so the data may not be on disk.</exception>
     public static void FlushData(SafeFileHandle file)
     {
         if (!Platform.UsesLinuxCalls)
@@ -32,8 +37,8 @@ internal static partial class FileSync
         }
     }
 
-    /// <summary>Returns when all of a file or a folder is on the disk.</summary>
-    /// <exception cref="IOException">The sync failed, so the data may not be on the disk.</exception>
+    /// <summary>Flushes the data and metadata of a file or directory to disk.</summary>
+    /// <exception cref="IOException">The flush failed, so the data may not be on disk.</exception>
     public static void Flush(SafeFileHandle file)
     {
         if (OperatingSystem.IsWindows())

@@ -2,10 +2,12 @@ using System.Collections.Concurrent;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>A thread for slow file operations: syncing, closing and removing. It runs them in order.</summary>
+/// <summary>Runs slow file operations, such as fsync, close, and delete, in order on a background thread.</summary>
 internal sealed class FileWorker : IDisposable
 {
-    /// <summary>There is one file to be brought to the disk at a time, and a rewrite leaves a handful to be removed.</summary>
+    /// <summary>
+    /// The capacity of the job queue. The queue normally holds one fsync and the few deletions that follow an AOF rewrite.
+    /// </summary>
     private const int MaxJobs = 1024;
 
     private readonly BlockingCollection<Action> _jobs = new(MaxJobs);
@@ -17,10 +19,10 @@ internal sealed class FileWorker : IDisposable
         _thread.UnsafeStart();
     }
 
-    /// <summary>Queues a job, which must not throw.</summary>
+    /// <summary>Queues a job. The job must not throw.</summary>
     public void Post(Action job) => _jobs.Add(job);
 
-    /// <summary>Waits for all queued jobs.</summary>
+    /// <summary>Waits for all queued jobs to complete and stops the thread.</summary>
     public void Dispose()
     {
         _jobs.CompleteAdding();

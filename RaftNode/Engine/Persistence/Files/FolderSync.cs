@@ -4,16 +4,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>Syncs the entries of a folder. Without that a power loss can lose a renamed file.</summary>
+/// <summary>Fsyncs directories. Without a directory fsync, a power loss can undo a file rename.</summary>
 internal static partial class FolderSync
 {
     private const int ReadOnly = 0;
 
-    /// <summary>FILE_FLAG_BACKUP_SEMANTICS, without which Windows opens no folder.</summary>
+    /// <summary>The FILE_FLAG_BACKUP_SEMANTICS flag, which Windows requires to open a directory.</summary>
     private const FileOptions BackupSemantics = (FileOptions)0x02000000;
 
-    /// <summary>Returns when all names are on the disk, as far as the file system supports that.</summary>
-    /// <exception cref="IOException">The sync failed.</exception>
+    /// <summary>Flushes the entries of a directory to disk, if the file system supports it.</summary>
+    /// <exception cref="IOException">The fsync failed.</exception>
     public static void Flush(string folder)
     {
         try
@@ -23,7 +23,7 @@ internal static partial class FolderSync
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            // The names are as safe as they get where the file system does not offer the call.
+            // Ignore the error if the directory can't be fsynced on this file system, because nothing more can be done.
             if (!FileErrors.IsUnsupported(problem) && !FileErrors.IsInUse(problem))
             {
                 throw new IOException($"The folder {folder} cannot be brought to the disk: {FileErrors.Describe(problem)}", problem);

@@ -1,18 +1,23 @@
 namespace RaftNode.Persistence.Files;
 
-/// <summary>A file that only grows at its end.</summary>
+/// <summary>Represents a file that can only be appended to.</summary>
 internal interface IAppendFile : IDisposable
 {
-    /// <summary>The number of bytes in the file that count.</summary>
+    /// <summary>Gets the length of the file in bytes, excluding any data left by a failed append.</summary>
     long Length { get; }
 
-    /// <summary>Appends all bytes or none. They then survive the end of the process, but not yet a power loss.</summary>
-    /// <exception cref="IOException">Nothing was appended.</exception>
+    /// <summary>
+    /// Appends either all of the bytes or none. The data then survives a process crash, but not a power loss until it is flushed.
+    /// </summary>
+    /// <exception cref="IOException">The write failed and nothing was appended.</exception>
     void Append(ReadOnlySpan<byte> bytes);
 
-    /// <summary>Returns when all that was appended before is on the disk. Any thread may call it, also while another one appends.</summary>
+    /// <summary>
+    /// Flushes all previously appended data to disk. This method can be called from any thread, even while another thread is appending.
+    /// </summary>
     /// <exception cref="IOException">
-    /// The data may be lost for good. The system drops pages that it could not write, so a successful retry proves nothing.
+    /// The fsync failed and the data may be permanently lost. The kernel drops the pages that it failed to write, so a successful retry
+    /// doesn't mean that the data is on disk.
     /// </exception>
     void Flush();
 }

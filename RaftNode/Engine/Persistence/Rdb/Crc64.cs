@@ -3,10 +3,12 @@ using System.Buffers.Binary;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>
-/// The checksum of RDB files and DUMP payloads: CRC-64 with the polynomial of Jones, bits reflected, 0 at the start and nothing at the end.
+/// Computes the checksum of RDB files and DUMP payloads: a reflected CRC-64 with the Jones polynomial, an initial value of 0, and no final
+/// XOR.
 /// </summary>
 /// <remarks>
-/// Slicing by eight (Kounavis and Berry, 2005): table <c>n</c> holds the contribution of a byte that <c>n</c> others follow.
+/// Uses the slicing-by-8 algorithm (Kounavis and Berry, 2005). Table <c>n</c> holds the contribution of a byte that is followed by <c>n</c>
+/// more bytes.
 /// </remarks>
 internal static class Crc64
 {
@@ -16,9 +18,9 @@ internal static class Crc64
 
     private static readonly ulong[] Table = MakeTable();
 
-    /// <summary>The checksum of bytes that follow others.</summary>
-    /// <param name="checksum">The checksum of the others, or 0.</param>
-    /// <param name="bytes">The bytes.</param>
+    /// <summary>Updates a running checksum with more data and returns the new checksum.</summary>
+    /// <param name="checksum">The checksum of the preceding data, or 0 to start a new checksum.</param>
+    /// <param name="bytes">The data to add.</param>
     public static ulong Append(ulong checksum, ReadOnlySpan<byte> bytes)
     {
         var table = Table.AsSpan(0, Slices * ByteValues);

@@ -4,18 +4,23 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>A value outside of a file, as DUMP answers and RESTORE takes it: <c>type (1), value, version (2), checksum (8)</c>.</summary>
+/// <summary>
+/// Reads and writes the serialized value format used by DUMP and RESTORE. The layout is <c>type (1 byte), value, RDB version (2 bytes),
+/// checksum (8 bytes)</c>.
+/// </summary>
 internal static class DumpPayload
 {
-    /// <summary>The length of the end of a payload, behind the value.</summary>
+    /// <summary>The length of the payload footer, which contains the RDB version and the checksum.</summary>
     public const int FooterBytes = sizeof(ushort) + RdbFormat.ChecksumBytes;
 
-    /// <summary>The payload of an entry's value.</summary>
+    /// <summary>Serializes the value of an entry as a DUMP payload.</summary>
     /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(Entry entry, ObjectStore objects, RdbSettings settings) =>
         Create(entry, objects, settings, RdbVersions.Of(entry, objects));
 
-    /// <summary>Returns the payload of an entry's value, without the state that the version can't store.</summary>
+    /// <summary>
+    /// Serializes the value of an entry as a DUMP payload in the specified RDB version. State that the version can't represent is omitted.
+    /// </summary>
     /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(Entry entry, ObjectStore objects, RdbSettings settings, int version) =>
         Create(version, settings, writer =>
@@ -24,10 +29,10 @@ internal static class DumpPayload
             TypeTable.Of(entry).Write(writer, entry, objects, static () => { });
         });
 
-    /// <summary>A payload of a version.</summary>
-    /// <param name="version">The version that the content needs.</param>
-    /// <param name="settings">Whether strings are compressed, and how long it can be.</param>
-    /// <param name="write">Writes all before the end.</param>
+    /// <summary>Creates a payload from the content that a callback writes, and appends the footer.</summary>
+    /// <param name="version">The RDB version that the content requires.</param>
+    /// <param name="settings">The settings for string compression and the maximum payload length.</param>
+    /// <param name="write">A callback that writes everything before the footer.</param>
     /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(int version, RdbSettings settings, Action<RdbWriter> write)
     {
@@ -44,7 +49,7 @@ internal static class DumpPayload
         return payload;
     }
 
-    /// <summary>Returns the length that the value of a payload would have, which may be more than a payload can have.</summary>
+    /// <summary>Returns the serialized length of a value, in bytes. The result can exceed the maximum payload length.</summary>
     public static long Measure(Entry entry, ObjectStore objects, RdbSettings settings)
     {
         var buffer = new RdbBuffer();
@@ -54,7 +59,7 @@ internal static class DumpPayload
         return output.Position;
     }
 
-    /// <summary>Whether bytes are a payload of a version that can be read, and undamaged.</summary>
+    /// <summary>Determines whether a payload has a supported RDB version and a valid checksum.</summary>
     public static bool IsValid(ReadOnlySpan<byte> payload)
     {
         if (payload.Length < FooterBytes)
@@ -65,20 +70,25 @@ internal static class DumpPayload
         var summed = payload[..^RdbFormat.ChecksumBytes];
         var (version, checksum) = (VersionOf(payload), BinaryPrimitives.ReadUInt64LittleEndian(payload[summed.Length..]));
 
-        // Redis takes the version 0 too. Redis 8 leaves the checksum out of the payloads that it writes into its own log.
+        // Redis also accepts version 0. Redis 8 omits the checksum from the payloads that it writes to its own AOF.
         return RdbFormat.IsRead(Math.Max(1, version))
             && ((checksum == 0 && version >= RdbFormat.VersionWithTimes) || checksum == Crc64.Append(0, summed));
     }
 
-    /// <summary>Whether earlier releases may refuse a payload: one of a newer server, or a stream, whose length may be wrong.</summary>
+    /// <summary>
+    /// Determines whether earlier RaftNode releases might reject a payload. This applies to newer RDB versions and to streams, whose stored
+    /// length may be incorrect.
+    /// </summary>
     public static bool IsForeign(ReadOnlySpan<byte> payload) => VersionOf(payload) > RdbFormat.Version || IsOf(DataType.Stream, payload);
 
-    /// <summary>Whether the first byte of a payload stands for a type.</summary>
+    /// <summary>Determines whether a payload contains a value of the specified data type, based on its type byte.</summary>
     public static bool IsOf(DataType type, ReadOnlySpan<byte> payload) =>
         payload.Length > FooterBytes && TypeTable.Of(RdbFormat.TypeOf(payload[0], VersionOf(payload)))?.Type == type;
 
-    /// <summary>Reads the value of a payload into a key that is not there yet.</summary>
-    /// <exception cref="RdbException">The value is invalid or empty, though the checksum is right. The key is not created.</exception>
+    /// <summary>Deserializes a payload and stores the value under a key that doesn't exist yet.</summary>
+    /// <exception cref="RdbException">
+    /// The value is invalid or empty, even though the checksum is correct. The key is not created.
+    /// </exception>
     public static Entry Read(
         ReadOnlySpan<byte> payload, Keyspace database, ReadOnlySpan<byte> key, StoreState state, StoreSettings settings)
     {
@@ -94,7 +104,7 @@ internal static class DumpPayload
         return entry.IsNone ? throw reader.Problem("A collection has no elements") : entry;
     }
 
-    /// <summary>The version of a payload; 0 if it is too short.</summary>
+    /// <summary>Returns the RDB version of a payload, or 0 if the payload is too short.</summary>
     public static int VersionOf(ReadOnlySpan<byte> payload) =>
         payload.Length < FooterBytes ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterBytes..]);
 }

@@ -1,12 +1,12 @@
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>
-/// Libraries of functions outside of a file, as FUNCTION DUMP answers and FUNCTION RESTORE takes them: as in a file, and then the end of
-/// any payload.
+/// Reads and writes the payload format used by FUNCTION DUMP and FUNCTION RESTORE. The payload contains function libraries in RDB encoding,
+/// followed by the standard DUMP footer.
 /// </summary>
 internal static class LibraryPayload
 {
-    /// <summary>The payload of some libraries.</summary>
+    /// <summary>Serializes function libraries as a payload.</summary>
     /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(IEnumerable<byte[]> libraries, RdbSettings settings) =>
         DumpPayload.Create(RdbFormat.Version, settings, writer =>
@@ -18,8 +18,8 @@ internal static class LibraryPayload
             }
         });
 
-    /// <summary>The libraries of a payload that is valid.</summary>
-    /// <exception cref="RdbException">The payload holds something other than libraries.</exception>
+    /// <summary>Reads the function libraries from a payload that has already been validated.</summary>
+    /// <exception cref="RdbException">The payload contains something other than function libraries.</exception>
     public static IReadOnlyList<byte[]> Read(ReadOnlySpan<byte> payload)
     {
         var content = payload[..^DumpPayload.FooterBytes].ToArray();

@@ -5,20 +5,23 @@ using RaftNode.Store.Values;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>
-/// Checks the listpacks of hashes and sorted sets that were read: they have to be pairs, each name once, and scores have to be numbers.
+/// Validates the listpacks of loaded hashes and sorted sets. The elements must form pairs, names must be unique, and scores must be
+/// numbers.
 /// </summary>
 internal static class LoadedPairs
 {
-    /// <summary>More names than a small value has, which are compared through a table.</summary>
+    /// <summary>
+    /// The maximum number of names to check for duplicates with a linear search. Larger listpacks are checked with a hash table.
+    /// </summary>
     private const int MaxComparedNames = 256;
 
-    /// <summary>Throws unless the listpack is pairs of a name and anything.</summary>
+    /// <summary>Throws if the listpack doesn't consist of field-value pairs with unique fields.</summary>
     public static void CheckHash(Listpack pairs, RdbReader reader) => Check(pairs, reader, hasScores: false);
 
-    /// <summary>Throws unless the listpack is pairs of a name and a score.</summary>
+    /// <summary>Throws if the listpack doesn't consist of member-score pairs with unique members and valid scores.</summary>
     public static void CheckSortedSet(Listpack pairs, RdbReader reader) => Check(pairs, reader, hasScores: true);
 
-    /// <summary>The members of a listpack, which stays the caller's.</summary>
+    /// <summary>Copies the members and scores of a listpack into a new sorted set. The caller keeps ownership of the listpack.</summary>
     public static RankedSet MembersOf(Listpack pairs)
     {
         var members = new RankedSet();
@@ -65,7 +68,10 @@ internal static class LoadedPairs
         return true;
     }
 
-    /// <summary>Compares hashes first, which nearly always differ where names do.</summary>
+    /// <summary>
+    /// Determines whether all names in the listpack are unique. Compares hash codes first, and compares the names themselves only on a
+    /// collision or for a large listpack.
+    /// </summary>
     private static bool AreDifferent(Listpack pairs)
     {
         var count = pairs.Count / 2;

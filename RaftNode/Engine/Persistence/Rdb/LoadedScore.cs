@@ -3,15 +3,15 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Scores of sorted sets as files have them.</summary>
+/// <summary>Parses sorted set scores stored in RDB files.</summary>
 internal static class LoadedScore
 {
-    // Old files use these lengths as marks for scores that are not finite.
+    // Old RDB files use these length values as markers for NaN and infinite scores.
     private const byte NotANumber = 253;
     private const byte Infinity = 254;
     private const byte NegativeInfinity = 255;
 
-    /// <summary>Reads a score of a listpack.</summary>
+    /// <summary>Tries to parse a listpack element as a score.</summary>
     public static bool TryRead(PackedElement element, out double score)
     {
         score = element.Number;
@@ -19,7 +19,7 @@ internal static class LoadedScore
         return element.IsNumber || DoubleText.TryParse(element.Text(scratch), out score);
     }
 
-    /// <summary>Reads the score that follows: its text, or a mark that it is none.</summary>
+    /// <summary>Reads a score that is stored as length-prefixed text or as a marker for NaN or infinity.</summary>
     public static double ReadText(RdbReader reader)
     {
         var length = reader.ReadByte();

@@ -1,11 +1,11 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>The compression of strings in RDB files (LibLZF, Marc Lehmann). One thread uses it.</summary>
+/// <summary>Implements the LZF compression (LibLZF by Marc Lehmann) used for strings in RDB files. This class is not thread-safe.</summary>
 /// <remarks>
 /// <code>
-/// 000lllll                     l + 1 bytes follow as they are
-/// lllooooo oooooooo            l + 2 bytes (l from 1 to 6) repeat those that begin o + 1 bytes before
-/// 111ooooo llllllll oooooooo   l + 9 bytes repeat
+/// 000lllll                     a literal run of l + 1 bytes
+/// lllooooo oooooooo            a back reference of l + 2 bytes (l is 1 to 6) at distance o + 1
+/// 111ooooo llllllll oooooooo   a back reference of l + 9 bytes at distance o + 1
 /// </code>
 /// </remarks>
 internal sealed class Lzf
@@ -15,17 +15,20 @@ internal sealed class Lzf
     private const int MinMatch = 3;
     private const int MaxMatch = MinMatch + 5 + 256;
 
-    /// <summary>The longest length that fits beside the distance.</summary>
+    /// <summary>The largest value of the 3-bit length field. This value indicates that an extra length byte follows.</summary>
     private const int LongLength = 7;
 
-    /// <summary>Enough places that within <see cref="MaxDistance"/> few sequences share one.</summary>
+    /// <summary>
+    /// The number of bits in a hash table index. The table is large enough to make collisions within <see cref="MaxDistance"/> rare.
+    /// </summary>
     private const int TableBits = 14;
 
-    // Where a sequence of three bytes was seen last, counted on from one input to the next, so that the table need not be cleared.
+    // Maps the hash of each three-byte sequence to its last position. Positions keep increasing across inputs,
+    // so the table doesn't need to be cleared for each input.
     private readonly int[] _seen = new int[1 << TableBits];
     private int _base = 1;
 
-    /// <summary>Compresses a string; answers 0 when the result would not fit.</summary>
+    /// <summary>Compresses the input and returns the compressed length, or 0 if the result doesn't fit in the output buffer.</summary>
     public int Compress(ReadOnlySpan<byte> input, Span<byte> output)
     {
         if (_base > int.MaxValue - input.Length - 1)
@@ -39,7 +42,9 @@ internal sealed class Lzf
         return length;
     }
 
-    /// <summary>Restores a string; answers false when the input is damaged or comes to another length.</summary>
+    /// <summary>
+    /// Decompresses the input. Returns <see langword="false"/> if the input is corrupt or doesn't exactly fill the output buffer.
+    /// </summary>
     public static bool TryDecompress(ReadOnlySpan<byte> input, Span<byte> output)
     {
         var written = 0;
@@ -115,7 +120,7 @@ internal sealed class Lzf
         return TryWriteLiterals(input[literal..], output, ref written) ? written : 0;
     }
 
-    /// <summary>A repetition may overlap its source.</summary>
+    /// <summary>Copies the bytes of a back reference. The source and destination ranges may overlap.</summary>
     private static void Repeat(Span<byte> output, int source, int target, int length)
     {
         if (target - source >= length)

@@ -1,10 +1,12 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>A piece of an RDB file whose longer strings are not compressed yet, so that another thread can do that.</summary>
-/// <param name="maxBytes">The most that it takes; an array of bytes has no more than that.</param>
+/// <summary>
+/// Buffers a chunk of an RDB file. Long strings are marked but left uncompressed, so that another thread can compress them later.
+/// </summary>
+/// <param name="maxBytes">The maximum size of the buffer, in bytes. Defaults to the maximum array length.</param>
 internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
 {
-    /// <summary>The most bytes that an array can have, 2 GB.</summary>
+    /// <summary>The maximum length of a byte array, about 2 GB.</summary>
     public const int MostBytes = 0x7fffffc7;
 
     private const int FirstBytes = 1024;
@@ -14,12 +16,12 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
 
     public int Count { get; private set; }
 
-    /// <summary>The number of bytes that fit in without more memory.</summary>
+    /// <summary>Gets the number of bytes that the buffer can hold without growing.</summary>
     public int Capacity => _bytes.Length;
 
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, Count);
 
-    /// <summary>The strings that may be compressed, in their order.</summary>
+    /// <summary>Gets the strings that are marked for compression, in the order in which they were written.</summary>
     public IReadOnlyList<RdbString> Strings => _strings;
 
     public void Clear()
@@ -28,8 +30,10 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
         _strings.Clear();
     }
 
-    /// <summary>Room at the end for so many bytes at least, to be filled and then given to <see cref="Advance"/>.</summary>
-    /// <exception cref="IOException">That is more than it takes.</exception>
+    /// <summary>
+    /// Returns a writable span of at least the specified length at the end of the buffer. Call <see cref="Advance"/> after writing to it.
+    /// </summary>
+    /// <exception cref="IOException">The buffer would exceed its maximum size.</exception>
     public Span<byte> Reserve(int count)
     {
         if (_bytes.Length - Count < count)
@@ -42,9 +46,9 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
 
     public void Advance(int count) => Count += count;
 
-    /// <summary>Marks the bytes from <paramref name="start"/> on as a string that may be compressed.</summary>
-    /// <param name="start">The position of the length of the string.</param>
-    /// <param name="content">The position of the bytes of the string.</param>
+    /// <summary>Marks the bytes from <paramref name="start"/> to the end of the buffer as a compressible string.</summary>
+    /// <param name="start">The offset of the string's length prefix.</param>
+    /// <param name="content">The offset of the string's content.</param>
     public void MarkString(int start, int content) => _strings.Add(new RdbString(start, content, Count));
 
     private void Grow(long needed)
@@ -58,8 +62,8 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
     }
 }
 
-/// <summary>A string in a buffer that may be compressed.</summary>
-/// <param name="Start">The position of its length.</param>
-/// <param name="Content">The position of its bytes.</param>
-/// <param name="End">The end of its bytes.</param>
+/// <summary>Represents the location of a compressible string in an RDB buffer.</summary>
+/// <param name="Start">The offset of the length prefix.</param>
+/// <param name="Content">The offset of the content.</param>
+/// <param name="End">The offset just past the end of the content.</param>
 internal readonly record struct RdbString(int Start, int Content, int End);

@@ -1,20 +1,23 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Compresses the longer strings of a buffer. One thread uses it.</summary>
-/// <param name="maxBytes">The limit of the output.</param>
+/// <summary>Compresses the marked strings in an RDB buffer. This class is not thread-safe.</summary>
+/// <param name="maxBytes">The maximum size of the output, in bytes.</param>
 internal sealed class RdbCompressor(int maxBytes = RdbBuffer.MostBytes)
 {
     private const byte LzfMark = (RdbLength.Encoded << 6) | (int)RdbStringEncoding.Lzf;
 
-    /// <summary>The least number of bytes by which a compressed string is shorter than before.</summary>
+    /// <summary>The minimum number of bytes that compression must save for a string to be stored compressed.</summary>
     private const int LeastSavedBytes = 4;
 
     private readonly Lzf _lzf = new();
     private readonly RdbWriter _writer = new(new RdbBuffer(maxBytes), compresses: false);
     private byte[] _compressed = [];
 
-    /// <summary>The bytes as a file has them. They are gone with the next call, or when the buffer changes.</summary>
-    /// <exception cref="IOException">The output exceeds the limit.</exception>
+    /// <summary>
+    /// Returns the contents of the buffer with its marked strings compressed. The result is valid until the next call or until the buffer
+    /// changes.
+    /// </summary>
+    /// <exception cref="IOException">The output exceeds the maximum size.</exception>
     public ReadOnlySpan<byte> Compress(RdbBuffer buffer)
     {
         if (buffer.Strings.Count == 0)

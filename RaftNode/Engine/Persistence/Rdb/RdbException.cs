@@ -1,16 +1,16 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>An RDB file is invalid or ends too early. None of its data may be used.</summary>
-/// <param name="problem">The description of the error, without its place.</param>
-/// <param name="offset">The place of the error, in bytes from the start.</param>
+/// <summary>Thrown when RDB data is invalid or truncated. Data that was already read from the file must be discarded.</summary>
+/// <param name="problem">The description of the error, without the offset.</param>
+/// <param name="offset">The byte offset of the error.</param>
 internal sealed class RdbException(string problem, long offset) : Exception($"{problem} (at offset {offset})")
 {
-    /// <summary>The description of the error, without its place.</summary>
+    /// <summary>Gets the description of the error, without the offset.</summary>
     public string Problem { get; } = problem;
 
-    /// <summary>The place of the error, in bytes from the start.</summary>
+    /// <summary>Gets the byte offset of the error.</summary>
     public long Offset { get; } = offset;
 
-    /// <summary>Whether the data is sound, but of a kind that this server does not have.</summary>
+    /// <summary>Gets a value indicating whether the data is valid but uses a feature that this server doesn't support.</summary>
     public bool IsUnsupported { get; init; }
 }

@@ -3,11 +3,12 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Writes an RDB file from its head to its end; the entries may come in any order.</summary>
-/// <param name="writer">Takes the bytes of the file.</param>
-/// <param name="state">Holds the larger values and the access figures of keys.</param>
+/// <summary>Writes the header, entries, and end marker of an RDB file. Entries can be written in any order.</summary>
+/// <param name="writer">The writer that receives the output.</param>
+/// <param name="state">The store state, which holds large values and key access statistics.</param>
 /// <param name="written">
-/// Called after each key and element, so that the output can be flushed: a value may be longer than any buffer.
+/// A callback invoked after each key and element. It lets the caller flush the output, because a single value can be larger than any
+/// buffer.
 /// </param>
 internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action written)
 {
@@ -15,15 +16,18 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
 
     private int _database = NoDatabase;
 
-    /// <summary>Writes the part before the entries.</summary>
-    /// <param name="auxiliary">Facts that readers may pass over, by name.</param>
-    /// <param name="databases">The databases, whose numbers of keys are written first, so that a reader can make room.</param>
-    /// <param name="hasScripts">Whether a group's loaded scripts are written. Redis 7.0 refuses a file that has them.</param>
-    /// <param name="version">The version in the header, or null for the oldest one that stores the data.</param>
+    /// <summary>Writes the file header and the metadata that precedes the keys.</summary>
+    /// <param name="auxiliary">The auxiliary fields, which readers may ignore.</param>
+    /// <param name="databases">The databases. Their key counts are written up front so that a reader can preallocate its tables.</param>
+    /// <param name="hasScripts">Whether to include the Raft group's loaded scripts. Redis 7.0 rejects a file that contains them.</param>
+    /// <param name="version">
+    /// The RDB version to write, or <see langword="null"/> to use the oldest version that can represent the data.
+    /// </param>
     public void WriteHead(
         IEnumerable<(string Name, string Value)> auxiliary, IReadOnlyList<Keyspace> databases, bool hasScripts, int? version = null)
     {
-        // A member of the first version would pass over scripts, and lack them for good: it does not read the newer version.
+        // A node running the first RaftNode release would silently skip the scripts and never get them.
+        // Write a newer RDB version so that such a node rejects the file instead.
         var scripts = hasScripts ? state.Scripts.All : [];
         var oldest = scripts.Count > 0 ? RdbFormat.VersionWithTimes : RdbFormat.Version;
         writer.Write(RdbFormat.HeaderOf(version ?? Math.Max(oldest, RdbVersions.Of(databases))));
@@ -56,14 +60,17 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
         }
     }
 
-    /// <summary>Writes a key, its expiry and all of its value.</summary>
+    /// <summary>Writes a key with its expiration time and its entire value.</summary>
     public void WriteEntry(int database, Entry entry)
     {
         WriteKey(database, entry);
         TypeTable.Of(entry).Write(writer, entry, state.Objects, written);
     }
 
-    /// <summary>Writes the prefix of a value: the database if it changes, the expiry, the access figure, the type and the key.</summary>
+    /// <summary>
+    /// Writes everything that precedes a value: the database selector if needed, the expiration time, the LRU/LFU data, the type, and the
+    /// key.
+    /// </summary>
     public void WriteKey(int database, Entry entry)
     {
         Select(database);
@@ -79,10 +86,13 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
         written();
     }
 
-    /// <summary>Writes the end mark. The output adds the checksum.</summary>
+    /// <summary>Writes the end-of-file opcode. The checksum is appended separately by <see cref="RdbOutput"/>.</summary>
     public void WriteEnd() => writer.WriteOpcode(RdbOpcode.End);
 
-    /// <summary>Writes the figure by which the policy of eviction goes: another server has no other way to know it.</summary>
+    /// <summary>
+    /// Writes the key's idle time (LRU) or access frequency (LFU), depending on the eviction policy, so that the loading server can restore
+    /// it.
+    /// </summary>
     private void WriteUse(Entry entry)
     {
         if (state.Uses.Settings.IsByIdleTime)

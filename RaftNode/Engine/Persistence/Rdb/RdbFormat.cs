@@ -3,99 +3,112 @@ using System.Buffers.Text;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>
-/// The numbers of the RDB format. They stand in files of others, so none ever changes. Redis and Valkey have shared them up to version 11,
-/// and go on with numbers of their own since.
+/// Defines the constants of the RDB file format. The values must not change, because other servers read and write them. Redis and Valkey
+/// share the format up to version 11 and diverge after that.
 /// </summary>
 internal static class RdbFormat
 {
     /// <summary>
-    /// The version that is written unless something needs a newer one: that of Redis 7.0, which newer servers and Valkey read too.
+    /// The default RDB version, used unless the data requires a newer one. This is the Redis 7.0 version, which later Redis releases and
+    /// Valkey can also read.
     /// </summary>
     public const int Version = 10;
 
-    /// <summary>The version of Redis 7.4, needed for hashes whose fields expire.</summary>
+    /// <summary>The RDB version of Redis 7.4, which is required for hashes with field expiration.</summary>
     public const int VersionWithTimes = 12;
 
-    /// <summary>The version of Redis 8.6, needed for streams with idempotent producers.</summary>
+    /// <summary>The RDB version of Redis 8.6, which is required for streams with idempotent producers.</summary>
     public const int VersionWithProducers = 13;
 
-    /// <summary>The version of Redis 8.8, needed for streams with entries that XNACK has released.</summary>
+    /// <summary>The RDB version of Redis 8.8, which is required for streams with entries released by XNACK.</summary>
     public const int VersionWithReleasedEntries = 14;
 
-    /// <summary>The newest version of Redis that is known, of Redis 8.10.</summary>
+    /// <summary>The latest known Redis RDB version, used by Redis 8.10.</summary>
     public const int NewestOfRedis = 15;
 
-    /// <summary>The first version that is Valkey's own, of Valkey 9.</summary>
+    /// <summary>The first Valkey-specific RDB version, used by Valkey 9.</summary>
     public const int FirstOfValkey = 80;
 
-    /// <summary>The newest version of Valkey that is known, of Valkey 10.</summary>
+    /// <summary>The latest known Valkey RDB version, used by Valkey 10.</summary>
     public const int NewestOfValkey = 82;
 
-    /// <summary>From this version on a checksum is at the end.</summary>
+    /// <summary>The first RDB version in which files end with a checksum.</summary>
     public const int FirstVersionWithChecksum = 5;
 
-    /// <summary>The length of the name and the version with which a file begins, <c>REDIS0010</c>.</summary>
+    /// <summary>The length of the file header, which consists of the magic string and the version, as in <c>REDIS0010</c>.</summary>
     public const int HeaderBytes = 9;
 
     public const int ChecksumBytes = sizeof(ulong);
 
-    /// <summary>So many later versions are read too. About one comes in a year: a higher number is damage, or another product's.</summary>
+    /// <summary>
+    /// The number of future RDB versions to accept beyond the latest known version. About one version is added per year, so a higher number
+    /// indicates corruption or a different product.
+    /// </summary>
     private const int LaterVersions = 32;
 
-    /// <summary>The first number that means another type to Valkey than to Redis.</summary>
+    /// <summary>The lowest type number that has different meanings in Valkey and Redis.</summary>
     private const int FirstOwnType = 22;
 
     public static ReadOnlySpan<byte> Magic => "REDIS"u8;
 
-    /// <summary>The name of the fields that have the scripts of a group. Redis keeps none.</summary>
+    /// <summary>Gets the name of the auxiliary field that stores a Raft group's loaded scripts. Redis doesn't persist scripts.</summary>
     public static ReadOnlySpan<byte> ScriptField => "raft-script"u8;
 
-    /// <summary>Valkey's form of it, with a digit less for the version: <c>VALKEY080</c>.</summary>
+    /// <summary>Gets Valkey's magic string, which is followed by a three-digit version, as in <c>VALKEY080</c>.</summary>
     private static ReadOnlySpan<byte> ValkeyMagic => "VALKEY"u8;
 
-    /// <summary>Whether a file that begins with these bytes is an RDB file, of whatever version.</summary>
+    /// <summary>Determines whether the specified bytes are the start of an RDB file of any version.</summary>
     public static bool IsFile(ReadOnlySpan<byte> head) => head.StartsWith(Magic) || head.StartsWith(ValkeyMagic) || IsCompressed(head);
 
-    /// <summary>Whether Valkey has compressed a file as a whole: seven bytes stand before a frame of LZ4 or Zstandard.</summary>
+    /// <summary>
+    /// Determines whether the header indicates Valkey's whole-file compression, in which a seven-byte prefix is followed by an LZ4 or
+    /// Zstandard frame.
+    /// </summary>
     public static bool IsCompressed(ReadOnlySpan<byte> head) => head.StartsWith("VCS"u8);
 
-    /// <summary>Returns the header of a file with this version.</summary>
+    /// <summary>Returns the file header for the specified RDB version.</summary>
     public static byte[] HeaderOf(int version) =>
         System.Text.Encoding.ASCII.GetBytes(version >= FirstOfValkey ? $"VALKEY{version:000}" : $"REDIS{version:0000}");
 
-    /// <summary>The version of a file that begins with these bytes; null when it is no RDB file.</summary>
+    /// <summary>Parses the version from an RDB file header. Returns <see langword="null"/> if the header is invalid.</summary>
     public static int? VersionOf(ReadOnlySpan<byte> head)
     {
         var digits = head[(head.StartsWith(ValkeyMagic) ? ValkeyMagic : Magic).Length..];
         return IsFile(head) && Utf8Parser.TryParse(digits, out int version, out var length) && length == digits.Length ? version : null;
     }
 
-    /// <summary>Whether files and payloads of a version are read, as far as their values are of types that this server has.</summary>
-    /// <remarks>A changed layout has always got a new number of type, so a later file is sound if all its numbers are known.</remarks>
+    /// <summary>
+    /// Determines whether this server can read files and payloads of the specified RDB version, provided that it supports their value
+    /// types.
+    /// </summary>
+    /// <remarks>
+    /// So far, every change to a value's layout has introduced a new type number. A file of a later version is therefore safe to read if
+    /// all of its type numbers are known.
+    /// </remarks>
     public static bool IsRead(int version) =>
         version is (>= 1 and <= NewestOfRedis + LaterVersions) or (>= FirstOfValkey and <= NewestOfValkey + LaterVersions);
 
-    /// <summary>The type that a byte stands for in files and payloads of a version.</summary>
+    /// <summary>Returns the value type that a type byte represents in the specified RDB version.</summary>
     public static RdbType TypeOf(byte number, int version) =>
         version >= FirstOfValkey && number >= FirstOwnType ? (RdbType)(number | (int)RdbType.OfValkey) : (RdbType)number;
 }
 
-/// <summary>The opcodes, which stand where the type of a value would and say something else.</summary>
+/// <summary>Defines the RDB opcodes, which appear in place of a value type byte and introduce other kinds of records.</summary>
 internal enum RdbOpcode : byte
 {
-    /// <summary>From here on no number is a type.</summary>
+    /// <summary>The start of the range reserved for opcodes. Lower values are value types.</summary>
     First = 200,
 
-    /// <summary>In files of Redis: the field names that several hashes share.</summary>
+    /// <summary>A list of field names shared by several hashes. Specific to Redis.</summary>
     HashTemplate = 242,
 
-    /// <summary>In files of Redis: data that modules have attached to the next key.</summary>
+    /// <summary>Metadata that modules have attached to the next key. Specific to Redis.</summary>
     KeyMetadata = 243,
 
-    /// <summary>In files of Valkey: slots that are on their way from another node.</summary>
+    /// <summary>The state of slots being imported from another node. Specific to Valkey.</summary>
     SlotImport = KeyMetadata,
 
-    /// <summary>The number of keys in a slot of a cluster.</summary>
+    /// <summary>The number of keys in a cluster hash slot.</summary>
     SlotSize = 244,
 
     Function2 = 245,
@@ -111,7 +124,7 @@ internal enum RdbOpcode : byte
     End = 255,
 }
 
-/// <summary>The type of a value and how it is encoded.</summary>
+/// <summary>Specifies the data type and encoding of a value in an RDB file.</summary>
 internal enum RdbType
 {
     String = 0,
@@ -120,13 +133,13 @@ internal enum RdbType
     SortedSet = 3,
     Hash = 4,
 
-    /// <summary>With scores of eight bytes instead of text.</summary>
+    /// <summary>A sorted set whose scores are stored as 8-byte doubles instead of text.</summary>
     SortedSet2 = 5,
 
     Module = 6,
     Module2 = 7,
 
-    /// <summary>No server has ever written this type.</summary>
+    /// <summary>An unassigned type number that no server has ever written.</summary>
     Unused = 8,
 
     HashZipmap = 9,
@@ -135,14 +148,14 @@ internal enum RdbType
     SortedSetZiplist = 12,
     HashZiplist = 13,
 
-    /// <summary>Nodes that are ziplists.</summary>
+    /// <summary>A quicklist whose nodes are ziplists.</summary>
     ListQuicklist = 14,
 
     Stream = 15,
     HashListpack = 16,
     SortedSetListpack = 17,
 
-    /// <summary>Nodes that are listpacks or single elements.</summary>
+    /// <summary>A quicklist whose nodes are listpacks or single elements.</summary>
     ListQuicklist2 = 18,
 
     Stream2 = 19,
@@ -150,20 +163,21 @@ internal enum RdbType
     Stream3 = 21,
 
     /// <summary>
-    /// With a time for each field at which it ends, or 0. Those of release candidates are without the earliest of these times at the start.
+    /// A hash with an expiration time (or 0) for each field, as written by Redis release candidates. Unlike the final format, it doesn't
+    /// begin with the earliest expiration time.
     /// </summary>
     HashOfCandidate = 22,
 
-    /// <summary>The same in a listpack: field, value, time.</summary>
+    /// <summary>A hash stored as a listpack of field, value, and expiration time triples, as written by Redis release candidates.</summary>
     HashListpackOfCandidate = 23,
 
     HashWithTimes = 24,
     HashListpackWithTimes = 25,
 
-    /// <summary>With the ids that idempotent producers have sent.</summary>
+    /// <summary>A stream that also stores the IDs sent by idempotent producers.</summary>
     Stream4 = 26,
 
-    /// <summary>Also with pending entries that their consumers have released.</summary>
+    /// <summary>A stream that also stores the pending entries that consumers have released with XNACK.</summary>
     Stream5 = 27,
 
     Array = 28,
@@ -172,7 +186,7 @@ internal enum RdbType
     HashTemplateStrings = 31,
     HashTemplateStringsById = 32,
 
-    /// <summary>Is added to the numbers that Valkey has given to types of its own.</summary>
+    /// <summary>A flag added to Valkey-specific type numbers to distinguish them from Redis type numbers.</summary>
     OfValkey = 256,
 
     HashWithTimesOfValkey = OfValkey | 22,
@@ -180,23 +194,23 @@ internal enum RdbType
     SetWithTimesOfValkey = OfValkey | 24,
 }
 
-/// <summary>The two high bits of a length, and the low ones of some.</summary>
+/// <summary>Defines the constants of the RDB length encoding. The two high bits of the first byte select the format.</summary>
 internal static class RdbLength
 {
     public const int Bits6 = 0;
     public const int Bits14 = 1;
 
-    /// <summary>The low bits say how the string that follows is encoded.</summary>
+    /// <summary>Indicates a specially encoded string. The low six bits specify the encoding.</summary>
     public const int Encoded = 3;
 
     public const byte Bits32 = 0x80;
     public const byte Bits64 = 0x81;
 
-    /// <summary>The longest length, that of 64 bits and its mark.</summary>
+    /// <summary>The maximum size of an encoded length: a marker byte followed by a 64-bit integer.</summary>
     public const int MaxBytes = 9;
 }
 
-/// <summary>The encoding of a string that is not given by its bytes.</summary>
+/// <summary>Specifies the encoding of a string that is stored as an integer or in compressed form.</summary>
 internal enum RdbStringEncoding
 {
     Int8 = 0,
@@ -205,12 +219,12 @@ internal enum RdbStringEncoding
     Lzf = 3,
 }
 
-/// <summary>The kind of a node of a list.</summary>
+/// <summary>Specifies the container format of a quicklist node.</summary>
 internal enum RdbNode
 {
-    /// <summary>A single element.</summary>
+    /// <summary>The node contains a single element.</summary>
     Plain = 1,
 
-    /// <summary>A listpack.</summary>
+    /// <summary>The node contains a listpack.</summary>
     Packed = 2,
 }

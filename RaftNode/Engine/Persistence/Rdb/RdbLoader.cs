@@ -5,13 +5,13 @@ using RaftNode.Store.Scripts;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Reads an RDB file into databases, some keys at a time.</summary>
+/// <summary>Loads an RDB file into databases incrementally, a batch of keys at a time.</summary>
 /// <remarks>
-/// Where it throws an <see cref="RdbException"/> the databases are empty again: a part of a file is nothing to go on with.
+/// If loading throws an <see cref="RdbException"/>, the databases are cleared so that a partially loaded dataset is never used.
 /// </remarks>
 internal sealed class RdbLoader
 {
-    /// <summary>No entry is shorter: a type, a key of one byte with its length, a value of none.</summary>
+    /// <summary>The minimum size of an entry: a type byte, a one-byte key with its length prefix, and an empty value.</summary>
     private const int LeastEntryBytes = 4;
 
     private readonly IReadOnlyList<Keyspace> _databases;
@@ -28,12 +28,12 @@ internal sealed class RdbLoader
     private long? _idleSeconds;
     private int? _frequency;
 
-    /// <summary>Begins at the start of a file.</summary>
-    /// <param name="source">The file. Bytes after the RDB are ignored, though they may have been read from the stream.</param>
-    /// <param name="databases">The databases that take the keys.</param>
-    /// <param name="state">The state that the databases share.</param>
-    /// <param name="storeSettings">The settings for how values are held.</param>
-    /// <param name="settings">Whether the checksum is looked at.</param>
+    /// <summary>Initializes a loader that reads from the start of an RDB file.</summary>
+    /// <param name="source">The stream to read. Bytes after the RDB data are ignored, but they may be consumed from the stream.</param>
+    /// <param name="databases">The databases to load the keys into.</param>
+    /// <param name="state">The state shared by the databases.</param>
+    /// <param name="storeSettings">The settings that control value encodings.</param>
+    /// <param name="settings">The settings that control whether the checksum is verified.</param>
     public RdbLoader(Stream source, IReadOnlyList<Keyspace> databases, StoreState state, StoreSettings storeSettings, RdbSettings settings)
     {
         _databases = databases;
@@ -46,22 +46,27 @@ internal sealed class RdbLoader
         _mostKeys = source.CanSeek ? source.Length / LeastEntryBytes : 0;
     }
 
-    /// <summary>Whether expired keys are loaded too. The later requests of an append-only file depend on them.</summary>
+    /// <summary>
+    /// Gets a value indicating whether expired keys are loaded too. This is needed for an AOF base file, because later commands may depend
+    /// on those keys.
+    /// </summary>
     public bool KeepsExpired { get; init; }
 
-    /// <summary>Whether a loaded key or library may replace an existing one.</summary>
+    /// <summary>Gets a value indicating whether a loaded key or function library can replace an existing one.</summary>
     public bool ReplacesKeys { get; init; }
 
-    /// <summary>Takes each key with the number of its database. The databases then keep none.</summary>
+    /// <summary>
+    /// Gets an optional callback that receives each loaded key and its database number. If it is set, keys are not kept in the databases.
+    /// </summary>
     public Action<int, Entry>? Consumer { get; init; }
 
-    /// <summary>Takes the libraries of functions.</summary>
+    /// <summary>Gets the collection that loaded function libraries are added to.</summary>
     public ProgramTexts Libraries { get; init; }
 
-    /// <summary>The offset of the next entry, or of the first byte after the RDB.</summary>
+    /// <summary>Gets the offset of the next entry, or of the first byte after the RDB data once loading is complete.</summary>
     public long Position => _reader.Position;
 
-    /// <summary>The auxiliary fields of the file.</summary>
+    /// <summary>Gets the auxiliary fields read from the file.</summary>
     public IReadOnlyDictionary<string, string> Auxiliary => _auxiliary;
 
     /// <inheritdoc cref="RdbValueReader.Adaptations"/>
@@ -69,15 +74,17 @@ internal sealed class RdbLoader
 
     public long LoadedKeys { get; private set; }
 
-    /// <summary>Keys that were left out because their time was over.</summary>
+    /// <summary>Gets the number of keys that were skipped because they had expired.</summary>
     public long ExpiredKeys { get; private set; }
 
-    /// <summary>Keys that were left out because they held nothing, which servers of old have written.</summary>
+    /// <summary>
+    /// Gets the number of keys that were skipped because they were empty collections, which old Redis versions could write.
+    /// </summary>
     public long EmptyKeys { get; private set; }
 
-    /// <summary>Reads the whole file.</summary>
-    /// <exception cref="RdbException">The file is damaged or ends too early.</exception>
-    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <summary>Loads the entire file.</summary>
+    /// <exception cref="RdbException">The file is corrupt or truncated.</exception>
+    /// <exception cref="IOException">The file can't be read.</exception>
     public void LoadAll()
     {
         while (Load(int.MaxValue))
@@ -85,10 +92,10 @@ internal sealed class RdbLoader
         }
     }
 
-    /// <summary>Reads some more entries.</summary>
-    /// <returns>False at the end of the file.</returns>
-    /// <exception cref="RdbException">The file is damaged or ends too early.</exception>
-    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <summary>Loads up to the specified number of entries.</summary>
+    /// <returns><see langword="false"/> if the end of the file has been reached.</returns>
+    /// <exception cref="RdbException">The file is corrupt or truncated.</exception>
+    /// <exception cref="IOException">The file can't be read.</exception>
     public bool Load(int entries)
     {
         try
@@ -131,7 +138,7 @@ internal sealed class RdbLoader
         _version = RdbFormat.IsRead(version) ? version : throw new RdbException(RdbRefusals.OfVersion(version), offset: 0);
     }
 
-    /// <summary>Reads an entry, or something else that stands where one would.</summary>
+    /// <summary>Reads the next key or opcode record. Returns <see langword="false"/> at the end of the file.</summary>
     private bool LoadNext()
     {
         var type = _reader.ReadByte();
@@ -171,7 +178,7 @@ internal sealed class RdbLoader
                 RdbModules.PassOver(_reader);
                 break;
             case RdbOpcode.SlotSize:
-                // The slot, its keys, and those that expire: there is no cluster here that would make room for them.
+                // Skip the slot number, key count, and expiring key count. These sizing hints are only useful in cluster mode.
                 _reader.ReadLength();
                 _reader.ReadLength();
                 _reader.ReadLength();
@@ -256,7 +263,7 @@ internal sealed class RdbLoader
     {
         if (_expiresAt is { } expiresAt)
         {
-            // 0 would be never; it is long over either way.
+            // An expiration time of 0 means no expiration, so use 1, which is also in the past.
             _database.SetExpiry(entry, expiresAt == 0 ? 1 : expiresAt);
         }
 
@@ -277,7 +284,10 @@ internal sealed class RdbLoader
 
     private static string NameOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key);
 
-    /// <summary>A damaged file may promise more keys than it has bytes for.</summary>
+    /// <summary>
+    /// Returns the number of keys to preallocate. The count is capped by the file size, because a corrupt file can declare more keys than
+    /// it could contain.
+    /// </summary>
     private int KeysOf(ulong count) => Consumer is null ? (int)Math.Min(count, (ulong)Math.Min(_mostKeys, int.MaxValue)) : 0;
 
     private void Select(ulong number) => _database = number < (ulong)_databases.Count

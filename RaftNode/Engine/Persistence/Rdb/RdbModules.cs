@@ -1,17 +1,17 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>The data of modules in an RDB file. It can be passed over without the module, but not be understood.</summary>
+/// <summary>Handles module data in an RDB file. Without the module, the data can be skipped but not interpreted.</summary>
 internal static class RdbModules
 {
-    /// <summary>Six bits of a module's number stand for one of these.</summary>
+    /// <summary>The alphabet of module names. Each character is encoded as six bits of the module ID.</summary>
     private const string Characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
     private const int NameLength = 9;
 
-    /// <summary>The version of the data, which the low bits of a module's number are.</summary>
+    /// <summary>The number of low bits in a module ID that hold the encoding version.</summary>
     private const int VersionBits = 10;
 
-    /// <summary>The kinds of parts in the data of a module.</summary>
+    /// <summary>Defines the opcodes that identify the type of each value in serialized module data.</summary>
     private enum Part
     {
         End = 0,
@@ -22,7 +22,7 @@ internal static class RdbModules
         String = 5,
     }
 
-    /// <summary>The name that a module's number stands for, such as <c>ReJSON-RL</c>.</summary>
+    /// <summary>Decodes the module name, such as <c>ReJSON-RL</c>, from a module ID.</summary>
     public static string NameOf(ulong number) => string.Create(NameLength, number >> VersionBits, static (name, bits) =>
     {
         for (var i = name.Length - 1; i >= 0; i--)
@@ -32,13 +32,16 @@ internal static class RdbModules
         }
     });
 
-    /// <summary>Skips the auxiliary data of a module. A module without data writes zeros, as the search of Redis Stack does.</summary>
-    /// <exception cref="RdbException">The module has data.</exception>
+    /// <summary>
+    /// Skips a module's auxiliary data if it contains only zeros and empty strings. Modules such as Redis Stack's search module write these
+    /// when they have no data.
+    /// </summary>
+    /// <exception cref="RdbException">The module has stored actual data.</exception>
     public static void PassOver(RdbReader reader)
     {
         var module = reader.ReadLength();
 
-        // When it was written, as a number: before the keys, or after them.
+        // Skip the opcode and value that indicate whether the data was written before or after the keys.
         reader.ReadLength();
         reader.ReadLength();
         for (var part = (Part)reader.ReadLength(); part != Part.End; part = (Part)reader.ReadLength())

@@ -2,18 +2,18 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>The last stage of writing a file: compresses buffers, computes the checksum, and writes to a stream.</summary>
-/// <param name="target">Takes the bytes.</param>
-/// <param name="hasChecksum">Whether there is to be one (<c>rdbchecksum</c>); else 0 stands there.</param>
+/// <summary>Writes RDB buffers to a stream, compressing their strings and computing the checksum.</summary>
+/// <param name="target">The stream to write to.</param>
+/// <param name="hasChecksum">Whether to compute a checksum (<c>rdbchecksum</c>). If not, 0 is written in its place.</param>
 internal sealed class RdbOutput(Stream target, bool hasChecksum)
 {
-    /// <summary>The size of one write when latency does not matter, in bytes.</summary>
+    /// <summary>The number of bytes to buffer before writing, when latency doesn't matter.</summary>
     private const int PieceBytes = 256 * 1024;
 
     private readonly RdbCompressor _compressor = new();
     private ulong _checksum;
 
-    /// <summary>The number of bytes that were given to the stream.</summary>
+    /// <summary>Gets the number of bytes written to the stream.</summary>
     public long Position { get; private set; }
 
     public void Write(RdbBuffer buffer)
@@ -28,7 +28,7 @@ internal sealed class RdbOutput(Stream target, bool hasChecksum)
         target.Write(bytes);
     }
 
-    /// <summary>Once there is enough in a buffer: writes it, and empties the buffer.</summary>
+    /// <summary>Writes and clears the buffer if it has reached the chunk size.</summary>
     public void WriteFull(RdbBuffer buffer)
     {
         if (buffer.Count >= PieceBytes)
@@ -38,7 +38,7 @@ internal sealed class RdbOutput(Stream target, bool hasChecksum)
         }
     }
 
-    /// <summary>Writes the checksum, which ends a file.</summary>
+    /// <summary>Writes the checksum at the end of the file.</summary>
     public void WriteChecksum()
     {
         Span<byte> bytes = stackalloc byte[RdbFormat.ChecksumBytes];

@@ -4,15 +4,15 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Reads the primitives of RDB files: lengths, strings, numbers. A returned span is valid until the next read.</summary>
+/// <summary>Reads RDB primitives such as lengths, strings, and numbers. A returned span is valid only until the next read.</summary>
 internal sealed class RdbReader
 {
-    /// <summary>Enough that a call of the system costs little for each byte.</summary>
+    /// <summary>The size of the read buffer, which is large enough to amortize the cost of each system call.</summary>
     private const int BufferBytes = 256 * 1024;
 
     /// <summary>
-    /// The most bytes that come of one byte of a compressed string, since three repeat 264 at most. A string that claims more is damaged,
-    /// and gets no memory.
+    /// The maximum LZF expansion ratio, since three compressed bytes expand to at most 264. A string that declares a higher ratio is
+    /// rejected as corrupt before memory is allocated for it.
     /// </summary>
     private const int MostFromByte = 88;
 
@@ -26,9 +26,11 @@ internal sealed class RdbReader
     private ulong _checksum;
     private byte[] _text = new byte[1024];
 
-    /// <summary>Reads bytes as they come.</summary>
-    /// <param name="source">The stream that the bytes come from.</param>
-    /// <param name="longestString">A string that is longer cannot be held, whatever is put around it there.</param>
+    /// <summary>Initializes a reader that reads from a stream.</summary>
+    /// <param name="source">The stream to read from.</param>
+    /// <param name="longestString">
+    /// The maximum length of a string, in bytes. Longer strings are rejected because they can't be stored.
+    /// </param>
     public RdbReader(Stream source, int longestString = StoreSettings.MostBlockBytes)
     {
         _source = source;
@@ -36,7 +38,7 @@ internal sealed class RdbReader
         _longestString = longestString;
     }
 
-    /// <summary>Reads bytes that are all here.</summary>
+    /// <summary>Initializes a reader that reads from a byte array.</summary>
     /// <inheritdoc cref="RdbReader(Stream, int)" path="/param"/>
     public RdbReader(byte[] bytes, int longestString = StoreSettings.MostBlockBytes)
     {
@@ -45,10 +47,10 @@ internal sealed class RdbReader
         _longestString = longestString;
     }
 
-    /// <summary>The number of bytes that were read, from the start.</summary>
+    /// <summary>Gets the number of bytes read so far.</summary>
     public long Position => _start + _at;
 
-    /// <summary>Adds up the checksum of all that was read so far.</summary>
+    /// <summary>Returns the checksum of all bytes read so far.</summary>
     public ulong Checksum()
     {
         _checksum = Crc64.Append(_checksum, _bytes.AsSpan(_summed, _at - _summed));
@@ -56,8 +58,8 @@ internal sealed class RdbReader
         return _checksum;
     }
 
-    /// <summary>The next bytes.</summary>
-    /// <exception cref="RdbException">There are not so many.</exception>
+    /// <summary>Reads the specified number of bytes.</summary>
+    /// <exception cref="RdbException">The data ends before that many bytes have been read.</exception>
     public ReadOnlySpan<byte> Read(int count)
     {
         if (_end - _at < count)
@@ -84,14 +86,14 @@ internal sealed class RdbReader
 
     public double ReadDouble() => BinaryPrimitives.ReadDoubleLittleEndian(Read(sizeof(double)));
 
-    /// <summary>Reads a number of elements or the like, which is no string's encoding.</summary>
+    /// <summary>Reads a length-encoded integer, such as an element count. Throws if a string encoding marker is found instead.</summary>
     public ulong ReadLength()
     {
         var length = ReadLength(out var isEncoded);
         return isEncoded ? throw Problem("An encoding stands where a length was expected") : length;
     }
 
-    /// <summary>Reads a string, whichever way it is encoded.</summary>
+    /// <summary>Reads a string in any encoding: raw, integer, or LZF-compressed.</summary>
     public ReadOnlySpan<byte> ReadString()
     {
         var length = ReadLength(out var isEncoded);
@@ -115,12 +117,10 @@ internal sealed class RdbReader
         }
     }
 
-    /// <summary>An error at the place where reading is now.</summary>
+    /// <summary>Creates an exception for invalid data at the current position.</summary>
     public RdbException Problem(string problem) => new(problem, Position);
 
-    /// <summary>
-    /// An error at the place where reading is now, for data that is not damaged but of a kind that this server does not have.
-    /// </summary>
+    /// <summary>Creates an exception for valid but unsupported data at the current position.</summary>
     public RdbException Unsupported(string problem) => new(problem, Position) { IsUnsupported = true };
 
     private ulong ReadLength(out bool isEncoded)
@@ -175,7 +175,8 @@ internal sealed class RdbReader
             : throw Problem($"A string claims to have {length} bytes, more than the {_longestString} that one can have");
 
     /// <summary>
-    /// Reads until enough bytes are buffered. The buffer grows with the bytes that arrive, since a stated length may be damaged.
+    /// Reads from the stream until the specified number of bytes is buffered. The buffer grows only as data arrives, because the requested
+    /// count may come from a corrupt length.
     /// </summary>
     private void Fill(int count)
     {

@@ -1,6 +1,9 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>The messages for sound data that this server cannot hold. Each names the data and the way out.</summary>
+/// <summary>
+/// Provides the error messages for valid RDB data that this server doesn't support. Each message identifies the data and suggests a
+/// workaround.
+/// </summary>
 internal static class RdbRefusals
 {
     public const string Compressed = "Valkey has compressed this file as a whole. Set rdbcompression yes there and save again, "

@@ -3,11 +3,11 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Writes all that is in the databases to a stream, and lets nothing else happen meanwhile.</summary>
+/// <summary>Writes all databases to a stream in RDB format, blocking until the save is complete.</summary>
 internal static class RdbSaver
 {
-    /// <summary>Writes a whole file.</summary>
-    /// <exception cref="IOException">The stream does not take it.</exception>
+    /// <summary>Writes a complete RDB file.</summary>
+    /// <exception cref="IOException">Writing to the stream failed.</exception>
     public static void Save(
         Stream target,
         IReadOnlyList<Keyspace> databases,

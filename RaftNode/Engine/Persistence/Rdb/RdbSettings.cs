@@ -1,14 +1,14 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>The settings for writing RDB files. Names, defaults and meanings are those of redis.conf.</summary>
+/// <summary>Contains the RDB file settings. Their names, defaults, and meanings match redis.conf.</summary>
 internal sealed class RdbSettings
 {
-    /// <summary>Whether strings of more than 20 bytes are compressed (<c>rdbcompression</c>).</summary>
+    /// <summary>Gets or sets a value indicating whether strings longer than 20 bytes are compressed (<c>rdbcompression</c>).</summary>
     public bool Compresses { get; set; } = true;
 
-    /// <summary>Whether a checksum ends a file, and is looked at when it is read (<c>rdbchecksum</c>).</summary>
+    /// <summary>Gets or sets a value indicating whether a checksum is written on save and verified on load (<c>rdbchecksum</c>).</summary>
     public bool HasChecksum { get; set; } = true;
 
-    /// <summary>The longest payload of DUMP: it is made in one piece.</summary>
+    /// <summary>Gets or sets the maximum size of a DUMP payload, in bytes. A payload must fit in a single array.</summary>
     public int MaxPayloadBytes { get; set; } = RdbBuffer.MostBytes;
 }

@@ -5,8 +5,10 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Reads values of every encoding that Redis and Valkey have written, and trusts none of it.</summary>
-/// <remarks>A value gets the encoding that commands would give it under the current settings.</remarks>
+/// <summary>Reads and validates values in the RDB encodings used by Redis and Valkey. The input is treated as untrusted.</summary>
+/// <remarks>
+/// Each value is stored in the in-memory encoding that it would have if it had been created by commands under the current settings.
+/// </remarks>
 internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSettings settings)
 {
     public RdbReader Reader { get; } = reader;
@@ -17,14 +19,12 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
 
     public HashTemplates Templates => field ??= new HashTemplates(this);
 
-    /// <summary>The kinds of <see cref="Adaptation"/> that the values so far have needed.</summary>
+    /// <summary>Gets the <see cref="Adaptation"/> messages for the corrections applied to the values read so far.</summary>
     public HashSet<string> Adaptations { get; } = [];
 
-    /// <summary>Reads the value that follows into a key that is not there yet.</summary>
-    /// <returns>The entry; none when the value is a collection of nothing, which no key may hold.</returns>
-    /// <exception cref="RdbException">
-    /// It is damaged, ends too early, or is of a type that this server does not have. The key is not there.
-    /// </exception>
+    /// <summary>Reads the next value and stores it under a key that doesn't exist yet.</summary>
+    /// <returns>The new entry, or <see cref="Entry.None"/> if the value is an empty collection, which can't be stored.</returns>
+    /// <exception cref="RdbException">The value is corrupt, truncated, or of an unsupported type. The key is not created.</exception>
     public Entry Read(RdbType type, Keyspace database, ReadOnlySpan<byte> key)
     {
         var place = database.Locate(key);
@@ -52,14 +52,14 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
         }
     }
 
-    /// <summary>Reads a listpack, which is the caller's.</summary>
+    /// <summary>Reads and validates a listpack. The caller takes ownership of the result.</summary>
     public Listpack ReadListpack()
     {
         var bytes = Reader.ReadString();
         return Listpack.IsValid(bytes) ? Listpack.From(bytes) : throw Reader.Problem("A listpack is damaged");
     }
 
-    /// <summary>Reads a ziplist as a listpack.</summary>
+    /// <summary>Reads a ziplist and converts it to a listpack.</summary>
     public Listpack ReadZiplist()
     {
         var ziplist = new Ziplist(Reader.ReadString());
@@ -73,7 +73,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
         return Whole(listpack, ziplist.IsDamaged, "A ziplist is damaged");
     }
 
-    /// <summary>Reads a zipmap as a listpack.</summary>
+    /// <summary>Reads a zipmap and converts it to a listpack.</summary>
     public Listpack ReadZipmap()
     {
         var zipmap = new Zipmap(Reader.ReadString());
@@ -97,7 +97,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
         throw Reader.Problem(problem);
     }
 
-    /// <summary>Why a value cannot be read whose type this server does not have.</summary>
+    /// <summary>Creates the exception for a value whose type this server doesn't support.</summary>
     private RdbException ProblemOf(RdbType type) => type switch
     {
         RdbType.Module or RdbType.Module2 => Reader.Unsupported(RdbRefusals.OfModuleKey(RdbModules.NameOf(Reader.ReadLength()))),

@@ -4,10 +4,10 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Chooses the oldest RDB version that can store some data, so that as many servers as possible can load it.</summary>
+/// <summary>Selects the oldest RDB version that can represent the data, so that as many servers as possible can load it.</summary>
 internal static class RdbVersions
 {
-    /// <summary>Returns the version that stores all of the data.</summary>
+    /// <summary>Returns the oldest RDB version that can represent all data in the specified databases.</summary>
     public static int Of(IReadOnlyList<Keyspace> databases) => databases
         .SelectMany(static database => database.ExtendedStreams.Select(static one => Of((StreamValue)one.Value)))
         .Append(databases.Any(static database => database.WithTimesCount > 0) ? RdbFormat.VersionWithTimes : RdbFormat.Version)
@@ -26,9 +26,11 @@ internal static class RdbVersions
         : RdbFormat.Version;
 
     /// <summary>
-    /// Returns a key that would lose data in a version, and the version that it needs. The limits and counters of a stream without
-    /// unexpired idempotent IDs aren't data in this sense.
+    /// Finds a key that would lose data if it were saved in the specified RDB version, and returns it with the version that it requires.
     /// </summary>
+    /// <remarks>
+    /// Dropping a stream's idempotency limits and counters is not considered data loss if the stream has no unexpired idempotent IDs.
+    /// </remarks>
     public static (int Database, Entry Entry, int Version)? FindUnsupported(
         IReadOnlyList<Keyspace> databases, StoreState state, int version)
     {

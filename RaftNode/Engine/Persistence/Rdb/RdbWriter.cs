@@ -3,24 +3,24 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Writes the primitives of RDB files: lengths, strings, numbers.</summary>
-/// <param name="target">Takes the bytes.</param>
-/// <param name="compresses">Whether longer strings are to be compressed (<c>rdbcompression</c>).</param>
+/// <summary>Writes RDB primitives such as lengths, strings, and numbers.</summary>
+/// <param name="target">The buffer to write to.</param>
+/// <param name="compresses">Whether to mark long strings for compression (<c>rdbcompression</c>).</param>
 internal sealed class RdbWriter(RdbBuffer target, bool compresses)
 {
-    /// <summary>A string no longer than this is not worth the attempt to compress it.</summary>
+    /// <summary>The maximum length of a string that is considered too short to compress.</summary>
     private const int MaxPlainBytes = 20;
 
-    /// <summary>The longest text of a number of 32 bits, <c>-2147483648</c>.</summary>
+    /// <summary>The maximum length of a 32-bit integer as text (<c>-2147483648</c>).</summary>
     private const int MaxInt32Bytes = 11;
 
     private const int Bits14Values = 1 << 14;
     private const byte EncodedMark = RdbLength.Encoded << 6;
 
-    /// <summary>The buffer that takes the bytes; another one from time to time.</summary>
+    /// <summary>Gets or sets the buffer to write to. The buffer can be replaced between writes.</summary>
     public RdbBuffer Target { get; set; } = target;
 
-    /// <summary>The newest version whose types may be written. State that this version can't store is left out.</summary>
+    /// <summary>Gets the newest RDB version whose types may be written. State that this version can't represent is omitted.</summary>
     public int Version { get; init; } = RdbFormat.NewestOfRedis;
 
     public void WriteByte(byte value)
@@ -37,10 +37,12 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
 
     public void WriteOpcode(RdbOpcode opcode) => WriteByte((byte)opcode);
 
-    /// <summary>Writes a length. A negative number is written as an unsigned one of 64 bits, so that the rest stays readable.</summary>
+    /// <summary>
+    /// Writes a length. A negative value is written as an unsigned 64-bit integer so that the rest of the file remains readable.
+    /// </summary>
     public void WriteLength(long length) => WriteLength(unchecked((ulong)length));
 
-    /// <summary>Writes a number of 64 bits in the way of a length.</summary>
+    /// <summary>Writes an unsigned 64-bit integer using the RDB length encoding.</summary>
     public void WriteLength(ulong number)
     {
         var room = Target.Reserve(RdbLength.MaxBytes);
@@ -68,7 +70,9 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
         }
     }
 
-    /// <summary>Writes a string as a number if it is the text of one, so that it may be compressed if it is long.</summary>
+    /// <summary>
+    /// Writes a string, using the integer encoding if possible. A long string is marked for compression if compression is enabled.
+    /// </summary>
     public void WriteString(ReadOnlySpan<byte> value)
     {
         if (value.Length <= MaxInt32Bytes && IntegerText.TryParse(value, out var number) && TryWriteNumber(number))
@@ -86,7 +90,7 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
         }
     }
 
-    /// <summary>Writes a string that is a number.</summary>
+    /// <summary>Writes an integer as an RDB string.</summary>
     public void WriteNumber(long number)
     {
         if (TryWriteNumber(number))

@@ -4,9 +4,9 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>The progress of a snapshot through the keys of a database.</summary>
-/// <param name="keys">The keys, wherever they belong by now.</param>
-/// <param name="number">The database that had them when the snapshot began.</param>
+/// <summary>Tracks a snapshot's progress as it scans the keys of one database.</summary>
+/// <param name="keys">The key index to scan, which may since have been swapped to another database or flushed.</param>
+/// <param name="number">The number of the database that owned the keys when the snapshot started.</param>
 internal sealed class DatabaseWalk(HashIndex<EntryLayout> keys, int number)
 {
     private readonly List<Address> _visited = [];
@@ -16,13 +16,16 @@ internal sealed class DatabaseWalk(HashIndex<EntryLayout> keys, int number)
 
     public int Number { get; } = number;
 
-    /// <summary>Whether all keys were visited.</summary>
+    /// <summary>Gets a value indicating whether all keys have been scanned.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>The memory of the keys, in bytes, once the database was cleared and only the snapshot has them; 0 before.</summary>
+    /// <summary>
+    /// Gets or sets the memory, in bytes, that the snapshot retains for these keys after the database is flushed. The value is 0 until
+    /// then.
+    /// </summary>
     public long KeptBytes { get; set; }
 
-    /// <summary>Visits some more keys, some of them perhaps again.</summary>
+    /// <summary>Returns the next batch of keys. As with SCAN, a key may be returned more than once.</summary>
     public List<Address> Next()
     {
         _visited.Clear();

@@ -2,18 +2,18 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>A large value of which a part is written.</summary>
+/// <summary>Writes a large value to a snapshot incrementally, over multiple steps.</summary>
 internal interface IOpenValue
 {
-    /// <summary>The value, where it is an object; null for a string.</summary>
+    /// <summary>Gets the value being written, or <see langword="null"/> if the value is a string.</summary>
     IStoredValue? Value { get; }
 
-    /// <summary>The section in which the end of the value is written.</summary>
+    /// <summary>Gets the snapshot section that receives the last part of the value.</summary>
     SnapshotSection Section { get; }
 
-    /// <summary>Writes some more. Answers false when all is written.</summary>
+    /// <summary>Writes the next part of the value. Returns <see langword="false"/> when the entire value has been written.</summary>
     bool Step();
 
-    /// <summary>Lets the value go, whether all is written or not.</summary>
+    /// <summary>Releases the value, even if it has not been completely written.</summary>
     void Close();
 }

@@ -1,23 +1,26 @@
 namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>
-/// The target of a snapshot; a thread of its own uses it. Disposed of without <see cref="Commit"/> it leaves nothing behind.
+/// Represents the destination of a snapshot, used from the snapshot writer thread. Disposing it without calling <see cref="Commit"/>
+/// discards the data.
 /// </summary>
 internal interface ISnapshotTarget : IDisposable
 {
     Stream Stream { get; }
 
-    /// <summary>Brings all that was written to the disk, which may take a while.</summary>
-    /// <exception cref="IOException">The data may not be on the disk.</exception>
+    /// <summary>Flushes all written data to disk. This method can block for a long time.</summary>
+    /// <exception cref="IOException">The flush failed, so the data may not be on disk.</exception>
     void Complete();
 
-    /// <summary>Waits after <see cref="Complete"/> until the snapshot may count. Only a member's snapshot has to wait.</summary>
-    /// <exception cref="OperationCanceledException">The snapshot was cancelled first.</exception>
+    /// <summary>
+    /// Blocks after <see cref="Complete"/> until the snapshot may be committed. Only the snapshot of a Raft node needs to wait.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The snapshot was canceled while waiting.</exception>
     void WaitForApproval(CancellationToken cancellation)
     {
     }
 
-    /// <summary>Lets the snapshot count from now on, after <see cref="Complete"/>.</summary>
-    /// <exception cref="IOException">The commit failed, or a power loss may bring the previous snapshot back.</exception>
+    /// <summary>Makes this snapshot the current one. Call this method after <see cref="Complete"/>.</summary>
+    /// <exception cref="IOException">The commit failed, or a power loss could restore the previous snapshot.</exception>
     void Commit();
 }

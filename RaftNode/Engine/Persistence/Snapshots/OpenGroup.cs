@@ -6,11 +6,13 @@ using RaftNode.Store.Streams;
 namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>
-/// The pending entries of a group of a stream, which are written little by little while consumers get and acknowledge others.
+/// Incrementally writes the pending entries of a stream consumer group to a snapshot while consumers continue to read and acknowledge
+/// entries.
 /// </summary>
 /// <remarks>
-/// A walk in the order of the ids writes each entry to the list of the group, and its id to that of its consumer. One that is about to
-/// change or go before the walk comes to it is written at once. It is passed over then, as is one that came meanwhile.
+/// The entries are scanned in ID order. Each entry is written to the group's list, and its ID is written to its consumer's list. An entry
+/// that is about to be modified or removed before the scan reaches it is written immediately. The scan skips such entries, as well as
+/// entries added after the snapshot started.
 /// </remarks>
 internal sealed class OpenGroup : IPendingWatcher
 {
@@ -24,12 +26,12 @@ internal sealed class OpenGroup : IPendingWatcher
     private int _left;
     private bool _isKept;
 
-    /// <summary>Begins.</summary>
-    /// <param name="group">Has pending entries.</param>
-    /// <param name="entries">Takes these, and nothing else.</param>
-    /// <param name="ids">Take the ids of those that are pending for a consumer, by the consumer's number, and nothing else.</param>
-    /// <param name="entriesAtOnce">The number of entries that a step writes.</param>
-    /// <param name="observer">Receives the group at the end, if it has no other owner.</param>
+    /// <summary>Starts writing the pending entries of a consumer group.</summary>
+    /// <param name="group">The consumer group, which must have pending entries.</param>
+    /// <param name="entries">The section reserved for the group's pending entries.</param>
+    /// <param name="ids">The sections reserved for each consumer's pending IDs, keyed by consumer number.</param>
+    /// <param name="entriesAtOnce">The maximum number of entries to write per step.</param>
+    /// <param name="observer">The observer that frees the group afterward if the snapshot is its last owner.</param>
     public OpenGroup(
         StreamGroup group,
         SnapshotSection entries,
@@ -42,7 +44,7 @@ internal sealed class OpenGroup : IPendingWatcher
         group.Watcher = this;
     }
 
-    /// <summary>Writes some more. Answers false when all is written.</summary>
+    /// <summary>Writes the next batch of pending entries. Returns <see langword="false"/> when all entries have been written.</summary>
     public bool Step()
     {
         var cursor = _group.Pending.From(_next);
@@ -76,7 +78,7 @@ internal sealed class OpenGroup : IPendingWatcher
         return false;
     }
 
-    /// <summary>Lets the group go, whether all is written or not.</summary>
+    /// <summary>Releases the consumer group, even if it has not been completely written.</summary>
     public void Close()
     {
         _group.Watcher = null;

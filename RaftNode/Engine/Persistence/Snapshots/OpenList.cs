@@ -6,7 +6,10 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>A list that is written node by node while it changes: the list leaves its old nodes here and goes on with copies.</summary>
+/// <summary>
+/// Writes a list to a snapshot one node at a time while the list is being modified. The list copies nodes on write and transfers the
+/// originals to this object.
+/// </summary>
 internal sealed class OpenList : IOpenValue, INodeSnapshot
 {
     private readonly Quicklist _list;

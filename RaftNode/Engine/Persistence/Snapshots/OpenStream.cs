@@ -7,11 +7,12 @@ using RaftNode.Store.Values;
 namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>
-/// A stream that is written little by little while it changes: node by node, as a list is, and then the pending entries of each group.
+/// Incrementally writes a stream to a snapshot while the stream is being modified. The nodes are written first, followed by the pending
+/// entries of each consumer group.
 /// </summary>
 /// <remarks>
-/// Short parts are written at the beginning: facts, and the names of groups and consumers. Each list between them has a section that it
-/// fills later. Released IDs and idempotent producers are also written at the beginning, because their order matters.
+/// Small parts, such as the metadata and the names of groups and consumers, are written up front. Each long list between those parts gets
+/// its own section, which is filled later. Released IDs and idempotent producers are also written up front, because their order matters.
 /// </remarks>
 internal sealed class OpenStream : IOpenValue, INodeSnapshot
 {
@@ -23,12 +24,12 @@ internal sealed class OpenStream : IOpenValue, INodeSnapshot
     private readonly Queue<OpenGroup> _groups = new();
     private int _next;
 
-    /// <summary>Begins.</summary>
-    /// <param name="section">Takes the nodes.</param>
-    /// <param name="stream">The stream.</param>
-    /// <param name="open">Begins a section behind the last one.</param>
-    /// <param name="entriesAtOnce">The number of pending entries that a step writes.</param>
-    /// <param name="observer">Receives the groups that have no other owner any more.</param>
+    /// <summary>Starts writing a stream.</summary>
+    /// <param name="section">The section that receives the stream's nodes.</param>
+    /// <param name="stream">The stream to write.</param>
+    /// <param name="open">A callback that starts a new section at the end of the snapshot.</param>
+    /// <param name="entriesAtOnce">The maximum number of pending entries to write per step.</param>
+    /// <param name="observer">The observer that frees consumer groups for which the snapshot is the last owner.</param>
     public OpenStream(SnapshotSection section, StreamValue stream, Func<SnapshotSection> open, int entriesAtOnce, IStoreObserver observer)
     {
         (_stream, _open, _nodeSection, Section) = (stream, open, section, section);
@@ -46,7 +47,7 @@ internal sealed class OpenStream : IOpenValue, INodeSnapshot
         StreamDescription.WriteTail(Section.Writer, stream, type, Section.Cut);
     }
 
-    /// <summary>The section behind the last list.</summary>
+    /// <summary>Gets the final section, which follows the last list of nodes or pending entries.</summary>
     public SnapshotSection Section { get; private set; }
 
     public IStoredValue? Value => _stream;
@@ -119,7 +120,9 @@ internal sealed class OpenStream : IOpenValue, INodeSnapshot
         }
     }
 
-    /// <summary>Leaves the section to a list that follows, and begins another one for what stands behind that.</summary>
+    /// <summary>
+    /// Reserves the current section for a list that is written later, and starts a new section for the data that follows the list.
+    /// </summary>
     private SnapshotSection LeaveList()
     {
         var list = Section;

@@ -3,9 +3,9 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>
-/// A long string that is written little by little, and all that is left of it at once before it changes where it is. It is not compressed:
-/// that would take several times its length in memory.
+/// Writes a long string to a snapshot in chunks. If the string is about to be modified in place, the remainder is written immediately.
 /// </summary>
+/// <remarks>The string is not compressed, because compression would need several times its length in memory.</remarks>
 internal sealed class OpenString : IOpenValue, IStringReader
 {
     private readonly OpenStrings _open;

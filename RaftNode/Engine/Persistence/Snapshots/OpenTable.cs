@@ -5,10 +5,11 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>A hash, set or sorted set that is written little by little while it changes.</summary>
+/// <summary>Incrementally writes a hash, set, or sorted set to a snapshot while the value is being modified.</summary>
 /// <remarks>
-/// A cursor goes over the index, and whether it has passed an element is seen by the element's hash. One that is about to change or go
-/// before the cursor comes to it is written at once. Its place is passed over then, as is that of one that came meanwhile.
+/// A cursor scans the hash table, and an element's hash code determines whether the cursor has passed it. An element that is about to be
+/// modified or removed before the cursor reaches it is written immediately. The scan skips such elements, as well as elements added after
+/// the snapshot started.
 /// </remarks>
 internal sealed class OpenTable : IOpenValue, IIndexWatcher
 {

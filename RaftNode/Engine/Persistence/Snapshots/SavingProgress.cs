@@ -1,11 +1,11 @@
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>The progress of the snapshot that is being taken; all 0 when there is none.</summary>
+/// <summary>Tracks the progress of the current snapshot. All values are 0 when no snapshot is in progress.</summary>
 internal sealed class SavingProgress
 {
-    /// <summary>The number of keys that it has come to.</summary>
+    /// <summary>Gets or sets the number of keys processed so far.</summary>
     public long Written { get; set; }
 
-    /// <summary>The number of keys that there were when it began.</summary>
+    /// <summary>Gets or sets the number of keys that existed when the snapshot started.</summary>
     public long Total { get; set; }
 }

@@ -7,14 +7,17 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Writes the data as it is when this is created, step by step, while commands go on between the steps.</summary>
+/// <summary>Writes a point-in-time snapshot of the dataset in small steps, so that commands can run between the steps.</summary>
 /// <remarks>
-/// A walk visits all keys. An entry ahead of the walk is written at once before it changes or goes. A large value is opened instead, and
-/// written in steps. Each entry records the last snapshot that has it, so none is written twice.
+/// The snapshot scans all keys. An entry that the scan hasn't reached yet is written immediately before it is modified or deleted. Large
+/// values are written incrementally instead. Each entry records the epoch of the last snapshot that included it, so no entry is written
+/// twice.
 /// </remarks>
 internal sealed class Snapshot : ISnapshot
 {
-    /// <summary>The number of snapshots that may be given up in a row before the numbers that entries keep of them would repeat.</summary>
+    /// <summary>
+    /// The number of consecutive snapshots that can be aborted before the one-byte epoch stored in each entry wraps around.
+    /// </summary>
     private const int MaxGivenUp = byte.MaxValue - 1;
 
     private readonly StoreState _state;
@@ -23,18 +26,18 @@ internal sealed class Snapshot : ISnapshot
     private readonly Queue<DatabaseWalk> _walks = new();
     private readonly Queue<IOpenValue> _open = new();
 
-    // The open values, each with its memory once the snapshot is its only owner, and 0 before.
+    // Maps each value that is being written incrementally to its size in bytes if the snapshot is its only owner, or to 0 otherwise.
     private readonly Dictionary<IStoredValue, long> _keptBytes = [];
 
-    /// <summary>Begins: the data of this moment will be written.</summary>
-    /// <param name="state">Has no snapshot under way.</param>
-    /// <param name="databases">The databases that are written.</param>
-    /// <param name="settings">The settings for RDB files.</param>
-    /// <param name="limits">The limits of one step.</param>
-    /// <param name="auxiliary">The auxiliary fields of the file.</param>
-    /// <param name="rent">Returns empty buffers.</param>
-    /// <param name="hasScripts">Whether a group's loaded scripts are written.</param>
-    /// <param name="version">The RDB version, or null for the oldest one that stores the data.</param>
+    /// <summary>Starts a snapshot of the current data.</summary>
+    /// <param name="state">The store state, which must not have a snapshot in progress.</param>
+    /// <param name="databases">The databases to write.</param>
+    /// <param name="settings">The RDB settings.</param>
+    /// <param name="limits">The limits on the work done in one step.</param>
+    /// <param name="auxiliary">The auxiliary fields to write to the file.</param>
+    /// <param name="rent">A callback that returns an empty buffer.</param>
+    /// <param name="hasScripts">Whether to include the Raft group's loaded scripts.</param>
+    /// <param name="version">The RDB version, or <see langword="null"/> to use the oldest version that can represent the data.</param>
     public Snapshot(
         StoreState state,
         IReadOnlyList<Keyspace> databases,
@@ -63,14 +66,14 @@ internal sealed class Snapshot : ISnapshot
         state.Snapshot = this;
     }
 
-    /// <summary>The number of keys that were written, or begun to be.</summary>
+    /// <summary>Gets the number of keys that have been written or are being written.</summary>
     public long WrittenKeys { get; private set; }
 
     public long KeptBytes { get; private set; }
 
     public bool IsDone { get; private set; }
 
-    /// <summary>Writes a little more: some entries, or a part of a large value.</summary>
+    /// <summary>Performs one step of the snapshot, writing either a few entries or part of a large value.</summary>
     public void Step()
     {
         if (_open.TryPeek(out var open))
@@ -95,10 +98,10 @@ internal sealed class Snapshot : ISnapshot
         }
     }
 
-    /// <summary>The next piece of the file, if there is one already.</summary>
+    /// <summary>Gets the next chunk of the RDB file, if one is ready.</summary>
     public bool TryTake(out RdbBuffer piece) => _output.TryTake(out piece);
 
-    /// <summary>Aborts the snapshot. Its output is useless.</summary>
+    /// <summary>Aborts the snapshot. Any output produced so far must be discarded.</summary>
     public void Abort()
     {
         _state.Snapshot = null;
@@ -145,7 +148,10 @@ internal sealed class Snapshot : ISnapshot
         return isOpen;
     }
 
-    /// <summary>After many snapshots that were given up entries may still have the number that is next: then all get that of now.</summary>
+    /// <summary>
+    /// Starts a new snapshot epoch. After many aborted snapshots, some entries could still hold the next epoch number, so all entries are
+    /// first reset to the current epoch.
+    /// </summary>
     private void BeginEpoch(IReadOnlyList<Keyspace> databases)
     {
         if (_state.GivenUpEpochs == MaxGivenUp)
@@ -192,7 +198,10 @@ internal sealed class Snapshot : ISnapshot
         }
     }
 
-    /// <summary>All of a value that has few pieces is looked at: some of them may be long.</summary>
+    /// <summary>
+    /// Determines whether a value is too large to write in one step. A value with few elements is measured in full, because individual
+    /// elements can be large.
+    /// </summary>
     private bool IsLarge(IStoredValue value) =>
         value.Pieces > (value is Quicklist ? _limits.NodesAtOnce : _limits.ElementsAtOnce)
             || value.BytesTaken(samples: value.Pieces) > _limits.BytesAtOnce;

@@ -1,30 +1,35 @@
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>The limits of one step of a snapshot.</summary>
+/// <summary>Specifies the limits on the work done in one snapshot step.</summary>
 internal sealed record SnapshotLimits
 {
     /// <summary>
-    /// The most elements of a hash, set or sorted set that is written at once, which takes some tens of microseconds. It is also the number
-    /// of a stream's pending entries in one step.
+    /// Gets the maximum number of elements in a hash, set, or sorted set that is written in a single step, which takes tens of
+    /// microseconds. This is also the number of pending stream entries written per step.
     /// </summary>
     public int ElementsAtOnce { get; init; } = 512;
 
     /// <summary>
-    /// A list of no more nodes is written at once. Its nodes are up to 8 KB long unless configured otherwise or of one long element.
+    /// Gets the maximum number of nodes in a list that is written in a single step. By default, a node is at most 8 KB unless it holds a
+    /// single large element.
     /// </summary>
     public int NodesAtOnce { get; init; } = 16;
 
-    /// <summary>The most memory of a value with few elements that is written at once. Copying it takes some tens of microseconds.</summary>
+    /// <summary>
+    /// Gets the maximum size, in bytes, of a collection that is written in a single step. Copying this much data takes tens of
+    /// microseconds.
+    /// </summary>
     public int BytesAtOnce { get; init; } = 256 * 1024;
 
     /// <summary>
-    /// A string of no more bytes is written at once, which takes some milliseconds, and compressed. A longer one is written as it is, in
-    /// pieces.
+    /// Gets the maximum length of a string that is written in a single step, which takes a few milliseconds. Longer strings are written in
+    /// chunks and are not compressed.
     /// </summary>
     public int StringBytesAtOnce { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>
-    /// The number of bytes that are handed on at once: enough that handing on costs little, few enough for the processor's cache.
+    /// Gets the size, in bytes, of the chunks passed to the writer thread. The default keeps the per-chunk overhead low while still fitting
+    /// in the CPU cache.
     /// </summary>
     public int PieceBytes { get; init; } = 64 * 1024;
 }

@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>A part of the file that nothing else may stand in the middle of: one large value, or entries one after the other.</summary>
+/// <summary>Represents a contiguous part of a snapshot file, such as one large value or a run of small entries.</summary>
 internal sealed class SnapshotSection
 {
     private readonly Func<RdbBuffer> _rent;
@@ -22,10 +22,10 @@ internal sealed class SnapshotSection
 
     public RdbFileWriter File { get; }
 
-    /// <summary>Whether nothing will be added.</summary>
+    /// <summary>Gets a value indicating whether all data for this section has been written.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Cuts off a piece to hand on, once enough is written.</summary>
+    /// <summary>Queues the current buffer for output and starts a new one if the buffer has reached the chunk size.</summary>
     public void Cut()
     {
         if (Writer.Target.Count >= _pieceBytes)
@@ -35,14 +35,14 @@ internal sealed class SnapshotSection
         }
     }
 
-    /// <summary>Nothing more will be added.</summary>
+    /// <summary>Marks the section as complete and queues its last buffer for output.</summary>
     public void Complete()
     {
         IsComplete = true;
         _full.Enqueue(Writer.Target);
     }
 
-    /// <summary>Takes out the pieces that can be handed on.</summary>
+    /// <summary>Moves the finished chunks to the specified queue.</summary>
     public void MoveTo(Queue<RdbBuffer> pieces)
     {
         while (_full.TryDequeue(out var piece))

@@ -3,15 +3,17 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Puts sections that are written at the same time into the order of the file.</summary>
-/// <remarks>The first part is handed on as it grows. Those that were begun behind it wait in memory until it is complete.</remarks>
+/// <summary>Arranges snapshot sections that are written concurrently into file order.</summary>
+/// <remarks>
+/// The first section is output as it grows. Later sections are buffered in memory until the sections before them are complete.
+/// </remarks>
 internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes, int version)
 {
     private readonly Queue<SnapshotSection> _sections = new();
     private readonly Queue<RdbBuffer> _ready = new();
     private SnapshotSection? _entries;
 
-    /// <summary>The section for the entries that are written at once.</summary>
+    /// <summary>Gets the current section for entries that are written in a single step.</summary>
     public SnapshotSection Entries
     {
         get
@@ -26,7 +28,7 @@ internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, St
         }
     }
 
-    /// <summary>Begins a part for a value that is written little by little.</summary>
+    /// <summary>Starts a new section for a value that is written incrementally.</summary>
     public SnapshotSection Open()
     {
         _entries?.Complete();
@@ -36,14 +38,14 @@ internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, St
         return section;
     }
 
-    /// <summary>Nothing more will be written.</summary>
+    /// <summary>Completes the current entries section at the end of the snapshot.</summary>
     public void Complete()
     {
         _entries?.Complete();
         _entries = null;
     }
 
-    /// <summary>The next piece of the file, if there is one already.</summary>
+    /// <summary>Gets the next chunk of the RDB file, if one is ready.</summary>
     public bool TryTake(out RdbBuffer piece)
     {
         while (_sections.TryPeek(out var first))

@@ -3,13 +3,13 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Takes snapshots, one at a time, in slices between the commands.</summary>
-/// <param name="state">The state that the databases share.</param>
-/// <param name="databases">The databases that are written.</param>
-/// <param name="settings">The settings for RDB files.</param>
-/// <param name="time">Measures the slices.</param>
-/// <param name="wake">Makes the thread that executes commands call <see cref="Work"/>; any thread may call it.</param>
-/// <param name="startThread">Starts the thread that writes; null for one of the system's.</param>
+/// <summary>Takes background snapshots, one at a time, by working in short time slices between commands.</summary>
+/// <param name="state">The state shared by the databases.</param>
+/// <param name="databases">The databases to write.</param>
+/// <param name="settings">The RDB settings.</param>
+/// <param name="time">The clock used to measure time slices.</param>
+/// <param name="wake">A thread-safe callback that wakes the event loop so that it calls <see cref="Work"/>.</param>
+/// <param name="startThread">A callback that starts the writer thread, or <see langword="null"/> to use a regular thread.</param>
 internal sealed class SnapshotTaker(
     StoreState state,
     IReadOnlyList<Keyspace> databases,
@@ -18,10 +18,13 @@ internal sealed class SnapshotTaker(
     Action wake,
     StartThread? startThread = null)
 {
-    /// <summary>The longest slice: as much as a client may notice.</summary>
+    /// <summary>The maximum length of a time slice, which limits the latency that a snapshot adds for clients.</summary>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The shortest slice. It applies even when commands take less time between slices, so that a snapshot ends.</summary>
+    /// <summary>
+    /// The minimum length of a time slice. This ensures that the snapshot makes progress even when little time is spent on commands between
+    /// slices.
+    /// </summary>
     private static readonly TimeSpan MinSlice = TimeSpan.FromMilliseconds(0.25);
 
     private Snapshot? _snapshot;
@@ -32,21 +35,26 @@ internal sealed class SnapshotTaker(
 
     public SavingProgress Progress { get; } = new();
 
-    /// <summary>Whether one is being taken.</summary>
+    /// <summary>Gets a value indicating whether a snapshot is in progress.</summary>
     public bool IsRunning => _writer is not null;
 
-    /// <summary>The memory of deleted values that the running snapshot still needs, such as a flushed database.</summary>
+    /// <summary>Gets the memory, in bytes, of deleted data that the current snapshot still needs, such as a flushed database.</summary>
     public long KeptBytes => _snapshot?.KeptBytes ?? 0;
 
-    /// <summary>Whether the one that is being taken has been given up, and only its end is waited for.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the current snapshot has been aborted or fully serialized and is only waiting for the writer thread
+    /// to finish.
+    /// </summary>
     public bool IsEnding => IsRunning && _snapshot is null;
 
-    /// <summary>Begins a snapshot of the data of this moment.</summary>
-    /// <param name="open">Opens the target. It is called on another thread, and may throw an <see cref="IOException"/>.</param>
-    /// <param name="auxiliary">The auxiliary fields of the file.</param>
-    /// <param name="done">Called by <see cref="Work"/> with the outcome.</param>
-    /// <param name="hasScripts">Whether a group's loaded scripts are written.</param>
-    /// <param name="version">The RDB version, or null for the oldest one that stores the data.</param>
+    /// <summary>Starts a snapshot of the current data.</summary>
+    /// <param name="open">
+    /// A callback that opens the snapshot target. It runs on the writer thread and may throw an <see cref="IOException"/>.
+    /// </param>
+    /// <param name="auxiliary">The auxiliary fields to write to the file.</param>
+    /// <param name="done">A callback that <see cref="Work"/> invokes with the result.</param>
+    /// <param name="hasScripts">Whether to include the Raft group's loaded scripts.</param>
+    /// <param name="version">The RDB version, or <see langword="null"/> to use the oldest version that can represent the data.</param>
     public void Begin(
         Func<ISnapshotTarget> open, IEnumerable<(string Name, string Value)> auxiliary, Action<SnapshotResult> done, bool hasScripts = true,
         int? version = null)
@@ -64,14 +72,14 @@ internal sealed class SnapshotTaker(
         _sliceEnd = time.GetTimestamp();
     }
 
-    /// <summary>Aborts the running snapshot, if there is one.</summary>
+    /// <summary>Aborts the current snapshot, if there is one.</summary>
     public void Abort()
     {
         _isAborted = IsRunning;
         GiveUp();
     }
 
-    /// <summary>Works as <see cref="Abort"/> does, and waits until the snapshot is cleaned up and its end is reported.</summary>
+    /// <summary>Aborts the current snapshot, waits for the writer thread to exit, and reports the result.</summary>
     public void Stop()
     {
         Abort();
@@ -82,8 +90,10 @@ internal sealed class SnapshotTaker(
         }
     }
 
-    /// <summary>Returns whether writes must wait because the old values of changed keys aren't on disk yet.</summary>
-    /// <param name="maxBytes">The most memory that those old values may take.</param>
+    /// <summary>
+    /// Determines whether writes must be paused because too many old values of modified keys are waiting to be written to disk.
+    /// </summary>
+    /// <param name="maxBytes">The maximum memory, in bytes, that those old values may use.</param>
     public bool IsOverloaded(long maxBytes)
     {
         if (_snapshot is not { } snapshot || _writer is not { IsDone: false } writer)
@@ -95,8 +105,11 @@ internal sealed class SnapshotTaker(
         return writer.PendingBytes > SnapshotWriter.MaxPendingBytes + maxBytes;
     }
 
-    /// <summary>Does a slice of the work, if there is any.</summary>
-    /// <returns>Whether there is more to do at once; else there is nothing to do, or <c>wake</c> will be called.</returns>
+    /// <summary>Performs one time slice of snapshot work, if there is any.</summary>
+    /// <returns>
+    /// <see langword="true"/> if more work can be done immediately; <see langword="false"/> if there is no work or the <c>wake</c> callback
+    /// will signal when there is.
+    /// </returns>
     public bool Work()
     {
         if (_writer is not { } writer)
@@ -120,7 +133,8 @@ internal sealed class SnapshotTaker(
     }
 
     /// <summary>
-    /// Works for as long as the commands took since the last slice, so that these get half of the time where they want it.
+    /// Runs one time slice. The slice is as long as the time spent on commands since the previous slice, within limits, so commands get
+    /// about half of the time under load.
     /// </summary>
     private void Step(Snapshot snapshot, SnapshotWriter writer)
     {
@@ -170,11 +184,11 @@ internal sealed class SnapshotTaker(
     }
 }
 
-/// <summary>The outcome of a snapshot.</summary>
-/// <param name="Problem">Why it could not be written; else null.</param>
-/// <param name="IsAborted">Whether the snapshot was given up.</param>
+/// <summary>Represents the result of a snapshot.</summary>
+/// <param name="Problem">The error that prevented the snapshot from being written, or <see langword="null"/>.</param>
+/// <param name="IsAborted">Whether the snapshot was aborted.</param>
 internal readonly record struct SnapshotResult(IOException? Problem, bool IsAborted)
 {
-    /// <summary>Whether the snapshot was committed.</summary>
+    /// <summary>Gets a value indicating whether the snapshot was committed successfully.</summary>
     public bool IsWhole => Problem is null && !IsAborted;
 }

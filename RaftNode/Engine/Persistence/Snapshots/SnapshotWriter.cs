@@ -4,23 +4,25 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Compresses and writes the pieces of a snapshot on its own thread, so that the event loop never waits for the disk.</summary>
+/// <summary>Compresses and writes snapshot chunks on a dedicated thread, so that the event loop doesn't block on disk I/O.</summary>
 [SuppressMessage(
     "Design",
     "CA1001",
     Justification = "The queue and the token source hold no handle or timer, and a caller may cancel after the thread's end.")]
 internal sealed class SnapshotWriter
 {
-    /// <summary>The backlog at which the producer pauses: the disk is slower than memory, and pending pieces take memory.</summary>
+    /// <summary>The number of queued bytes at which the producer pauses. This limits memory use when the disk can't keep up.</summary>
     public const long MaxPendingBytes = 4 * 1024 * 1024;
 
-    /// <summary>The backlog at which the producer resumes.</summary>
+    /// <summary>The number of queued bytes below which the producer is woken to resume.</summary>
     private const long FewPendingBytes = MaxPendingBytes / 2;
 
-    /// <summary>Pieces kept to be used again, as many as are pending at most.</summary>
+    /// <summary>
+    /// The maximum number of buffers to pool for reuse, which matches the number of chunks that are normally queued at once.
+    /// </summary>
     private const int MaxSpareBuffers = 64;
 
-    /// <summary>A piece that a large value has made longer than this is not kept.</summary>
+    /// <summary>The maximum capacity of a pooled buffer. Buffers that grew larger to hold a large value are discarded.</summary>
     private const int MaxSpareBytes = 256 * 1024;
 
     private readonly BlockingCollection<RdbBuffer> _pieces = new(new ConcurrentQueue<RdbBuffer>());
@@ -34,11 +36,11 @@ internal sealed class SnapshotWriter
     private long _pendingBytes;
     private volatile bool _isDone;
 
-    /// <summary>Begins.</summary>
-    /// <param name="open">Opens the target, on the writing thread.</param>
-    /// <param name="settings">Whether there is to be a checksum.</param>
-    /// <param name="wake">Is called on the writing thread when there is room again, and at the end.</param>
-    /// <param name="startThread">Starts the writing thread; null for one of the system's.</param>
+    /// <summary>Starts the writer thread.</summary>
+    /// <param name="open">A callback that opens the snapshot target. It runs on the writer thread.</param>
+    /// <param name="settings">The settings that control whether a checksum is written.</param>
+    /// <param name="wake">A callback invoked on the writer thread when the queue has room again and when the thread finishes.</param>
+    /// <param name="startThread">A callback that starts the writer thread, or <see langword="null"/> to use a regular thread.</param>
     public SnapshotWriter(Func<ISnapshotTarget> open, RdbSettings settings, Action wake, StartThread? startThread = null)
     {
         _open = open;
@@ -47,32 +49,32 @@ internal sealed class SnapshotWriter
         _join = (startThread ?? StartOfSystem)(Run);
     }
 
-    /// <summary>Whether so much waits to be written that no more should come.</summary>
+    /// <summary>Gets a value indicating whether the write queue is full and the producer should pause.</summary>
     public bool IsBehind => PendingBytes >= MaxPendingBytes;
 
-    /// <summary>The size of the chunks that haven't been written yet.</summary>
+    /// <summary>Gets the total size, in bytes, of the chunks that haven't been written yet.</summary>
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
-    /// <summary>Whether it has ended: all is in its place, or nothing is.</summary>
+    /// <summary>Gets a value indicating whether the writer has finished, either by committing the snapshot or by discarding it.</summary>
     public bool IsDone => _isDone;
 
-    /// <summary>The reason of a failure. It is valid after the end.</summary>
+    /// <summary>Gets the error that caused the snapshot to fail, if any. The value is valid once the writer has finished.</summary>
     public IOException? Problem { get; private set; }
 
-    /// <summary>A buffer that is empty.</summary>
+    /// <summary>Returns an empty buffer, reusing a pooled buffer if one is available.</summary>
     public RdbBuffer Rent() => _spare.TryDequeue(out var spare) ? spare : new RdbBuffer();
 
-    /// <summary>Hands the next piece on, which is not to be used any more.</summary>
+    /// <summary>Queues a chunk for writing. The caller must not use the buffer afterward.</summary>
     public void Write(RdbBuffer piece)
     {
         Interlocked.Add(ref _pendingBytes, piece.Count);
         _pieces.Add(piece);
     }
 
-    /// <summary>All was handed on.</summary>
+    /// <summary>Signals that all chunks have been queued.</summary>
     public void Complete() => _pieces.CompleteAdding();
 
-    /// <summary>Cancels the snapshot, also while it waits for approval. A file that is not in its place yet will not get there.</summary>
+    /// <summary>Cancels the snapshot, even if it is waiting for approval. A snapshot that hasn't been committed yet is discarded.</summary>
     public void Cancel()
     {
         lock (_gate)
@@ -81,7 +83,7 @@ internal sealed class SnapshotWriter
         }
     }
 
-    /// <summary>Returns when the writing thread has ended.</summary>
+    /// <summary>Blocks until the writer thread exits.</summary>
     public void Join() => _join();
 
     private static Action StartOfSystem(Action run)
@@ -104,7 +106,7 @@ internal sealed class SnapshotWriter
         }
         catch (OperationCanceledException) when (_cancellation.IsCancellationRequested)
         {
-            // The target is disposed of, and leaves nothing behind.
+            // The snapshot was canceled. Disposing the target has discarded the partial data.
         }
 
         _isDone = true;

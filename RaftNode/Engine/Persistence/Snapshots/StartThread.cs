@@ -1,5 +1,5 @@
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Starts a thread, and returns an action that joins it.</summary>
-/// <param name="run">The work of the thread.</param>
+/// <summary>Starts a thread and returns an action that joins it.</summary>
+/// <param name="run">The code to run on the thread.</param>
 internal delegate Action StartThread(Action run);

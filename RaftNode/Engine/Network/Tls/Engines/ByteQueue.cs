@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace RaftNode.Network.Tls.Engines;
 
-/// <summary>Bytes between a socket and its engine. An empty queue holds no buffer, so idle connections take little memory.</summary>
+/// <summary>
+/// Buffers bytes between a socket and its TLS engine. An empty queue returns its buffer to the pool, so idle connections use little memory.
+/// </summary>
 internal sealed class ByteQueue
 {
     private byte[] _buffer = [];
@@ -12,7 +14,7 @@ internal sealed class ByteQueue
 
     public ReadOnlySpan<byte> Bytes => _buffer.AsSpan(_start, Length);
 
-    /// <summary>Returns room at the end. <see cref="Advance"/> must follow.</summary>
+    /// <summary>Returns a writable span at the end of the queue. Call <see cref="Advance"/> after writing to it.</summary>
     public Span<byte> Reserve(int count)
     {
         if (_start + Length + count > _buffer.Length)
@@ -37,7 +39,7 @@ internal sealed class ByteQueue
         Length += bytes.Length;
     }
 
-    /// <summary>Moves as many bytes as fit, and returns their number.</summary>
+    /// <summary>Dequeues as many bytes as fit in the destination and returns the number of bytes copied.</summary>
     public int MoveTo(Span<byte> target)
     {
         var count = Math.Min(Length, target.Length);

@@ -1,6 +1,6 @@
 namespace RaftNode.Network.Tls.Engines;
 
-/// <summary>Passes the bytes on unchanged, for a member that has connected in clear text.</summary>
+/// <summary>A pass-through engine for a node that has connected without TLS.</summary>
 internal sealed class ClearEngine(ByteQueue input, ByteQueue output) : ITlsEngine
 {
     public byte[]? PeerCertificate => null;

@@ -1,13 +1,13 @@
 namespace RaftNode.Network.Tls.Engines;
 
-/// <summary>The causes of failed handshakes, in the same words for both engines. "It" is the other end.</summary>
+/// <summary>Provides the handshake error messages shared by the OpenSSL and SslStream engines.</summary>
 internal static class TlsProblems
 {
     public const string NoCertificate = "it has shown no certificate (tls-auth-clients)";
 
     public static string Untrusted(string reason) => $"its certificate fails the check against tls-ca-cert-file: {reason}";
 
-    /// <summary>Adds the setting at fault to an error of OpenSSL.</summary>
+    /// <summary>Converts a TLS library error to a message that identifies the likely cause and the related setting.</summary>
     public static string Explain(string error)
     {
         bool Has(string part) => error.Contains(part, StringComparison.Ordinal);

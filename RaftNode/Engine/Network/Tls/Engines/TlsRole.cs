@@ -2,26 +2,30 @@ using RaftNode.Network.Tls.Files;
 
 namespace RaftNode.Network.Tls.Engines;
 
-/// <summary>The part that this end has in a connection.</summary>
+/// <summary>Specifies the role of the local endpoint in a TLS connection.</summary>
 internal enum TlsRole : byte
 {
-    /// <summary>Asks for a certificate as <c>tls-auth-clients</c> says.</summary>
+    /// <summary>Accepts a client connection and requests a certificate according to <c>tls-auth-clients</c>.</summary>
     AcceptsClient,
 
-    /// <summary>Requires a certificate, which may be one for servers only.</summary>
+    /// <summary>
+    /// Accepts a connection from another node. A certificate is required, and one issued only for server authentication is allowed.
+    /// </summary>
     AcceptsMember,
 
-    /// <summary>Asks for no certificate, since the probes of orchestrators have none.</summary>
+    /// <summary>Accepts an HTTP connection without requesting a certificate, because orchestrator health probes don't have one.</summary>
     AcceptsHttp,
 
-    /// <summary>Requires a server's certificate.</summary>
+    /// <summary>Connects to another node and requires a valid server certificate.</summary>
     DialsMember,
 
-    /// <summary>Connects to a server outside the group, such as the source of an import. Its names aren't checked.</summary>
+    /// <summary>
+    /// Connects to a server outside the Raft group, such as an import source. The names in its certificate aren't checked.
+    /// </summary>
     DialsSource,
 }
 
-/// <summary>The rules of the roles, for both engines.</summary>
+/// <summary>Provides the role-dependent rules shared by the OpenSSL and SslStream engines.</summary>
 internal static class TlsRoles
 {
     public static bool IsOutgoing(this TlsRole role) => role is TlsRole.DialsMember or TlsRole.DialsSource;

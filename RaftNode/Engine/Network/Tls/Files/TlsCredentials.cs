@@ -4,12 +4,12 @@ using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls.Files;
 
-/// <summary>The parsed certificates and keys of <see cref="TlsFiles"/>.</summary>
+/// <summary>Contains the certificates and private keys parsed from <see cref="TlsFiles"/>.</summary>
 internal sealed class TlsCredentials
 {
-    /// <summary>Parses the files.</summary>
-    /// <exception cref="TlsException">No entry of <c>tls-ca-cert-dir</c> is usable.</exception>
-    /// <exception cref="TlsFileException">A file is unusable.</exception>
+    /// <summary>Parses the certificate and key files.</summary>
+    /// <exception cref="TlsException"><c>tls-ca-cert-dir</c> contains no usable certificates.</exception>
+    /// <exception cref="TlsFileException">A file is invalid.</exception>
     public TlsCredentials(TlsFiles files, DateTimeOffset now)
     {
         Files = files;
@@ -43,19 +43,22 @@ internal sealed class TlsCredentials
 
     public TlsIdentity Client { get; }
 
-    /// <summary>All configured CA certificates. The machine's trust store is never used.</summary>
+    /// <summary>Gets all configured CA certificates. The system trust store is not used.</summary>
     public X509Certificate2Collection Authorities { get; }
 
-    /// <summary>The CAs that are trusted for outgoing connections.</summary>
+    /// <summary>Gets the CA certificates that are trusted for outgoing connections.</summary>
     public X509Certificate2Collection ServerAuthorities { get; }
 
-    /// <summary>The CAs that are trusted for accepted connections.</summary>
+    /// <summary>Gets the CA certificates that are trusted for incoming connections.</summary>
     public X509Certificate2Collection ClientAuthorities { get; }
 
-    /// <summary>The errors for entries of <c>tls-ca-cert-dir</c> that were ignored.</summary>
+    /// <summary>Gets the error messages for the entries in <c>tls-ca-cert-dir</c> that were skipped.</summary>
     public IReadOnlyList<string> Skipped { get; }
 
-    /// <summary>Returns the reason why a verified certificate is no member's, or null.</summary>
+    /// <summary>
+    /// Checks a verified certificate against <c>tls-expected-peer-name</c>. Returns an error message, or <see langword="null"/> if the
+    /// certificate is accepted.
+    /// </summary>
     public string? MemberProblem(X509Certificate2 certificate)
     {
         var names = Settings.PeerNames.Split(' ', StringSplitOptions.RemoveEmptyEntries);

@@ -1,4 +1,6 @@
 namespace RaftNode.Network.Tls.Files;
 
-/// <summary>A TLS setting, file or connection is unusable. The message names the cause in one line, and has no secret.</summary>
+/// <summary>
+/// Thrown when a TLS setting or file is invalid or a TLS connection fails. The message is a single line and contains no secrets.
+/// </summary>
 internal sealed class TlsException(string message) : IOException(message);

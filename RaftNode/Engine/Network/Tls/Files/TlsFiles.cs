@@ -2,19 +2,19 @@ using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls.Files;
 
-/// <summary>The contents of all files that the TLS settings name, read at one point in time.</summary>
+/// <summary>Contains the contents of all files referenced by the TLS settings, as read at one point in time.</summary>
 internal sealed class TlsFiles
 {
     public const string DirectorySetting = "tls-ca-cert-dir";
 
-    /// <summary>The hexadecimal digits in the names that <c>openssl rehash</c> gives, such as <c>9d66eef0.0</c>.</summary>
+    /// <summary>The number of hexadecimal digits in the file names that <c>openssl rehash</c> creates, such as <c>9d66eef0.0</c>.</summary>
     private const int HashDigits = 8;
 
     private readonly List<TlsFile> _authorities = [];
     private readonly List<string> _skipped = [];
 
-    /// <summary>Reads the files. Relative paths are resolved against <paramref name="folder"/>.</summary>
-    /// <exception cref="TlsException">A required file is missing or cannot be read.</exception>
+    /// <summary>Reads the TLS files. Relative paths are resolved against <paramref name="folder"/>.</summary>
+    /// <exception cref="TlsException">A required file is missing or can't be read.</exception>
     public TlsFiles(TlsSettings settings, string folder)
     {
         (Settings, Folder) = (settings, folder);
@@ -43,7 +43,9 @@ internal sealed class TlsFiles
 
     public IReadOnlyList<TlsFile> Authorities => _authorities;
 
-    /// <summary>The errors for entries of <c>tls-ca-cert-dir</c> that couldn't be read. OpenSSL ignores such entries too.</summary>
+    /// <summary>
+    /// Gets the error messages for the entries in <c>tls-ca-cert-dir</c> that couldn't be read. OpenSSL also ignores such entries.
+    /// </summary>
     public IReadOnlyList<string> Skipped => _skipped;
 
     public TlsFile? DhParameters { get; }
@@ -56,7 +58,10 @@ internal sealed class TlsFiles
 
     private TlsFile Read(string setting, string path) => PemFile.Read(setting, Folder, path).Content;
 
-    /// <summary>As in OpenSSL, the value can list several directories, and only files with hashed names are trusted.</summary>
+    /// <summary>
+    /// Reads the CA certificates in <c>tls-ca-cert-dir</c>. As in OpenSSL, the setting can list several directories, and only files with
+    /// hashed names are trusted.
+    /// </summary>
     private void ReadDirectories(string value)
     {
         var directories = Directory.Exists(Path.Combine(Folder, value))

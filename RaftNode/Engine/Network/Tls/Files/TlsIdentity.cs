@@ -4,11 +4,11 @@ using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls.Files;
 
-/// <summary>A certificate with its private key, the certificates that follow it in its file, and that file.</summary>
+/// <summary>Represents a certificate with its private key, its certificate chain, and the file that it was loaded from.</summary>
 internal sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate2Collection Chain, TlsFile File)
 {
-    /// <summary>Parses a certificate that is valid now, and its key.</summary>
-    /// <exception cref="TlsFileException">The certificate or the key is unusable.</exception>
+    /// <summary>Parses a certificate and its private key, and checks that the certificate is currently valid.</summary>
+    /// <exception cref="TlsFileException">The certificate or key is invalid.</exception>
     public static TlsIdentity Parse((TlsFile Certificate, TlsFile Key) files, string password, DateTimeOffset now)
     {
         var keyPassword = new KeyPassword($"{files.Key.Setting}-pass", password);
@@ -23,7 +23,7 @@ internal sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate
         return new(PrivateKeyReader.Attach(first, files.Certificate, files.Key, keyPassword), [.. certificates.Skip(1)], files.Certificate);
     }
 
-    /// <summary>Returns the key as PKCS #8.</summary>
+    /// <summary>Exports the private key in PKCS #8 format.</summary>
     public byte[] ExportKey()
     {
         using var key = (AsymmetricAlgorithm?)Certificate.GetRSAPrivateKey() ?? Certificate.GetECDsaPrivateKey()!;

@@ -1,6 +1,6 @@
 namespace RaftNode.Network.Tls.Files;
 
-/// <summary>The values of <c>tls-auth-clients</c>.</summary>
+/// <summary>Specifies whether clients must present a certificate (<c>tls-auth-clients</c>).</summary>
 internal enum ClientCertificates
 {
     Required,
@@ -8,14 +8,17 @@ internal enum ClientCertificates
     NotAsked,
 }
 
-/// <summary>The <c>tls-</c> settings. Names, defaults and meanings are those of redis.conf; an empty text means none.</summary>
+/// <summary>
+/// Contains the <c>tls-*</c> settings. Their names, defaults, and meanings match redis.conf. An empty string means that a setting is not
+/// set.
+/// </summary>
 internal sealed record TlsSettings
 {
     public int Port { get; init; }
 
     public IdentityFiles Server { get; init; } = new("tls");
 
-    /// <summary>The certificate for outgoing connections, if it is not the server's.</summary>
+    /// <summary>Gets the certificate and key for outgoing connections. If they are not set, the server certificate is used.</summary>
     public IdentityFiles Client { get; init; } = new("tls-client");
 
     public string AuthorityFile { get; init; } = "";
@@ -24,7 +27,9 @@ internal sealed record TlsSettings
 
     public ClientCertificates ClientCertificates { get; init; }
 
-    /// <summary>Host names, separated by spaces. A member's certificate must have one of them.</summary>
+    /// <summary>
+    /// Gets the space-separated host names expected in peer certificates. A node's certificate must match at least one of them.
+    /// </summary>
     public string PeerNames { get; init; } = "";
 
     public string Protocols { get; init; } = "";
@@ -47,11 +52,14 @@ internal sealed record TlsSettings
 
     public bool Cluster { get; init; }
 
-    /// <summary>Whether members use TLS among themselves. A group is both replication and cluster, so either setting says so.</summary>
+    /// <summary>
+    /// Gets a value indicating whether nodes use TLS to connect to each other. Either <c>tls-replication</c> or <c>tls-cluster</c> enables
+    /// this, because a Raft group serves both purposes.
+    /// </summary>
     public bool BetweenMembers => Replication || Cluster;
 
-    /// <summary>Parses <see cref="Protocols"/> into the minor versions: 3 stands for TLS 1.3.</summary>
-    /// <exception cref="TlsException">A name is unknown.</exception>
+    /// <summary>Parses <see cref="Protocols"/> into TLS minor version numbers, such as 3 for TLS 1.3.</summary>
+    /// <exception cref="TlsException">A protocol name is not recognized.</exception>
     public int[] MinorVersions() => string.IsNullOrWhiteSpace(Protocols)
         ? [2, 3]
         : Array.ConvertAll(Protocols.ToUpperInvariant().Split(' ', StringSplitOptions.RemoveEmptyEntries), name => name switch
@@ -64,9 +72,11 @@ internal sealed record TlsSettings
         });
 }
 
-/// <summary>The files of a certificate and its key. The names of their settings begin with <paramref name="Prefix"/>.</summary>
+/// <summary>
+/// Specifies the files of a certificate and its private key. The names of the corresponding settings start with <paramref name="Prefix"/>.
+/// </summary>
 internal sealed record IdentityFiles(string Prefix, string Certificate = "", string Key = "", string Password = "")
 {
-    /// <summary>Leaves the password out.</summary>
+    /// <summary>Returns only the certificate path, so that the password is not exposed.</summary>
     public override string ToString() => Certificate;
 }

@@ -3,18 +3,18 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Persistence.Rdb.Legacy;
 
-/// <summary>Walks through the small lists of RDB files before Redis 7, which may be damaged.</summary>
+/// <summary>Enumerates and validates a ziplist, the compact list encoding used in RDB files before Redis 7.</summary>
 /// <remarks>
-/// <c>total bytes (4), place of the last entry (4), number of entries (2), entries, ff</c>. An entry is the length of the one before,
-/// in a byte or in <c>fe</c> and four, then:
+/// The layout is <c>total bytes (4), offset of the last entry (4), entry count (2), entries, ff</c>. Each entry starts with the length of
+/// the previous entry (one byte, or <c>fe</c> and four bytes), followed by one of these encodings:
 /// <code>
-/// 00llllll bytes             up to 63 bytes
-/// 01llllll l bytes           up to 16,383 bytes
-/// 10...... l l l l bytes     longer
-/// c0 nn, d0 nnnn, e0 nnnnnnnn, f0 nnn, fe n    a number of 16, 32, 64, 24, 8 bits
-/// f1 to fd                   a number from 0 to 12
+/// 00llllll bytes             a string of up to 63 bytes
+/// 01llllll l bytes           a string of up to 16,383 bytes
+/// 10...... l l l l bytes     a longer string
+/// c0 nn, d0 nnnn, e0 nnnnnnnn, f0 nnn, fe n    a 16-, 32-, 64-, 24-, or 8-bit integer
+/// f1 to fd                   an integer from 0 to 12
 /// </code>
-/// Numbers are little-endian, lengths have their high bits first.
+/// Integers are little-endian, and string lengths are big-endian.
 /// </remarks>
 internal ref struct Ziplist
 {
@@ -36,12 +36,12 @@ internal ref struct Ziplist
             || bytes[^1] != EndMark;
     }
 
-    /// <summary>Whether the walk has come to something that is no ziplist.</summary>
+    /// <summary>Gets a value indicating whether the ziplist was found to be corrupt.</summary>
     public bool IsDamaged { get; private set; }
 
     public PackedElement Current { get; private set; }
 
-    /// <summary>Goes to the next element; answers false at the end, and where the ziplist is damaged.</summary>
+    /// <summary>Advances to the next element. Returns <see langword="false"/> at the end of the ziplist or if it is corrupt.</summary>
     public bool MoveNext()
     {
         if (IsDamaged)
@@ -115,7 +115,7 @@ internal ref struct Ziplist
         _ => BinaryPrimitives.ReadUInt32BigEndian(bytes[1..]),
     };
 
-    /// <summary>Returns the number of bytes that a number has after its mark; -1 when the mark is none.</summary>
+    /// <summary>Returns the number of bytes that follow an integer encoding byte, or -1 if the encoding is invalid.</summary>
     private static long NumberLength(byte mark) => mark switch
     {
         0xc0 => 2,

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Persistence.Rdb.Legacy;
 
-/// <summary>Walks through the small hashes of RDB files before Redis 2.6, which may be damaged.</summary>
+/// <summary>Enumerates and validates a zipmap, the compact hash encoding used in RDB files before Redis 2.6.</summary>
 /// <remarks>
-/// <c>number of pairs, or fe (1), pairs, ff</c>. A pair is <c>length, field, length, unused bytes (1), value, what is unused</c>, a length
-/// one byte up to fd, or <c>fe</c> and four.
+/// The layout is <c>pair count or fe (1 byte), pairs, ff</c>. Each pair is <c>length, field, length, padding length (1 byte), value,
+/// padding</c>. A length is a single byte up to <c>fd</c>, or <c>fe</c> followed by four bytes.
 /// </remarks>
 internal ref struct Zipmap
 {
@@ -26,14 +26,16 @@ internal ref struct Zipmap
         }
     }
 
-    /// <summary>Whether the walk has come to something that is no zipmap.</summary>
+    /// <summary>Gets a value indicating whether the zipmap was found to be corrupt.</summary>
     public bool IsDamaged { get; private set; }
 
     public ReadOnlySpan<byte> Field { get; private set; }
 
     public ReadOnlySpan<byte> Value { get; private set; }
 
-    /// <summary>Goes to the next pair; answers false at the end, and where the zipmap is damaged.</summary>
+    /// <summary>
+    /// Advances to the next field-value pair. Returns <see langword="false"/> at the end of the zipmap or if it is corrupt.
+    /// </summary>
     public bool MoveNext()
     {
         if (IsDamaged)

@@ -5,11 +5,12 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Hashes.</summary>
+/// <summary>Implements serialization and other type-specific operations for hashes.</summary>
 internal sealed class HashDescription : TableDescription<HashValue>
 {
     /// <summary>
-    /// Times are written relative to this one, which adds 1 to each, so that 0 is left for none. It need not be the earliest.
+    /// The base time written for field expiration times. Each time is stored as <c>time - base + 1</c>, with 0 meaning no expiration, so a
+    /// base of 1 stores times unchanged. The base doesn't have to be the earliest expiration time.
     /// </summary>
     private const long TimeBase = 1;
 

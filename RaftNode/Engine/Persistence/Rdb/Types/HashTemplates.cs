@@ -4,9 +4,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Reads the hashes of Redis 8.10 that share their field names. They become plain hashes.</summary>
+/// <summary>Reads Redis 8.10 template-encoded hashes, which share their field names, and converts them to regular hashes.</summary>
 /// <remarks>
-/// A file has each template once, before the keys. A payload has the names before the values.
+/// An RDB file stores each template once, before the keys. A DUMP payload stores the field names before the values.
 /// <code>
 /// template          id, count, name...
 /// names             0, listpack  |  1, count, name...

@@ -1,15 +1,18 @@
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Takes requests, string by string.</summary>
+/// <summary>Receives serialized commands, one argument at a time.</summary>
 internal interface IRequestTarget
 {
-    /// <summary>Redis's AOF_REWRITE_ITEMS_PER_CMD: a request is executed as a whole, and should not take long.</summary>
+    /// <summary>
+    /// The default maximum number of elements per command, matching AOF_REWRITE_ITEMS_PER_CMD in Redis. Commands execute atomically, so
+    /// each one should be short.
+    /// </summary>
     const int UsualElements = 64;
 
-    /// <summary>The most elements of a collection in one request.</summary>
+    /// <summary>Gets the maximum number of collection elements to write in a single command.</summary>
     int ElementsOfRequest => UsualElements;
 
-    /// <summary>Begins a request of so many strings, the name of the command included.</summary>
+    /// <summary>Begins a command with the specified number of arguments, including the command name.</summary>
     void Begin(int count);
 
     void Write(ReadOnlySpan<byte> text);

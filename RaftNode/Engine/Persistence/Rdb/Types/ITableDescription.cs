@@ -3,16 +3,18 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>A type with large values that are tables: they can be written element by element.</summary>
+/// <summary>Describes a data type whose large values are stored in hash tables and can be serialized one element at a time.</summary>
 internal interface ITableDescription
 {
-    /// <summary>Writes the part before the elements. Returns whether each element is written with its expiry.</summary>
+    /// <summary>
+    /// Writes the header that precedes the table's elements. Returns whether each element must be written with its expiration time.
+    /// </summary>
     bool BeginTable(RdbWriter writer, IStoredTable table);
 
-    /// <summary>Writes the block of an element.</summary>
-    /// <param name="writer">Takes the element.</param>
-    /// <param name="table">The table.</param>
-    /// <param name="block">The block.</param>
-    /// <param name="hasTimes">The answer of <see cref="BeginTable"/>.</param>
+    /// <summary>Writes one element of the table.</summary>
+    /// <param name="writer">The writer that receives the element.</param>
+    /// <param name="table">The table that contains the element.</param>
+    /// <param name="block">The memory block that holds the element.</param>
+    /// <param name="hasTimes">The value returned by <see cref="BeginTable"/>.</param>
     void WriteElement(RdbWriter writer, IStoredTable table, Address block, bool hasTimes);
 }

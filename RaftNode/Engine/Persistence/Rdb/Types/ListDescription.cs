@@ -4,7 +4,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Lists.</summary>
+/// <summary>Implements serialization and other type-specific operations for lists.</summary>
 internal sealed class ListDescription : TypeDescription
 {
     public override DataType Type => DataType.List;
@@ -20,7 +20,7 @@ internal sealed class ListDescription : TypeDescription
 
     public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) => RdbType.ListQuicklist2;
 
-    /// <summary>Writes a node of a large list.</summary>
+    /// <summary>Writes one quicklist node as a listpack.</summary>
     public static void WriteNode(RdbWriter writer, Listpack node)
     {
         writer.WriteLength((long)RdbNode.Packed);
@@ -130,7 +130,7 @@ internal sealed class ListDescription : TypeDescription
         return target.SetObject(DataType.List, DataEncoding.Quicklist, list);
     }
 
-    /// <summary>Old servers have written empty nodes.</summary>
+    /// <summary>Appends a node to the list, or frees it if it is empty. Old Redis versions could write empty nodes.</summary>
     private static void Append(Quicklist list, Listpack node)
     {
         if (node.Count > 0)
@@ -144,7 +144,8 @@ internal sealed class ListDescription : TypeDescription
     }
 
     /// <summary>
-    /// A node that is one large element. It is read first: should that fail there is nothing yet that would have to be freed.
+    /// Reads a plain node, which holds a single large element. The element is read before the listpack is allocated, so a read error
+    /// doesn't leak memory.
     /// </summary>
     private static Listpack ReadPlainNode(RdbReader reader)
     {

@@ -4,14 +4,14 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Reads a stream, and trusts nothing of it.</summary>
+/// <summary>Reads a stream value from RDB data and validates its contents.</summary>
 internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 {
     private readonly RdbReader _reader = source.Reader;
     private readonly StreamValue _stream = new();
 
-    /// <summary>Reads the whole stream value.</summary>
-    /// <exception cref="RdbException">The stream value is damaged or ends too early.</exception>
+    /// <summary>Reads the entire stream value.</summary>
+    /// <exception cref="RdbException">The stream value is corrupt or truncated.</exception>
     public StreamValue Read()
     {
         try
@@ -42,7 +42,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         }
     }
 
-    /// <summary>Answers the last id.</summary>
+    /// <summary>Reads the stream's nodes, counts their entries, and returns the ID of the last entry.</summary>
     private StreamId ReadNodes(out long entries)
     {
         entries = 0;
@@ -70,7 +70,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
     private void ReadFacts(long entries)
     {
-        // The nodes are checked one by one, so their count is the true one. A wrong length lives on through all upgrades of Redis.
+        // Use the entry count from the validated nodes instead of the stored length. An incorrect stored length survives Redis upgrades.
         var statedLength = ReadCount();
         if (statedLength != entries)
         {
@@ -141,7 +141,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         }
     }
 
-    /// <summary>Answers how many entries are pending for the consumer.</summary>
+    /// <summary>Reads a consumer and returns the number of its pending entries.</summary>
     private int ReadConsumer(StreamGroup group)
     {
         var name = _reader.ReadString().ToArray();
@@ -164,7 +164,10 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
             : throw _reader.Problem("An entry of a stream is pending for a consumer and not for the group, or for two consumers");
     }
 
-    /// <summary><c>duration, most ids, count, (producer, count, (its id, entry's id)...)..., ids added, duplicates</c></summary>
+    /// <summary>Reads the stream's idempotent producer state.</summary>
+    /// <remarks>
+    /// The layout is <c>duration, max size, count, (producer, count, (idempotent ID, entry ID)...)..., IDs added, duplicates</c>.
+    /// </remarks>
     private void ReadProducers()
     {
         var limits = new ProducerLimits(ReadCount(), ReadCount());
@@ -191,7 +194,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
         (producers.Added, producers.Duplicates) = (ReadCount(), ReadCount());
 
-        // Redis writes this part for every stream. One that never used it keeps the format that older servers can load.
+        // Redis writes producer state for every stream. Drop it if unused, so the stream is saved in a format that older servers can load.
         if (producers is { Count: 0, Added: 0, Duplicates: 0 } && limits == ProducerLimits.Default)
         {
             producers.Free();

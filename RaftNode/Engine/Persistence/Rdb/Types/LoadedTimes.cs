@@ -4,29 +4,34 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Reads hashes whose fields may expire. Redis keeps that encoding after the last expiry is gone.</summary>
+/// <summary>
+/// Reads hashes that are encoded with per-field expiration times. Redis keeps using this encoding even after the last field TTL is removed.
+/// </summary>
 internal sealed class LoadedTimes(RdbValueReader source)
 {
-    /// <summary>Times are held as scores are, which are exact up to here. Valkey allows later ones, 285,000 years from now.</summary>
+    /// <summary>
+    /// The maximum field expiration time, about 285,000 years from now. Times are stored as doubles, which are exact up to this value.
+    /// Later times, which Valkey allows, are clamped.
+    /// </summary>
     public const long LastTime = 1L << 53;
 
-    /// <summary>Marks a field without an expiry.</summary>
+    /// <summary>The value that Valkey writes for a field that has no expiration time.</summary>
     public const long NoTimeOfValkey = -1;
 
     private readonly RdbReader _reader = source.Reader;
 
-    /// <summary>The types of files that are such hashes.</summary>
+    /// <summary>Gets the RDB types that represent hashes with field expiration.</summary>
     public static IReadOnlyList<RdbType> FileTypes { get; } =
     [
         RdbType.HashOfCandidate, RdbType.HashWithTimes, RdbType.HashListpackOfCandidate,
         RdbType.HashListpackWithTimes, RdbType.HashWithTimesOfValkey,
     ];
 
-    /// <summary>Makes a hash that is to get fields.</summary>
+    /// <summary>Creates an empty hash under the target key.</summary>
     public static HashValue CreateHash(RdbValueReader source, in RdbTarget target) =>
         new(target.SetBlock(DataType.Hash, DataEncoding.Listpack, Listpack.Create().Block), source.State.Objects);
 
-    /// <summary>Adds a field that is not there yet, or the hash is damaged.</summary>
+    /// <summary>Adds a field to the hash. Throws if the field already exists, because a duplicate means that the data is corrupt.</summary>
     public static void Add(RdbValueReader source, HashValue hash, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
     {
         if (!hash.Set(field, value, source.Settings))
@@ -37,7 +42,7 @@ internal sealed class LoadedTimes(RdbValueReader source)
 
     public Entry Read(RdbType type, in RdbTarget target)
     {
-        // The other times are relative to this one, and one more.
+        // Each field's expiration time is stored as an offset from the earliest time, plus one.
         var earliest = type is RdbType.HashWithTimes or RdbType.HashListpackWithTimes ? _reader.ReadInt64() - 1 : 0;
         if (type is RdbType.HashListpackOfCandidate or RdbType.HashListpackWithTimes)
         {

@@ -3,7 +3,7 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>The place for a value that is read.</summary>
+/// <summary>Identifies the database and key in which a loaded value is stored.</summary>
 internal readonly ref struct RdbTarget(Keyspace database, KeyPlace place, ReadOnlySpan<byte> key)
 {
     public Keyspace Database { get; } = database;
@@ -17,6 +17,8 @@ internal readonly ref struct RdbTarget(Keyspace database, KeyPlace place, ReadOn
     public Entry SetObject(DataType type, DataEncoding encoding, IStoredValue value) =>
         Database.SetObject(Place, Key, type, encoding, value);
 
-    /// <summary>The same key, now that it holds something.</summary>
+    /// <summary>
+    /// Looks up the key again and returns an updated target. Use this method after a value has been stored under the key.
+    /// </summary>
     public RdbTarget Again() => new(Database, Database.Locate(Key), Key);
 }

@@ -5,7 +5,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Sets.</summary>
+/// <summary>Implements serialization and other type-specific operations for sets.</summary>
 internal sealed class SetDescription : TableDescription<SetValue>
 {
     private const string Twice = "A set has a member twice";

@@ -6,7 +6,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Sorted sets.</summary>
+/// <summary>Implements serialization and other type-specific operations for sorted sets.</summary>
 internal sealed class SortedSetDescription : TableDescription<ZsetValue>
 {
     public override DataType Type => DataType.SortedSet;

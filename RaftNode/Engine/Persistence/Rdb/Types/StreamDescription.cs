@@ -4,7 +4,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Streams.</summary>
+/// <summary>Implements serialization and other type-specific operations for streams.</summary>
 internal sealed class StreamDescription : TypeDescription
 {
     public override DataType Type => DataType.Stream;
@@ -21,14 +21,16 @@ internal sealed class StreamDescription : TypeDescription
     public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) =>
         FileTypeOf((StreamValue)objects[entry.ObjectNumber], version);
 
-    /// <summary>Returns the oldest type that stores a stream. Valkey has only the types of Redis 7.</summary>
+    /// <summary>
+    /// Returns the oldest RDB type that can represent a stream in the specified RDB version. Valkey supports only the Redis 7 stream types.
+    /// </summary>
     public static RdbType FileTypeOf(StreamValue stream, int version) =>
         version is < RdbFormat.VersionWithProducers or >= RdbFormat.FirstOfValkey ? RdbType.Stream2
         : stream.HasReleasedEntries ? RdbType.Stream5
         : stream.Producers is not null ? RdbType.Stream4
         : RdbType.Stream2;
 
-    /// <summary>Writes a node, whose number stands before the first one.</summary>
+    /// <summary>Writes one stream node. The caller must write the node count before the first node.</summary>
     public static void WriteNode(RdbWriter writer, StreamId id, Listpack entries)
     {
         Span<byte> key = stackalloc byte[StreamId.ByteCount];
@@ -37,7 +39,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteString(entries.Bytes);
     }
 
-    /// <summary>Writes the part between the nodes and the groups.</summary>
+    /// <summary>Writes the stream metadata that follows the nodes, ending with the number of consumer groups.</summary>
     public static void WriteFacts(RdbWriter writer, StreamValue stream)
     {
         writer.WriteLength(stream.Length);
@@ -48,7 +50,9 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(stream.Groups.All.Count);
     }
 
-    /// <summary>Writes the part before a group's pending entries. The number of consumers and the consumers follow those.</summary>
+    /// <summary>
+    /// Writes the header of a consumer group. The caller then writes the pending entries, the consumer count, and the consumers.
+    /// </summary>
     public static void WriteHead(RdbWriter writer, StreamGroup group)
     {
         writer.WriteString(group.Name);
@@ -57,7 +61,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(group.Pending.Count);
     }
 
-    /// <summary>Writes one of the pending entries of a group, which may come in any order.</summary>
+    /// <summary>Writes one pending entry of a consumer group. Pending entries can be written in any order.</summary>
     public static void WritePending(RdbWriter writer, PendingEntry entry)
     {
         writer.Write(entry.IdBytes);
@@ -65,7 +69,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(unchecked((ulong)entry.Deliveries));
     }
 
-    /// <summary>Writes the part before a consumer's pending ids.</summary>
+    /// <summary>Writes the header of a consumer, which precedes the IDs of its pending entries.</summary>
     public static void WriteHead(RdbWriter writer, StreamConsumer consumer, RdbType type)
     {
         writer.WriteString(consumer.Name);
@@ -78,7 +82,9 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(consumer.Pending.Count);
     }
 
-    /// <summary>Writes the part after a group's consumers: the IDs of its released entries, if the type has them.</summary>
+    /// <summary>
+    /// Writes the IDs of a consumer group's released entries, if the RDB type supports them. These IDs follow the group's consumers.
+    /// </summary>
     public static void WriteTail(RdbWriter writer, StreamGroup group, RdbType type, Action written)
     {
         if (type < RdbType.Stream5)
@@ -94,7 +100,9 @@ internal sealed class StreamDescription : TypeDescription
         }
     }
 
-    /// <summary>Writes the part after the groups: the idempotent producers, if the type has them.</summary>
+    /// <summary>
+    /// Writes the stream's idempotent producer state, if the RDB type supports it. This state follows the consumer groups.
+    /// </summary>
     public static void WriteTail(RdbWriter writer, StreamValue stream, RdbType type, Action written)
     {
         if (type < RdbType.Stream4)

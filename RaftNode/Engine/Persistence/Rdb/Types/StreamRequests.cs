@@ -3,15 +3,15 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>The requests that recreate a stream with its groups and producers.</summary>
-/// <remarks>As with Redis, the pending IDs of deleted entries and the producers' counters are lost.</remarks>
+/// <summary>Writes the commands that recreate a stream, including its consumer groups and idempotent producers.</summary>
+/// <remarks>As in Redis, the pending IDs of deleted entries and the producer counters are not preserved.</remarks>
 internal static class StreamRequests
 {
     public static void Write(IRequestTarget requests, ReadOnlySpan<byte> key, StreamValue stream)
     {
         if (stream.Length == 0)
         {
-            // An entry that is trimmed at once leaves the key.
+            // Create an empty stream by adding an entry and trimming it in the same command.
             Write(requests, "XADD"u8, key, 5);
             requests.Write("MAXLEN"u8);
             requests.Write(0);
@@ -25,7 +25,7 @@ internal static class StreamRequests
             WriteEntry(requests, key, ref cursor);
         }
 
-        // XSETID can set the last id below a deleted one, but not both in one request.
+        // XSETID can set the last ID below the maximum deleted ID, but only in a separate command.
         var isSetBack = stream.LastId < stream.MaxDeletedId;
         Write(requests, "XSETID"u8, key, 5);
         Write(requests, isSetBack ? stream.MaxDeletedId : stream.LastId);
@@ -143,7 +143,7 @@ internal static class StreamRequests
         requests.Write(id.Text(text));
     }
 
-    /// <summary>Begins a request about the key with so many words after it.</summary>
+    /// <summary>Begins a command with its name and key. The caller then writes the specified number of additional arguments.</summary>
     private static void Write(IRequestTarget requests, ReadOnlySpan<byte> command, ReadOnlySpan<byte> key, int words)
     {
         requests.Begin(2 + words);

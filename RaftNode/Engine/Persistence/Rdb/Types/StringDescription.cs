@@ -3,7 +3,7 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Strings.</summary>
+/// <summary>Implements serialization and other type-specific operations for strings.</summary>
 internal sealed class StringDescription : TypeDescription
 {
     public override DataType Type => DataType.String;

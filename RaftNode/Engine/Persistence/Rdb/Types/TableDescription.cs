@@ -5,8 +5,8 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>A type whose values are one block while they are small, and a table when they are large.</summary>
-/// <typeparam name="TValue">The values.</typeparam>
+/// <summary>The base class for data types that store small values in a single compact block and large values in a hash table.</summary>
+/// <typeparam name="TValue">The type that represents a value.</typeparam>
 internal abstract class TableDescription<TValue> : TypeDescription, ITableDescription
     where TValue : struct, IElementValue<TValue>
 {
@@ -36,10 +36,10 @@ internal abstract class TableDescription<TValue> : TypeDescription, ITableDescri
 
     public abstract void WriteElement(RdbWriter writer, IStoredTable table, Address block, bool hasTimes);
 
-    /// <summary>The bytes of a small value, which are in Redis's own format already.</summary>
+    /// <summary>Returns the bytes of a compactly encoded value, which are already in the format that Redis uses.</summary>
     protected abstract ReadOnlySpan<byte> BlockOf(Entry entry);
 
-    /// <summary>Writes requests with some elements each.</summary>
+    /// <summary>Writes the elements of a collection as a series of commands, each containing a limited number of elements.</summary>
     protected static void WriteElements(IRequestTarget requests, byte[] command, Entry entry, ObjectStore objects, ElementAction write)
     {
         var value = TValue.Of(entry, objects);

@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>The types of data.</summary>
+/// <summary>Maps data types and RDB types to their <see cref="TypeDescription"/> implementations.</summary>
 internal static class TypeTable
 {
     private static readonly TypeDescription[] All =
@@ -19,6 +19,8 @@ internal static class TypeTable
 
     public static TypeDescription Of(Entry entry) => Types[entry.Type];
 
-    /// <summary>The type that a value of a file is of; null for one that this server does not have.</summary>
+    /// <summary>
+    /// Returns the data type that handles an RDB type, or <see langword="null"/> if this server doesn't support the RDB type.
+    /// </summary>
     public static TypeDescription? Of(RdbType type) => FileTypes.GetValueOrDefault(type);
 }

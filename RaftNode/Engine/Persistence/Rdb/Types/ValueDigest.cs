@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Twenty bytes that stand for whatever was added to them; equal data gives equal ones on any server.</summary>
-/// <param name="hashOf">Fills a target with the hash of some bytes; null for SHA-1, as Redis has it.</param>
+/// <summary>Computes a 20-byte digest of the data added to it. Equal data produces the same digest on any server.</summary>
+/// <param name="hashOf">A function that hashes bytes into a destination span, or <see langword="null"/> to use SHA-1 as Redis does.</param>
 internal sealed class ValueDigest(Action<ReadOnlySpan<byte>, Span<byte>>? hashOf = null)
 {
     private readonly Action<ReadOnlySpan<byte>, Span<byte>> _hashOf = hashOf ?? HashOf;
@@ -15,7 +15,7 @@ internal sealed class ValueDigest(Action<ReadOnlySpan<byte>, Span<byte>>? hashOf
 
     public void Clear() => _bytes.AsSpan().Clear();
 
-    /// <summary>Adds a part whose place among the others does not matter.</summary>
+    /// <summary>Adds data to the digest in an order-independent way.</summary>
     public void Add(ReadOnlySpan<byte> part)
     {
         Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
@@ -26,7 +26,7 @@ internal sealed class ValueDigest(Action<ReadOnlySpan<byte>, Span<byte>>? hashOf
         }
     }
 
-    /// <summary>Adds a part that comes after those before.</summary>
+    /// <summary>Adds data to the digest in an order-dependent way.</summary>
     public void Append(ReadOnlySpan<byte> part)
     {
         Add(part);
@@ -36,7 +36,7 @@ internal sealed class ValueDigest(Action<ReadOnlySpan<byte>, Span<byte>>? hashOf
     }
 
     /// <summary>
-    /// Adds two parts that belong together, and perhaps something about them; their place among the others does not matter.
+    /// Adds a name-value pair and an optional tag to the digest. The order in which pairs are added doesn't affect the result.
     /// </summary>
     public void AddPair(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ReadOnlySpan<byte> remark = default)
     {

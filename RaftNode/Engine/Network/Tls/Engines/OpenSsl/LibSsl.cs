@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Tls.Engines.OpenSsl;
 
-/// <summary>The calls of OpenSSL 3, under the names of its manual.</summary>
+/// <summary>Declares the OpenSSL 3 functions under their native names.</summary>
 [SupportedOSPlatform("linux")]
 internal static unsafe partial class LibSsl
 {
@@ -12,7 +12,9 @@ internal static unsafe partial class LibSsl
 
     public static bool IsInstalled { get; } = NativeLibrary.TryLoad(Ssl, out _);
 
-    /// <summary>Clears this thread's errors, and returns the first one; null if there is none.</summary>
+    /// <summary>
+    /// Returns the first error in this thread's OpenSSL error queue, or <see langword="null"/> if there is none, and clears the queue.
+    /// </summary>
     public static string? TakeError()
     {
         var error = ERR_peek_error();

@@ -9,11 +9,14 @@ using static RaftNode.Network.Tls.Engines.OpenSsl.LibSsl;
 
 namespace RaftNode.Network.Tls.Engines.OpenSsl;
 
-/// <summary>An <c>SSL_CTX</c>. Each connection holds a reference of its own, so the finalizer can release a replaced one.</summary>
+/// <summary>
+/// Wraps an OpenSSL <c>SSL_CTX</c>. Each connection holds its own native reference, so the finalizer can safely release a context that has
+/// been replaced.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
 {
-    // The numbers are those of openssl/ssl.h.
+    // These values are defined in openssl/ssl.h.
     private const int SetMode = 33;
     private const int SetCacheSize = 42;
     private const int SetCacheMode = 44;
@@ -32,11 +35,11 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     private const ulong NoSsl3 = 1 << 25;
     private const ulong NoRenegotiation = 1 << 30;
 
-    /// <summary>The options that turn TLS 1.0 to 1.3 off.</summary>
+    /// <summary>The OpenSSL options that disable TLS 1.0 through 1.3, indexed by minor version.</summary>
     private static readonly ulong[] NoVersion = [1 << 26, 1 << 28, 1 << 27, 1 << 29];
 
     /// <summary>Creates a context that presents <paramref name="identity"/> and trusts <paramref name="authorities"/>.</summary>
-    /// <exception cref="TlsException">OpenSSL refuses a setting or a file.</exception>
+    /// <exception cref="TlsException">OpenSSL rejected a setting or file.</exception>
     public OpenSslContext(TlsCredentials credentials, TlsIdentity identity, X509Certificate2Collection authorities)
         : base(ownsHandle: true)
     {
@@ -88,7 +91,8 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
         SSL_CTX_set_timeout(handle, settings.SessionSeconds);
         SSL_CTX_set_options(handle, settings.CachesSessions ? 0 : NoTickets);
 
-        // One ticket resumes the next connection. OpenSSL's second one is for browsers, and costs time in each handshake.
+        // One session ticket is enough to resume the next connection. OpenSSL's second ticket is meant for browsers and slows down each
+        // handshake.
         _ = SSL_CTX_set_num_tickets(handle, settings.CachesSessions ? 1u : 0u);
     }
 
@@ -134,7 +138,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
             Use(issuer, source, native => SSL_CTX_ctrl(handle, AddChainCertificate, 1, native));
         }
 
-        // Intermediate certificates may stand among the authorities. OpenSSL would look for them in each handshake.
+        // Intermediate certificates may be in the CA store. Build the chain once now, so that OpenSSL doesn't have to in every handshake.
         if (identity.Chain.Count == 0)
         {
             SSL_CTX_ctrl(handle, BuildChain, ChainWithoutRoot | ChainMayBeIncomplete, 0);

@@ -5,11 +5,14 @@ using static RaftNode.Network.Tls.Engines.OpenSsl.LibSsl;
 
 namespace RaftNode.Network.Tls.Engines.OpenSsl;
 
-/// <summary>TLS by libssl. Its BIO calls back into the queues: OpenSSL's own memory BIOs would keep their largest size.</summary>
+/// <summary>
+/// Implements TLS with OpenSSL. A custom BIO reads and writes the byte queues directly, because OpenSSL's memory BIOs don't shrink after
+/// growing.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class OpenSslEngine : ITlsEngine
 {
-    // The numbers are those of openssl/ssl.h, bio.h and x509v3.h.
+    // These values are defined in openssl/ssl.h, bio.h, and x509v3.h.
     private const int VerifyPeer = 0x1;
     private const int FailWithoutCertificate = 0x2;
     private const int AnyPurpose = 7;
@@ -26,7 +29,10 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
     private readonly nint _ssl;
     private GCHandle<OpenSslEngine> _self;
 
-    /// <summary>Whether the last call ran out of input. <c>SSL_get_error</c> would need the errors cleared before each call.</summary>
+    /// <summary>
+    /// Indicates whether the last OpenSSL call needed more input. This avoids <c>SSL_get_error</c>, which requires clearing the error queue
+    /// before every call.
+    /// </summary>
     private bool _isStarved;
     private bool _isWithinRecord;
 
@@ -61,7 +67,7 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
             return;
         }
 
-        // A session must not be resumed at a port that asks more of certificates than the port where it began.
+        // Scope sessions by role, so that a session can't be resumed on a port with stricter certificate requirements.
         _ = SSL_set_session_id_context(_ssl, (byte*)&role, sizeof(TlsRole));
         SSL_set_accept_state(_ssl);
         if (role == TlsRole.AcceptsMember)

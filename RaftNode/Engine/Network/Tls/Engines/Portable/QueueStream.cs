@@ -2,7 +2,10 @@ using System.Threading.Tasks.Sources;
 
 namespace RaftNode.Network.Tls.Engines.Portable;
 
-/// <summary>A stream over the queues. Writes complete at once, and a waiting read continues within <see cref="Resume"/>.</summary>
+/// <summary>
+/// Adapts the input and output byte queues to a stream. Writes complete synchronously, and a pending read completes inside
+/// <see cref="Resume"/>.
+/// </summary>
 internal sealed class QueueStream(ByteQueue input, ByteQueue output) : Stream, IValueTaskSource<int>
 {
     private ManualResetValueTaskSourceCore<int> _read;
@@ -18,7 +21,7 @@ internal sealed class QueueStream(ByteQueue input, ByteQueue output) : Stream, I
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
-    /// <summary>Completes the waiting read, if there is input for it.</summary>
+    /// <summary>Completes the pending read if input is available.</summary>
     public void Resume()
     {
         if (input.Length > 0 && _target is { } target)

@@ -3,10 +3,16 @@ using RaftNode.Network.Tls.Files;
 
 namespace RaftNode.Network.Tls.Engines.Portable;
 
-/// <summary>TLS by the runtime, on any system. Its tasks wait for input only, so they run on the caller's thread.</summary>
+/// <summary>
+/// Implements cross-platform TLS with <see cref="SslStream"/>. Its asynchronous operations wait only on the input queue, so they run on the
+/// caller's thread.
+/// </summary>
 internal sealed class SslStreamEngine : ITlsEngine
 {
-    /// <summary>A waiting read needs a buffer of its own. A quarter of a record keeps idle connections small.</summary>
+    /// <summary>
+    /// The size of the buffer that each connection holds for its pending read. A quarter of a TLS record keeps the memory use of idle
+    /// connections low.
+    /// </summary>
     private const int ReadBytes = 4096;
 
     private readonly byte[] _buffer = new byte[ReadBytes];
@@ -50,7 +56,7 @@ internal sealed class SslStreamEngine : ITlsEngine
 
     public void Write(ReadOnlySpan<byte> bytes)
     {
-        // A write waits only for a second handshake, which the other end could drag out. A synchronous one would block the caller.
+        // A write is delayed only by a renegotiation, which the peer could prolong. Fail instead of blocking on a synchronous write.
         if (!TryComplete(WriteAsync(bytes.ToArray())))
         {
             throw new TlsException("it has begun a second handshake");
@@ -61,7 +67,7 @@ internal sealed class SslStreamEngine : ITlsEngine
 
     public void Dispose() => _stream.Dispose();
 
-    // These put the exceptions that the stream throws at once into the task too.
+    // These async wrappers capture synchronously thrown exceptions in the returned task.
     private async Task<int> ReadAsync() => await _stream.ReadAsync(_buffer);
 
     private async Task WriteAsync(byte[] bytes) => await _stream.WriteAsync(bytes);

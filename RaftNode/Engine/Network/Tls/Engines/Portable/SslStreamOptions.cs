@@ -5,15 +5,18 @@ using RaftNode.Network.Tls.Files;
 
 namespace RaftNode.Network.Tls.Engines.Portable;
 
-/// <summary>The settings and certificates as options of <see cref="SslStream"/>. The callbacks get the reason for a refusal.</summary>
+/// <summary>
+/// Builds <see cref="SslStream"/> authentication options from the TLS settings and certificates. The caller's callback receives the reason
+/// when a certificate is rejected.
+/// </summary>
 internal sealed class SslStreamOptions(TlsCredentials credentials)
 {
     private readonly SslStreamCertificateContext _server = ContextOf(credentials.Server, credentials);
     private readonly SslStreamCertificateContext _client = ContextOf(credentials.Client, credentials);
     private readonly SslProtocols _protocols = ProtocolsOf(credentials.Settings);
 
-    /// <summary>Refuses the restrictions that the runtime cannot keep.</summary>
-    /// <exception cref="TlsException">A setting needs OpenSSL.</exception>
+    /// <summary>Rejects TLS settings that <see cref="SslStream"/> can't enforce.</summary>
+    /// <exception cref="TlsException">A setting requires OpenSSL.</exception>
     public static void CheckSupport(TlsSettings settings)
     {
         var setting = settings.Ciphers is not ("" or "DEFAULT") ? "tls-ciphers"
@@ -34,7 +37,8 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
         EnabledSslProtocols = _protocols,
         AllowRenegotiation = false,
 
-        // A resumed session lacks the client's intermediate certificates, and the runtime checks the chain again.
+        // Don't resume sessions that use client certificates. .NET validates the chain again, but the intermediate certificates are
+        // missing.
         AllowTlsResume = credentials.Settings.CachesSessions && role.Demand(credentials.Settings) == ClientCertificates.NotAsked,
         CertificateChainPolicy = PolicyOf(role),
         RemoteCertificateValidationCallback = Validation(role, refused),
@@ -55,7 +59,10 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
         (settings.MinorVersions().Contains(2) ? SslProtocols.Tls12 : SslProtocols.None)
         | (settings.MinorVersions().Contains(3) && !OperatingSystem.IsMacOS() ? SslProtocols.Tls13 : SslProtocols.None);
 
-    /// <summary>Windows cannot use a key that exists only in memory, which the detour through PKCS #12 mends.</summary>
+    /// <summary>
+    /// Creates the certificate context for an identity. Windows can't use an ephemeral in-memory key, so the certificate is round-tripped
+    /// through PKCS #12 there.
+    /// </summary>
     private static SslStreamCertificateContext ContextOf(TlsIdentity identity, TlsCredentials credentials) =>
         SslStreamCertificateContext.Create(
             OperatingSystem.IsWindows()
@@ -64,7 +71,10 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
             [.. identity.Chain, .. credentials.Authorities],
             offline: true);
 
-    /// <summary>The check must not use the network, since it runs on the event loop.</summary>
+    /// <summary>
+    /// Creates the certificate chain policy. Revocation checks and certificate downloads are disabled, because validation runs on the event
+    /// loop.
+    /// </summary>
     private X509ChainPolicy PolicyOf(TlsRole role)
     {
         var policy = new X509ChainPolicy
