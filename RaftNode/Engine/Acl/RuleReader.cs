@@ -79,6 +79,6 @@ internal sealed class RuleReader(CommandTable? commands, bool grantsChannels)
     /// when the saved user is parsed again.
     /// </summary>
     private Selector SelectorOf(string[] rules) => Array.Exists(rules, rule => rule.EndsWith(')'))
-        ? throw new RuleException($"{RuleException.Syntax}: write [)] for a parenthesis at the end of a pattern in a selector")
+        ? throw new RuleException($"{RuleException.Syntax}: in a selector, use [)] to match a parenthesis at the end of a pattern")
         : rules.Aggregate(_empty, _selectors.Apply);
 }

@@ -23,7 +23,7 @@ internal sealed record UserChange(string Name, User? User, bool KeepsPasswords =
         ["deleted", var name] => new(name, null),
         ["user", var name, ..] words => new(name, RuleReader.Lenient.Read(words[1..])),
         ["rights", "user", var name, ..] words => new(name, RuleReader.Lenient.Read(words[2..]), KeepsPasswords: true),
-        _ => throw new RuleException("A stored user is malformed"),
+        _ => throw new RuleException("A stored ACL user is malformed"),
     };
 
     /// <summary>Returns the effective user after applying this change to the user from the node's local configuration.</summary>

@@ -32,7 +32,7 @@ internal sealed class UserChanges
     {
         [""] => None,
         [Header, .. var lines] => None.With(lines.Select(UserChange.Parse)),
-        _ => throw new RuleException($"The stored users do not begin with '{Header}'"),
+        _ => throw new RuleException($"The stored ACL users do not begin with the header '{Header}'"),
     };
 
     public UserChange? Find(string name) => _changes.GetValueOrDefault(name);

@@ -39,9 +39,9 @@ internal sealed class NameResolver(Action wake) : IDisposable
     /// <summary>Returns the error message for a failed DNS lookup.</summary>
     public static string ProblemOf(Task<IPAddress[]> addresses) => addresses.Exception?.InnerException switch
     {
-        SocketException problem => $"its name has no address: {problem.Message}",
+        SocketException problem => $"the host name could not be resolved: {problem.Message}",
         { } problem => problem.Message,
-        null => "its name has no address",
+        null => "the host name could not be resolved",
     };
 
     /// <summary>Prevents pending lookups from waking the event loop.</summary>

@@ -99,7 +99,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
             _isOpen = _isOpen || (_problem is null && TryHandshake());
             if (!TryFlush() && !_isOpen)
             {
-                Fail("the connection is broken");
+                Fail("the connection was lost during the handshake");
             }
         }
         catch (TlsException problem)
@@ -184,8 +184,8 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
         if (!TryFill())
         {
             throw new TlsException(HasHeard
-                ? "it has closed the connection during the handshake, and may refuse this server's certificate or its names"
-                : "it has closed the connection without an answer, and may have no TLS at this port");
+                ? "the peer closed the connection during the handshake, possibly because it rejected this server's certificate or its names"
+                : "the peer closed the connection without responding, possibly because it does not use TLS on this port");
         }
 
         if (!HasHeard && _input.Bytes is [var first, ..])
@@ -193,7 +193,9 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
             HasHeard = true;
             if (first is not (HandshakeRecord or AlertRecord))
             {
-                _engine = role == TlsRole.AcceptsMember ? new ClearEngine(_input, _output) : throw new TlsException("it speaks clear text");
+                _engine = role == TlsRole.AcceptsMember
+                    ? new ClearEngine(_input, _output)
+                    : throw new TlsException("the peer is not using TLS");
                 return true;
             }
         }
@@ -239,7 +241,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
             }
 
             FlushUnlessOwed();
-            return _output.Length <= MaxOutputBytes ? total : throw new TlsException("it does not read the answers to its messages");
+            return _output.Length <= MaxOutputBytes ? total : throw new TlsException("the peer is not reading TLS responses");
         }
         catch (TlsException problem)
         {

@@ -309,7 +309,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
 
         if (_pending.IsOverflowed)
         {
-            throw new AofException("A round of commands has changed more than 2 GB, which the AOF cannot take");
+            throw new AofException("Can't write to the AOF: a single batch of commands produced more than 2 GB of changes");
         }
 
         var start = time.GetTimestamp();

@@ -83,7 +83,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
 
         if (Manifest.Files.FirstOrDefault(file => !File.Exists(PathOf(file))) is { } missing)
         {
-            throw new AofException($"The append log file {missing.Name} doesn't exist, which the manifest {ManifestPath} names");
+            throw new AofException($"The append log file {missing.Name} doesn't exist, but it is listed in the manifest {ManifestPath}");
         }
 
         RemoveLeftovers();

@@ -63,7 +63,7 @@ internal sealed record AofManifest
             try
             {
                 manifest = isEnd || lines[i].Length >= MaxLineLength
-                    ? throw new AofException("The AOF manifest file contains too long line, or one that does not end")
+                    ? throw new AofException("The AOF manifest file contains too long line, or its last line is not terminated")
                     : manifest.With(ParseLine(lines[i]));
             }
             catch (AofException problem)

@@ -65,7 +65,7 @@ internal sealed class AofReader(Stream stream, string name, long start)
         var unread = _buffer.AsSpan(_at, _end - _at);
         if (unread.Length == Array.MaxLength)
         {
-            throw new AofException($"The request at offset {Offset} of the append only file {name} is longer than can be held");
+            throw new AofException($"The command at offset {Offset} of the append only file {name} is too large to load");
         }
 
         if (unread.Length > _buffer.Length / 2)

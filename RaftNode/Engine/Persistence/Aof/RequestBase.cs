@@ -105,7 +105,7 @@ internal sealed class RequestBase : IStoreObserver, IRequestTarget
     {
         if (_requests.IsOverflowed)
         {
-            throw new IOException("Some elements of one key take more than 2 GB, which is more than a request of the AOF may have");
+            throw new IOException("A key can't be written to the AOF because a command for its elements would exceed 2 GB");
         }
 
         _target.Write(_requests.Written.Span);

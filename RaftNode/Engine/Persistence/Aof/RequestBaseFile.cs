@@ -32,7 +32,7 @@ internal sealed class RequestBaseFile(
         }
         catch (RdbException problem)
         {
-            throw new IOException($"The snapshot for the base is damaged: {problem.Message}", problem);
+            throw new IOException($"The snapshot for the AOF base file is corrupt: {problem.Message}", problem);
         }
 
         target.Complete();

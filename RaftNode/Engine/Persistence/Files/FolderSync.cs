@@ -26,7 +26,7 @@ internal static partial class FolderSync
             // Ignore the error if the directory can't be fsynced on this file system, because nothing more can be done.
             if (!FileErrors.IsUnsupported(problem) && !FileErrors.IsInUse(problem))
             {
-                throw new IOException($"The folder {folder} cannot be brought to the disk: {FileErrors.Describe(problem)}", problem);
+                throw new IOException($"Failed to fsync the directory {folder}: {FileErrors.Describe(problem)}", problem);
             }
         }
     }

@@ -5,5 +5,5 @@ namespace RaftNode.Persistence.Rdb;
 /// </summary>
 internal static class Adaptation
 {
-    public const string StreamLength = "A stream stated a wrong length, as streams of early Redis 5 do. Its entries were counted";
+    public const string StreamLength = "Corrected the length of a stream. Early Redis 5 releases could store an incorrect length";
 }

@@ -98,10 +98,10 @@ internal static class DumpPayload
         if (VersionOf(payload) > RdbFormat.Version && reader.Position != payload.Length - FooterBytes && !state.IsReplaying)
         {
             database.Remove(key);
-            throw reader.Unsupported("The value has a part that this server does not know. Use a newer RaftNode");
+            throw reader.Unsupported("The value contains data that this server does not recognize. Upgrade RaftNode");
         }
 
-        return entry.IsNone ? throw reader.Problem("A collection has no elements") : entry;
+        return entry.IsNone ? throw reader.Problem("The collection is empty") : entry;
     }
 
     /// <summary>Returns the RDB version of a payload, or 0 if the payload is too short.</summary>

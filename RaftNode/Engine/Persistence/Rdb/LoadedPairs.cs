@@ -40,11 +40,11 @@ internal static class LoadedPairs
     private static void Check(Listpack pairs, RdbReader reader, bool hasScores)
     {
         var problem = pairs.Count % 2 != 0
-            ? "A listpack of pairs has an odd number of elements"
+            ? "A hash or sorted set listpack has an odd number of elements"
             : hasScores && !AreScores(pairs)
-                ? "A sorted set has a score that is no number"
+                ? "A sorted set has a score that is not a number"
                 : !AreDifferent(pairs)
-                    ? "A hash or sorted set has a name twice"
+                    ? "A hash or sorted set has a duplicate field or member"
                     : null;
         if (problem is not null)
         {

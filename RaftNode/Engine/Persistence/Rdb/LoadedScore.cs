@@ -28,7 +28,7 @@ internal static class LoadedScore
             Infinity => double.PositiveInfinity,
             NegativeInfinity => double.NegativeInfinity,
             NotANumber => double.NaN,
-            _ => DoubleText.TryParse(reader.Read(length), out var score) ? score : throw reader.Problem("A score is no number"),
+            _ => DoubleText.TryParse(reader.Read(length), out var score) ? score : throw reader.Problem("A score is not a valid number"),
         };
     }
 }

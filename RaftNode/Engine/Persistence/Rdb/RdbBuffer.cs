@@ -55,7 +55,7 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
     {
         if (needed > maxBytes)
         {
-            throw new IOException($"A value takes more than the {maxBytes} bytes that can be written in one piece");
+            throw new IOException($"The serialized value exceeds the maximum size of {maxBytes} bytes");
         }
 
         Array.Resize(ref _bytes, (int)Math.Min(maxBytes, Math.Max(needed, _bytes.Length * 2L)));

@@ -134,7 +134,7 @@ internal sealed class RdbLoader
             throw new RdbException(RdbRefusals.Compressed, offset: 0);
         }
 
-        var version = RdbFormat.VersionOf(head) ?? throw new RdbException("This is no RDB file", offset: 0);
+        var version = RdbFormat.VersionOf(head) ?? throw new RdbException("The file is not an RDB file", offset: 0);
         _version = RdbFormat.IsRead(version) ? version : throw new RdbException(RdbRefusals.OfVersion(version), offset: 0);
     }
 
@@ -168,12 +168,12 @@ internal sealed class RdbLoader
             case RdbOpcode.Function2:
                 if (!Libraries.Add(_reader.ReadString().ToArray()) && !ReplacesKeys)
                 {
-                    throw _reader.Problem("A library of functions is there twice");
+                    throw _reader.Problem("The file contains a duplicate function library");
                 }
 
                 break;
             case RdbOpcode.FunctionOfCandidate:
-                throw _reader.Unsupported("It has a library of functions as only a release candidate of Redis 7.0 has written them");
+                throw _reader.Unsupported("The file contains a function library in the unsupported Redis 7.0 release candidate format");
             case RdbOpcode.ModuleAuxiliary:
                 RdbModules.PassOver(_reader);
                 break;
@@ -217,7 +217,7 @@ internal sealed class RdbLoader
         var key = ReadKey();
         if (!_database.Peek(key).IsNone && !(ReplacesKeys && _database.Remove(key)))
         {
-            throw _reader.Problem($"Key '{NameOf(key)}' of database {_database.Number} is there twice");
+            throw _reader.Problem($"Duplicate key '{NameOf(key)}' in database {_database.Number}");
         }
 
         var entry = ReadValue(type, key);
@@ -255,7 +255,7 @@ internal sealed class RdbLoader
         catch (RdbException problem)
         {
             throw new RdbException(
-                $"The value of key '{NameOf(key)}' of database {_database.Number}, type {(byte)type}: {problem.Problem}", problem.Offset);
+                $"Can't load key '{NameOf(key)}' in database {_database.Number} (type {(byte)type}): {problem.Problem}", problem.Offset);
         }
     }
 
@@ -292,7 +292,7 @@ internal sealed class RdbLoader
 
     private void Select(ulong number) => _database = number < (ulong)_databases.Count
         ? _databases[(int)number]
-        : throw _reader.Problem($"It has keys of database {number}, and this server has only {_databases.Count} (setting databases)");
+        : throw _reader.Problem($"The file contains keys in database {number}, but the 'databases' setting is only {_databases.Count}");
 
     private void CheckEnd()
     {
@@ -305,7 +305,7 @@ internal sealed class RdbLoader
         var expected = BinaryPrimitives.ReadUInt64LittleEndian(_reader.Read(RdbFormat.ChecksumBytes));
         if (_settings.HasChecksum && expected != 0 && expected != actual)
         {
-            throw _reader.Problem($"The checksum is {actual:x16}, and should be {expected:x16}");
+            throw _reader.Problem($"The checksum is {actual:x16}, but {expected:x16} was expected");
         }
     }
 }

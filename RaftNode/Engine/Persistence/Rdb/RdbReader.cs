@@ -90,7 +90,7 @@ internal sealed class RdbReader
     public ulong ReadLength()
     {
         var length = ReadLength(out var isEncoded);
-        return isEncoded ? throw Problem("An encoding stands where a length was expected") : length;
+        return isEncoded ? throw Problem("Expected a length but found a string encoding marker") : length;
     }
 
     /// <summary>Reads a string in any encoding: raw, integer, or LZF-compressed.</summary>
@@ -113,7 +113,7 @@ internal sealed class RdbReader
             case RdbStringEncoding.Lzf:
                 return ReadCompressed();
             default:
-                throw Problem($"A string has the unknown encoding {length}");
+                throw Problem($"Unknown string encoding {length}");
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed class RdbReader
                 {
                     RdbLength.Bits32 => BinaryPrimitives.ReadUInt32BigEndian(Read(sizeof(uint))),
                     RdbLength.Bits64 => BinaryPrimitives.ReadUInt64BigEndian(Read(sizeof(ulong))),
-                    _ => throw Problem($"A length begins with the unknown byte 0x{first:x2}"),
+                    _ => throw Problem($"Unknown length encoding 0x{first:x2}"),
                 };
         }
     }
@@ -149,7 +149,7 @@ internal sealed class RdbReader
         var claimedLength = ReadLength();
         if (claimedLength > (ulong)compressedLength * MostFromByte)
         {
-            throw Problem($"A string of {compressedLength} bytes claims to be {claimedLength} bytes when it is not compressed");
+            throw Problem($"A compressed string of {compressedLength} bytes declares an invalid original length of {claimedLength} bytes");
         }
 
         var length = LengthOf(claimedLength);
@@ -160,7 +160,7 @@ internal sealed class RdbReader
         }
 
         var text = _text.AsSpan(0, length);
-        return Lzf.TryDecompress(compressed, text) ? text : throw Problem("A compressed string is damaged");
+        return Lzf.TryDecompress(compressed, text) ? text : throw Problem("A compressed string is corrupt");
     }
 
     private ReadOnlySpan<byte> TextOf(int number)
@@ -172,7 +172,7 @@ internal sealed class RdbReader
     private int LengthOf(ulong length) =>
         length <= (ulong)_longestString
             ? (int)length
-            : throw Problem($"A string claims to have {length} bytes, more than the {_longestString} that one can have");
+            : throw Problem($"A string declares a length of {length} bytes, which exceeds the maximum of {_longestString}");
 
     /// <summary>
     /// Reads from the stream until the specified number of bytes is buffered. The buffer grows only as data arrives, because the requested
@@ -208,5 +208,5 @@ internal sealed class RdbReader
         }
     }
 
-    private RdbException End() => new("The data ends too early", _start + _end);
+    private RdbException End() => new("Unexpected end of data", _start + _end);
 }

@@ -56,7 +56,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
     public Listpack ReadListpack()
     {
         var bytes = Reader.ReadString();
-        return Listpack.IsValid(bytes) ? Listpack.From(bytes) : throw Reader.Problem("A listpack is damaged");
+        return Listpack.IsValid(bytes) ? Listpack.From(bytes) : throw Reader.Problem("A listpack is corrupt");
     }
 
     /// <summary>Reads a ziplist and converts it to a listpack.</summary>
@@ -70,7 +70,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
             listpack = listpack.Append(ziplist.Current.Text(scratch));
         }
 
-        return Whole(listpack, ziplist.IsDamaged, "A ziplist is damaged");
+        return Whole(listpack, ziplist.IsDamaged, "A ziplist is corrupt");
     }
 
     /// <summary>Reads a zipmap and converts it to a listpack.</summary>
@@ -83,7 +83,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
             listpack = listpack.Append(zipmap.Field).Append(zipmap.Value);
         }
 
-        return Whole(listpack, zipmap.IsDamaged, "A zipmap is damaged");
+        return Whole(listpack, zipmap.IsDamaged, "A zipmap is corrupt");
     }
 
     private Listpack Whole(Listpack listpack, bool isDamaged, string problem)
@@ -101,7 +101,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
     private RdbException ProblemOf(RdbType type) => type switch
     {
         RdbType.Module or RdbType.Module2 => Reader.Unsupported(RdbRefusals.OfModuleKey(RdbModules.NameOf(Reader.ReadLength()))),
-        RdbType.Unused => Reader.Problem("It is of a type that no server writes"),
+        RdbType.Unused => Reader.Problem("The value has an invalid RDB type"),
         _ => Reader.Unsupported(RdbRefusals.OfType(type)),
     };
 

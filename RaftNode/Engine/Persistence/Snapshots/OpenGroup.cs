@@ -66,7 +66,7 @@ internal sealed class OpenGroup : IPendingWatcher
 
         if (_left != 0)
         {
-            throw new InvalidOperationException($"A snapshot has written {_left} pending entries too few: this is a defect of the server.");
+            throw new InvalidOperationException($"Internal error: the snapshot missed {_left} pending entries of a consumer group.");
         }
 
         _entries.Complete();

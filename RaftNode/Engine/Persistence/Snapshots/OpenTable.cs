@@ -54,7 +54,7 @@ internal sealed class OpenTable : IOpenValue, IIndexWatcher
 
         return _left == 0
             ? false
-            : throw new InvalidOperationException($"A snapshot has written {_left} elements too few: this is a defect of the server.");
+            : throw new InvalidOperationException($"Internal error: the snapshot missed {_left} elements of a collection.");
     }
 
     public void Close() => _table.Watcher = null;

@@ -50,7 +50,7 @@ internal sealed class Snapshot : ISnapshot
     {
         if (state.Snapshot is not null)
         {
-            throw new InvalidOperationException("A snapshot was begun while another one was being taken: this is a defect of the server.");
+            throw new InvalidOperationException("Internal error: a snapshot was started while another snapshot was in progress.");
         }
 
         _state = state;
@@ -119,7 +119,7 @@ internal sealed class Snapshot : ISnapshot
     public void BeforeChange(HashIndex<EntryLayout> keys, Entry entry)
     {
         var walk = _walks.FirstOrDefault(walk => walk.Keys == keys)
-            ?? throw new InvalidOperationException("An entry changes that its snapshot has passed over: this is a defect of the server.");
+            ?? throw new InvalidOperationException("Internal error: an entry that the snapshot scan missed is being modified.");
         Write(walk.Number, entry);
     }
 

@@ -61,7 +61,7 @@ internal sealed class SnapshotTaker(
     {
         if (IsRunning)
         {
-            throw new InvalidOperationException("Two snapshots are not taken at once: this is a defect of the server.");
+            throw new InvalidOperationException("Internal error: a snapshot is already in progress.");
         }
 
         _writer = new SnapshotWriter(open, settings, wake, startThread);

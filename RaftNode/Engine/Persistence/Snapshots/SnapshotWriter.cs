@@ -8,7 +8,7 @@ namespace RaftNode.Persistence.Snapshots;
 [SuppressMessage(
     "Design",
     "CA1001",
-    Justification = "The queue and the token source hold no handle or timer, and a caller may cancel after the thread's end.")]
+    Justification = "The queue and token source hold no handles or timers, and Cancel can be called after the thread exits.")]
 internal sealed class SnapshotWriter
 {
     /// <summary>The number of queued bytes at which the producer pauses. This limits memory use when the disk can't keep up.</summary>

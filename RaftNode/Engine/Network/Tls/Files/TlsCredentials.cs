@@ -66,11 +66,11 @@ internal sealed class TlsCredentials
         {
             return names.Length == 0 || Array.Exists(names, name => certificate.MatchesHostname(name))
                 ? null
-                : $"its certificate is for none of the names in tls-expected-peer-name ({Settings.PeerNames})";
+                : $"its certificate does not match any name in tls-expected-peer-name ({Settings.PeerNames})";
         }
         catch (CryptographicException)
         {
-            return "the names in its certificate are malformed";
+            return "the names in the peer's certificate are malformed";
         }
     }
 }

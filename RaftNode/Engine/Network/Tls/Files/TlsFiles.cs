@@ -82,7 +82,7 @@ internal sealed class TlsFiles
         if (_authorities.Count == 0)
         {
             throw new TlsException(_skipped.FirstOrDefault()
-                ?? $"{DirectorySetting} {Path.Combine(Folder, value)} has no certificate under a hashed name: run 'openssl rehash' on it");
+                ?? $"{DirectorySetting} {Path.Combine(Folder, value)} has no certificates with hashed names. Run 'openssl rehash' on it");
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed record TlsSettings
             "TLSV1.1" => 1,
             "TLSV1.2" => 2,
             "TLSV1.3" => 3,
-            _ => throw new TlsException("tls-protocols takes TLSv1, TLSv1.1, TLSv1.2 and TLSv1.3, separated by spaces"),
+            _ => throw new TlsException("tls-protocols must be a space-separated list of TLSv1, TLSv1.1, TLSv1.2 or TLSv1.3"),
         });
 }
 

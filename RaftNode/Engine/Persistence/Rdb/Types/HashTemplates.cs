@@ -33,7 +33,7 @@ internal sealed class HashTemplates(RdbValueReader source)
     {
         if (!_templates.TryAdd(_reader.ReadLength(), ReadStrings()))
         {
-            throw _reader.Problem("A template of hashes is there twice");
+            throw _reader.Problem("The file contains a duplicate hash template");
         }
     }
 
@@ -61,7 +61,7 @@ internal sealed class HashTemplates(RdbValueReader source)
         var elements = ReadElements();
         if (elements.Count == 0 || !ulong.TryParse(elements[0], out var id))
         {
-            throw _reader.Problem("The values of a hash do not begin with the id of a template");
+            throw _reader.Problem("A template-encoded hash does not begin with a template ID");
         }
 
         names ??= NamesOf(id);
@@ -77,13 +77,13 @@ internal sealed class HashTemplates(RdbValueReader source)
     }
 
     private List<byte[]> NamesOf(ulong id) =>
-        _templates.GetValueOrDefault(id) ?? throw _reader.Problem($"Template {id} of a hash is missing");
+        _templates.GetValueOrDefault(id) ?? throw _reader.Problem($"Hash template {id} was not found");
 
     private List<byte[]> ReadNames() => _reader.ReadLength() switch
     {
         NamesInListpack => ReadElements(),
         NamesAsStrings => ReadStrings(),
-        var form => throw _reader.Problem($"The fields of a hash have the unknown form {form}"),
+        var form => throw _reader.Problem($"Unknown encoding {form} for hash field names"),
     };
 
     private List<byte[]> ReadStrings()

@@ -116,7 +116,7 @@ internal sealed class ListDescription : TypeDescription
             {
                 RdbNode.Packed => source.ReadListpack(),
                 RdbNode.Plain => ReadPlainNode(source.Reader),
-                _ => throw source.Reader.Problem($"A node of a list is of the unknown kind {(int)node}"),
+                _ => throw source.Reader.Problem($"Unknown quicklist node type {(int)node}"),
             });
         }
 

@@ -20,7 +20,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
             ReadFacts(entries);
             if (last > _stream.LastId)
             {
-                throw _reader.Problem("A stream has an entry after its last id");
+                throw _reader.Problem("A stream has an entry whose ID is greater than the stream's last ID");
             }
 
             for (var left = _reader.ReadLength(); left > 0; left--)
@@ -50,7 +50,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         for (var left = _reader.ReadLength(); left > 0; left--)
         {
             var key = _reader.ReadString();
-            var id = key.Length == StreamId.ByteCount ? StreamId.Read(key) : throw _reader.Problem("A node of a stream has no id");
+            var id = key.Length == StreamId.ByteCount ? StreamId.Read(key) : throw _reader.Problem("A stream node has an invalid ID");
             var listpack = source.ReadListpack();
             var count = _stream.Nodes.Count == 0 || id > _stream.Nodes[_stream.Nodes.Count - 1].Id
                 ? StreamNodeCheck.CountOf(id, listpack, ref last)
@@ -58,7 +58,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
             if (count is null)
             {
                 Listpack.Free(listpack.Block);
-                throw _reader.Problem("A node of a stream is damaged");
+                throw _reader.Problem("A stream node is corrupt");
             }
 
             entries += count.Value;
@@ -92,7 +92,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         _stream.EntriesAdded = Math.Max(added, entries);
         if (added < Math.Min(statedLength, entries))
         {
-            throw _reader.Problem("A stream has more entries than were ever added");
+            throw _reader.Problem("A stream's length exceeds its entries-added counter");
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         var group = new StreamGroup(name, last, read);
         if (!_stream.Groups.TryAdd(group))
         {
-            throw _reader.Problem("A stream has a group twice");
+            throw _reader.Problem("A stream has a duplicate consumer group");
         }
 
         for (var left = _reader.ReadLength(); left > 0; left--)
@@ -114,7 +114,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
             var id = StreamId.Read(_reader.Read(StreamId.ByteCount));
             if (!group.Pending.Find(id).IsNone)
             {
-                throw _reader.Problem("An entry of a stream is pending twice");
+                throw _reader.Problem("A stream consumer group has a duplicate pending entry");
             }
 
             var entry = group.AddPending(id);
@@ -137,7 +137,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
         if (owned != group.Pending.Count)
         {
-            throw _reader.Problem("A pending entry of a stream has no consumer");
+            throw _reader.Problem("A pending stream entry has no consumer");
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
     private int ReadConsumer(StreamGroup group)
     {
         var name = _reader.ReadString().ToArray();
-        var consumer = group.TryAddConsumer(name, _reader.ReadInt64()) ?? throw _reader.Problem("A group of a stream has a consumer twice");
+        var consumer = group.TryAddConsumer(name, _reader.ReadInt64()) ?? throw _reader.Problem("A stream group has a duplicate consumer");
         consumer.ActiveAt = type >= RdbType.Stream3 ? _reader.ReadInt64() : consumer.SeenAt;
         for (var left = _reader.ReadLength(); left > 0; left--)
         {
@@ -161,7 +161,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         var entry = group.Pending.Find(StreamId.Read(_reader.Read(StreamId.ByteCount)));
         return !entry.IsNone && entry.Owner == 0
             ? entry
-            : throw _reader.Problem("An entry of a stream is pending for a consumer and not for the group, or for two consumers");
+            : throw _reader.Problem("A consumer's pending entry is missing from the group's pending list or belongs to another consumer");
     }
 
     /// <summary>Reads the stream's idempotent producer state.</summary>
@@ -206,5 +206,5 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
     private long ReadCount() => _reader.ReadLength() is <= long.MaxValue and var count
         ? (long)count
-        : throw _reader.Problem("A stream has more entries than there can be");
+        : throw _reader.Problem("A stream length or counter is out of range");
 }

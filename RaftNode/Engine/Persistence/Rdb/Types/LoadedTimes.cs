@@ -36,7 +36,7 @@ internal sealed class LoadedTimes(RdbValueReader source)
     {
         if (!hash.Set(field, value, source.Settings))
         {
-            throw source.Reader.Problem("A hash has a field twice");
+            throw source.Reader.Problem("A hash has a duplicate field");
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class LoadedTimes(RdbValueReader source)
                 var time = value < triples.End ? triples.Next(value) : value;
                 if (time >= triples.End || !triples[time].IsNumber)
                 {
-                    throw _reader.Problem("A listpack is not of fields, values and times");
+                    throw _reader.Problem("A hash listpack does not consist of field, value and expiration time triples");
                 }
 
                 var field = triples[place].Text(scratch[..PackedElement.ScratchBytes]);
@@ -100,7 +100,7 @@ internal sealed class LoadedTimes(RdbValueReader source)
     {
         if (endsAt < 0)
         {
-            throw _reader.Problem("A field of a hash ends at a time that is none");
+            throw _reader.Problem("A hash field has an invalid expiration time");
         }
 
         if (endsAt > 0)

@@ -8,7 +8,7 @@ namespace RaftNode.Persistence.Rdb.Types;
 /// <summary>Implements serialization and other type-specific operations for sets.</summary>
 internal sealed class SetDescription : TableDescription<SetValue>
 {
-    private const string Twice = "A set has a member twice";
+    private const string Twice = "A set has a duplicate member";
 
     public override DataType Type => DataType.Set;
 
@@ -47,7 +47,7 @@ internal sealed class SetDescription : TableDescription<SetValue>
         var bytes = source.Reader.ReadString();
         if (!Intset.IsValid(bytes))
         {
-            throw source.Reader.Problem("An intset is damaged");
+            throw source.Reader.Problem("An intset is corrupt");
         }
 
         var entry = target.SetBlock(DataType.Set, DataEncoding.Intset, Intset.From(bytes).Block);

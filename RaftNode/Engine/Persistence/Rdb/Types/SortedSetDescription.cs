@@ -89,12 +89,12 @@ internal sealed class SortedSetDescription : TableDescription<ZsetValue>
         var score = hasBinaryScores ? reader.ReadDouble() : LoadedScore.ReadText(reader);
         if (double.IsNaN(score))
         {
-            throw reader.Problem("A sorted set has a score that is no number");
+            throw reader.Problem("A sorted set has a score that is not a number");
         }
 
         if (!members.Find(member, out var hash).IsNone)
         {
-            throw reader.Problem("A sorted set has a member twice");
+            throw reader.Problem("A sorted set has a duplicate member");
         }
 
         members.Add(member, hash, score);

@@ -49,7 +49,7 @@ internal abstract class TypeDescription
 
     /// <summary>Invokes an action for each element that the SORT command would sort.</summary>
     public virtual void ForEachSorted(Entry entry, ObjectStore objects, ElementAction action) =>
-        throw new InvalidOperationException("Nothing in it can be sorted: this is a defect of the server.");
+        throw new InvalidOperationException("Internal error: this data type does not support SORT.");
 
     /// <summary>
     /// Begins a command with its name and the entry's key. The caller then writes the specified number of additional arguments.

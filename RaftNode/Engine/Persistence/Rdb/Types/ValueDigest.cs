@@ -54,6 +54,6 @@ internal sealed class ValueDigest(Action<ReadOnlySpan<byte>, Span<byte>>? hashOf
 
     public override string ToString() => Convert.ToHexStringLower(_bytes);
 
-    [SuppressMessage("Security", "CA5350", Justification = "DEBUG DIGEST is to answer what redis-server does. Nothing is protected by it.")]
+    [SuppressMessage("Security", "CA5350", Justification = "DEBUG DIGEST must match redis-server. The hash is not used for security.")]
     private static void HashOf(ReadOnlySpan<byte> bytes, Span<byte> target) => SHA1.HashData(bytes, target);
 }

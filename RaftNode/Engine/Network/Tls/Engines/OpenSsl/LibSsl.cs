@@ -19,7 +19,7 @@ internal static unsafe partial class LibSsl
     {
         var error = ERR_peek_error();
         ERR_clear_error();
-        return error == 0 ? null : Marshal.PtrToStringUTF8(ERR_reason_error_string(error)) ?? $"OpenSSL's error {error:x}";
+        return error == 0 ? null : Marshal.PtrToStringUTF8(ERR_reason_error_string(error)) ?? $"OpenSSL error {error:x}";
     }
 
     [LibraryImport(Ssl)]

@@ -45,7 +45,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     {
         ERR_clear_error();
         SetHandle(SSL_CTX_new(TLS_method()));
-        Check(handle, "OpenSSL's configuration");
+        Check(handle, "The OpenSSL configuration");
         SetProtocol(credentials.Settings);
         SetSessions(credentials.Settings);
         SetDhParameters(credentials.Files.DhParameters);
@@ -113,7 +113,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
             if (parameters == 0 || SSL_CTX_set0_tmp_dh_pkey(handle, parameters) == 0)
             {
                 EVP_PKEY_free(parameters);
-                throw file.Problem($"has no usable parameters: {TakeError()}");
+                throw file.Problem($"does not contain valid DH parameters: {TakeError()}");
             }
         }
     }

@@ -44,7 +44,7 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
         if (bio == 0)
         {
             SSL_free(_ssl);
-            throw new TlsException($"OpenSSL cannot take another connection: {TakeError()}");
+            throw new TlsException($"OpenSSL could not allocate a new connection: {TakeError()}");
         }
 
         _self = new(this);
@@ -144,7 +144,7 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
         var (error, verdict) = (TakeError(), SSL_get_verify_result(_ssl));
         return new TlsException(verdict != 0
             ? TlsProblems.Untrusted(Marshal.PtrToStringUTF8(X509_verify_cert_error_string(verdict))!)
-            : TlsProblems.Explain(error ?? "it has ended the connection"));
+            : TlsProblems.Explain(error ?? "the peer closed the connection"));
     }
 
     private static nint CreateQueueMethod()

@@ -59,7 +59,7 @@ internal sealed class SslStreamEngine : ITlsEngine
         // A write is delayed only by a renegotiation, which the peer could prolong. Fail instead of blocking on a synchronous write.
         if (!TryComplete(WriteAsync(bytes.ToArray())))
         {
-            throw new TlsException("it has begun a second handshake");
+            throw new TlsException("the peer started a renegotiation, which is not supported");
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
             : null;
         if (setting is not null)
         {
-            throw new TlsException($"{setting} needs OpenSSL 3 on Linux. Leave it out, and the system chooses");
+            throw new TlsException($"{setting} requires OpenSSL 3 on Linux. Remove the setting to use the system defaults");
         }
     }
 
