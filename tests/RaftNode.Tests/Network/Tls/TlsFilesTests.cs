@@ -46,7 +46,7 @@ public sealed class TlsFilesTests : IDisposable
     [InlineData("server.key", "server.key", "does not contain a certificate in PEM, DER or PFX format")]
     [InlineData("server.pem", "server.pem", "must contain an RSA or ECDSA private key")]
     [InlineData("server.pem", "old.key", "does not match")]
-    [InlineData("old.pem", "old.key", "old.pem has expired at")]
+    [InlineData("old.pem", "old.key", "old.pem expired at")]
     [InlineData("cut", "server.key", "contains a corrupt certificate")]
     [InlineData("server.pem", "-----BEGIN PRIVATE KEY", "tls-key-file must be a file path")]
     public void An_unusable_file_is_named_with_the_cause(string certificate, string key, string cause)

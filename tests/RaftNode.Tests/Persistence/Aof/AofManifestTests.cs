@@ -61,7 +61,9 @@ public sealed class AofManifestTests
     [InlineData("file a seq 1 type x\n", "Unknown AOF file type: line 1")]
     [InlineData("file a seq 1 type b\nfile b seq 2 type b\n", "Found duplicate base file information: line 2")]
     [InlineData("file a seq 2 type i\nfile b seq 2 type i\n", "Found a non-monotonic sequence number: line 2")]
-    [InlineData("file a seq 1 type i\nfile b seq 2 typ", "The AOF manifest file contains too long line, or one that does not end: line 2")]
+    [InlineData(
+        "file a seq 1 type i\nfile b seq 2 typ",
+        "The AOF manifest file contains too long line, or its last line is not terminated: line 2")]
     public void A_defect_is_told_with_its_line(string text, string expected)
     {
         var problem = Assert.Throws<AofException>(() => AofManifest.Parse(text));

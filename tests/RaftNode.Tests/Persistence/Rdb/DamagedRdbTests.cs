@@ -132,15 +132,19 @@ public sealed class DamagedRdbTests : IDisposable
     }
 
     [Theory]
-    [InlineData("HELLO0010", "This is no RDB file")]
-    [InlineData("REDIS0010\xf6\x01x", "It has a library of functions as only a release candidate of Redis 7.0 has written them")]
-    [InlineData("REDIS0010\xfe\x04", "It has keys of database 4, and this server has only 4 (setting databases)")]
-    [InlineData("REDIS0010\0\x01k\x01v\0\x01k\x01v", "Key 'k' of database 0 is there twice")]
-    [InlineData("REDIS0010\x02\x01k\x02\x01m\x01m", "The value of key 'k' of database 0, type 2: A set has a member twice")]
-    [InlineData("REDIS0010\0\xbf", "A length begins with the unknown byte 0xbf")]
-    [InlineData("REDIS0010\0\xc7", "A string has the unknown encoding 7")]
-    [InlineData("REDIS0010\0\xc3\x01\x81\x00\x00\xff\xff\xff\xff\xff\xff", "A string of 1 bytes claims to be 281474976710655 bytes when it is not compressed")]
-    [InlineData("REDIS0010\0\x81\x7f\xff\xff\xff\xff\xff\xff\xff", "A string claims to have 9223372036854775807 bytes, more than the 1056964608 that one can have")]
+    [InlineData("HELLO0010", "The file is not an RDB file")]
+    [InlineData("REDIS0010\xf6\x01x", "The file contains a function library in the unsupported Redis 7.0 release candidate format")]
+    [InlineData("REDIS0010\xfe\x04", "The file contains keys in database 4, but the 'databases' setting is only 4")]
+    [InlineData("REDIS0010\0\x01k\x01v\0\x01k\x01v", "Duplicate key 'k' in database 0")]
+    [InlineData("REDIS0010\x02\x01k\x02\x01m\x01m", "Can't load key 'k' in database 0 (type 2): A set has a duplicate member")]
+    [InlineData("REDIS0010\0\xbf", "Unknown length encoding 0xbf")]
+    [InlineData("REDIS0010\0\xc7", "Unknown string encoding 7")]
+    [InlineData(
+        "REDIS0010\0\xc3\x01\x81\x00\x00\xff\xff\xff\xff\xff\xff",
+        "A compressed string of 1 bytes declares an invalid original length of 281474976710655 bytes")]
+    [InlineData(
+        "REDIS0010\0\x81\x7f\xff\xff\xff\xff\xff\xff\xff",
+        "A string declares a length of 9223372036854775807 bytes, which exceeds the maximum of 1056964608")]
     public void What_is_wrong_is_said(string file, string problem)
     {
         var thrown = Assert.Throws<RdbException>(() => _target.Load(TestDatabases.Bytes(file)));
@@ -156,7 +160,7 @@ public sealed class DamagedRdbTests : IDisposable
     {
         var problem = Assert.Throws<RdbException>(() => new RdbReader(TestDatabases.Bytes(start), longestString: 10).ReadString());
 
-        Assert.Equal($"A string claims to have {length} bytes, more than the 10 that one can have", problem.Problem);
+        Assert.Equal($"A string declares a length of {length} bytes, which exceeds the maximum of 10", problem.Problem);
     }
 
     [Fact]
@@ -168,7 +172,7 @@ public sealed class DamagedRdbTests : IDisposable
 
         var problem = Assert.Throws<RdbException>(() => new RdbReader(TestDatabases.Bytes("\xc3\x05\x41\xb9\0a\xe0\0\0")).ReadString());
 
-        Assert.Equal("A string of 5 bytes claims to be 441 bytes when it is not compressed", problem.Problem);
+        Assert.Equal("A compressed string of 5 bytes declares an invalid original length of 441 bytes", problem.Problem);
     }
 
     [Fact]

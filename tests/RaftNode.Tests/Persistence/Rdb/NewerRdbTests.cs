@@ -91,23 +91,23 @@ public sealed class NewerRdbTests : IDisposable
 
     [Fact]
     public void A_stream_with_more_entries_than_were_added_is_damaged() => Assert.Equal(
-        "The value of key 's' of database 0, type 19: A stream has more entries than were ever added",
+        "Can't load key 's' in database 0 (type 19): A stream's length exceeds its entries-added counter",
         Assert.Throws<RdbException>(() => LoadStream('\x13', "\x01\0\x01\0\x01\0\0\0")).Problem);
 
     [Theory]
-    [InlineData("REDIS0000", "RDB files of version 0 cannot be read", "use a newer RaftNode")]
-    [InlineData("REDIS0079", "RDB files of version 79 cannot be read", "use a newer RaftNode")]
-    [InlineData("REDIS0010\x07\x01m\0", "key 'm' of database 0, type 7: It belongs to the module AAAAAAAAA", "delete such keys")]
-    [InlineData("REDIS0010\xf7\0\x02\x01\x02\x07", "It has data of the module AAAAAAAAA", "Drop that data")]
-    [InlineData("REDIS0014\x1c\x01x", "key 'x' of database 0, type 28: It is an array", "delete such keys")]
-    [InlineData("REDIS0016\x28\x01x", "key 'x' of database 0, type 40: It is of a type that", "Use a newer RaftNode")]
-    [InlineData("REDIS0013\xf3\x01", "A module has attached data", "drop that data")]
-    [InlineData("VALKEY080\xf3\x01", "migration of slots", "Finish or cancel")]
-    [InlineData("VALKEY081\x17\x01x", "It is a path hash", "delete such keys")]
-    [InlineData("VALKEY082\x18\x01x", "It is a set with members that expire", "delete such keys")]
-    [InlineData("VALKEY083\x1a\x01x", "type 26: It is of a type that", "Use a newer RaftNode")]
-    [InlineData("VALKEY083\xf2\x01", "a record of kind 242", "DUMP and RESTORE")]
-    [InlineData("VCS\x01\x01\0\x01", "compressed this file as a whole", "rdbcompression yes")]
+    [InlineData("REDIS0000", "RDB version 0 is not supported", "upgrade RaftNode")]
+    [InlineData("REDIS0079", "RDB version 79 is not supported", "upgrade RaftNode")]
+    [InlineData("REDIS0010\x07\x01m\0", "key 'm' in database 0 (type 7): The value belongs to the module AAAAAAAAA", "delete such keys")]
+    [InlineData("REDIS0010\xf7\0\x02\x01\x02\x07", "The file contains data for the unsupported module AAAAAAAAA", "Drop that data")]
+    [InlineData("REDIS0014\x1c\x01x", "key 'x' in database 0 (type 28): The value is an array", "delete such keys")]
+    [InlineData("REDIS0016\x28\x01x", "key 'x' in database 0 (type 40): The value has a type that", "Upgrade RaftNode")]
+    [InlineData("REDIS0013\xf3\x01", "A key has module metadata", "Remove it")]
+    [InlineData("VALKEY080\xf3\x01", "slot migration", "Finish or cancel")]
+    [InlineData("VALKEY081\x17\x01x", "The value is a path hash", "delete such keys")]
+    [InlineData("VALKEY082\x18\x01x", "The value is a set with expiring members", "delete such keys")]
+    [InlineData("VALKEY083\x1a\x01x", "(type 26): The value has a type that", "Upgrade RaftNode")]
+    [InlineData("VALKEY083\xf2\x01", "opcode 242", "DUMP and RESTORE")]
+    [InlineData("VCS\x01\x01\0\x01", "whole-file compression", "rdbcompression yes")]
     public void Data_that_cannot_be_held_is_named_with_a_way_out(string file, string cause, string wayOut)
     {
         var problem = Assert.Throws<RdbException>(() => Load(file)).Problem;

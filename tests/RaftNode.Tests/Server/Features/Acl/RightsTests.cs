@@ -102,7 +102,7 @@ public sealed class RightsTests : IDisposable
 
     [Fact]
     public void A_selector_that_would_read_back_as_other_rights_is_refused() =>
-        Assert.Contains("write [)]", _admin.Text("ACL SETUSER u \"(~a) +@all)\""));
+        Assert.Contains("use [)]", _admin.Text("ACL SETUSER u \"(~a) +@all)\""));
 
     public void Dispose()
     {

@@ -66,8 +66,9 @@ public sealed class TlsGroupTests : IAsyncLifetime
         await FormPairAsync([.. _certificates.Settings, "--tls-expected-peer-name", "127.0.0.1"]);
         (string[] Settings, string Cause)[] cases =
         [
-            (["--tls-cert-file", foreign.ServerFile, "--tls-key-file", foreign.ServerKeyFile], "fails the check against tls-ca-cert-file"),
-            (["--tls-cert-file", misnamed.File, "--tls-key-file", misnamed.KeyFile], "none of the names in tls-expected-peer-name"),
+            (["--tls-cert-file", foreign.ServerFile, "--tls-key-file", foreign.ServerKeyFile],
+                "could not be verified against tls-ca-cert-file"),
+            (["--tls-cert-file", misnamed.File, "--tls-key-file", misnamed.KeyFile], "does not match any name in tls-expected-peer-name"),
             (["--tls-port", "0", "--tls-cluster", "no"], "requires TLS: set tls-cluster yes"),
         ];
 

@@ -97,9 +97,9 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
         using var foreign = new Certificates();
 
         Assert.Null(await TlsClient.ProbeAsync(server.Port));
-        await LogsAsync("it has shown no certificate");
+        await LogsAsync("the peer did not present a certificate");
         Assert.Null(await TlsClient.ProbeAsync(server.Port, foreign.Issue("client", "client")));
-        await LogsAsync("its certificate fails the check against tls-ca-cert-file");
+        await LogsAsync("its certificate could not be verified against tls-ca-cert-file");
         Assert.Null(await TlsClient.ProbeAsync(server.Port, server.Certificates.Issue("old", "client", hasExpired: true)));
         await LogsAsync("certificate has expired");
     }
@@ -119,7 +119,7 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
         await using var clear = await TextClient.ConnectAsync(new RedisEndpoint("127.0.0.1", server.Port));
 
         Assert.Null(await clear.AskAsync("PING"));
-        await LogsAsync("it speaks clear text");
+        await LogsAsync("the peer is not using TLS");
         Assert.Null(await TlsClient.ProbeAsync(server.Process.Endpoint.Port));
         await LogsAsync("it speaks TLS");
     }
@@ -132,7 +132,7 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
         await SetAsync("tls-protocols", "tlsv1.3");
 
         Assert.Null(await TlsClient.ProbeAsync(server.Port, _own, SslProtocols.Tls12));
-        await LogsAsync("share no version (tls-protocols)");
+        await LogsAsync("no TLS version in common (tls-protocols)");
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
 
         Assert.Contains("does not match", await SetAsync("tls-cert-file", file));
         Assert.Contains("Either tls-ca-cert-file or", await SetAsync("tls-ca-cert-file", ""));
-        Assert.Contains("tls-protocols takes", await SetAsync("tls-protocols", "SSLv2"));
+        Assert.Contains("tls-protocols must be", await SetAsync("tls-protocols", "SSLv2"));
         Assert.Contains("configuration. tls-ciphers ", await SetAsync("tls-ciphers", "none-such"));
         Assert.Contains("Unable to listen", await SetAsync([.. change, "port", $"{server.HttpPort}"]));
         Assert.Equal(Served, await TlsClient.ProbeAsync(server.Port, _own));
