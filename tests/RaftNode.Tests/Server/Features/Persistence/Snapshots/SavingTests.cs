@@ -185,7 +185,9 @@ public sealed class SavingTests : IDisposable
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeProcess.StartAsync("--dir", _folder.Path));
 
         Assert.Contains(
-            "Can't load key 'k' in database 0 (type 0): Unknown string encoding 7 (at offset 13)", refusal.Message, StringComparison.Ordinal);
+            "Can't load key 'k' in database 0 (type 0): Unknown string encoding 7 (at offset 13)",
+            refusal.Message,
+            StringComparison.Ordinal);
     }
 
     private static void Fill(TestConnection connection, int count)
