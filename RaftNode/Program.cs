@@ -21,12 +21,12 @@ if (args is ["--version" or "-v"])
     return 0;
 }
 
-// SIGXFSZ (a file has reached its size limit) would end the process. The write fails too, and its caller handles that. The registration
-// lives to the end, since a pending signal without a handler would end the process after all.
+// Ignore SIGXFSZ (file size limit exceeded), which would otherwise terminate the process. The write also fails, and the caller handles that
+// error. Keep the registration until exit, because a pending signal without a handler would still terminate the process.
 const PosixSignal FileLimitSignal = (PosixSignal)25;
 var fileLimit = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(FileLimitSignal, static signal => signal.Cancel = true);
 
-// Redis ignores SIGHUP too. Otherwise closing the terminal would kill the server before it could save.
+// Ignore SIGHUP, as Redis does. Otherwise, closing the terminal would kill the server before it could save.
 var hangUp = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(PosixSignal.SIGHUP, static signal => signal.Cancel = true);
 
 ServerLogger? log = null;
@@ -70,7 +70,7 @@ try
     using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 
-    // Ctrl+Break is the only signal that Windows delivers to a single process group, so supervisors end a program with it.
+    // On Windows, supervisors stop a process with Ctrl+Break (SIGQUIT), because it is the only signal that can target one process group.
     using var quit = OperatingSystem.IsWindows() ? PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Stop) : null;
     server.Run();
     return 0;

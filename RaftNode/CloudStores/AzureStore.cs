@@ -10,17 +10,25 @@ using RaftNode.Backups.Stores;
 
 namespace RaftNode.CloudStores;
 
-/// <summary>A container of Azure Blob Storage. No other type names the client package, so it is loaded only for this store.</summary>
+/// <summary>
+/// Stores backup objects in an Azure Blob Storage container. No other type references the Azure SDK, so the SDK is loaded only when this
+/// store is used.
+/// </summary>
 internal sealed class AzureStore : IObjectStore
 {
     private const string Account = "AZURE_STORAGE_ACCOUNT";
     private const string Endpoint = "AZURE_STORAGE_SERVICE_ENDPOINT";
     private const string TokenScope = "https://storage.azure.com/.default";
 
-    /// <summary>A restore retries transient failures, and still reports a persistent failure within seconds.</summary>
+    /// <summary>
+    /// The maximum number of retries per request. A restore recovers from transient failures but still reports a persistent failure within
+    /// seconds.
+    /// </summary>
     private const int Retries = 2;
 
-    /// <summary>The client parses a whole page of a listing in memory, and its default is 5,000 blobs.</summary>
+    /// <summary>
+    /// The number of blobs per listing page. The client parses an entire page in memory, so this is lower than the default of 5,000.
+    /// </summary>
     private const int PageSize = 1000;
 
     private readonly BlobContainerClient _container;
@@ -28,7 +36,7 @@ internal sealed class AzureStore : IObjectStore
 
     public AzureStore(string container, StoreVariables variables)
     {
-        // Emulators and some regions reject the client's newest version of the protocol.
+        // Pin the service version, because emulators and some regions reject the newest version that the client supports.
         var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03) { Retry = { MaxRetries = Retries } };
         if (variables.Find(StoreVariables.ConnectionString) is { } connectionString)
         {
@@ -83,7 +91,7 @@ internal sealed class AzureStore : IObjectStore
         }
         catch (RequestFailedException problem) when (problem.ErrorCode is "BlobImmutableDueToPolicy" or "BlobImmutableDueToLegalHold")
         {
-            // An earlier attempt has stored the blob, but its response was lost. Verification checks the content.
+            // An earlier attempt stored the blob, but the response was lost. Verification checks the content later.
         }
     }
 
@@ -107,19 +115,20 @@ internal sealed class AzureStore : IObjectStore
 
     public void Dispose()
     {
-        // The client shares its connections with the process.
+        // There is nothing to dispose, because the client uses a process-wide connection pool.
     }
 
     private static TokenCredential CreateIdentity(StoreVariables variables)
     {
-        // An authority that the operator has named needs no confirmation from the public cloud, which may be unreachable.
+        // Skip instance discovery for an explicitly configured authority, because discovery uses the public cloud, which may be
+        // unreachable.
         var options = new DefaultAzureCredentialOptions { DisableInstanceDiscovery = variables.Find("AZURE_AUTHORITY_HOST") is not null };
         if (variables.Find("AZURE_POD_IDENTITY_AUTHORITY_HOST") is null)
         {
             return new DefaultAzureCredential(options);
         }
 
-        // The default chain's probe recognizes a metadata service only at its standard address.
+        // Add managed identity explicitly, because the default chain detects the metadata service only at its standard address.
         var id = variables.Find("AZURE_CLIENT_ID") is { } client
             ? ManagedIdentityId.FromUserAssignedClientId(client)
             : ManagedIdentityId.SystemAssigned;
@@ -137,7 +146,9 @@ internal sealed class AzureStore : IObjectStore
         return new Uri($"{service.TrimEnd('/')}/{container}");
     }
 
-    /// <summary>Replaces the client's parsing error, which may quote the secret.</summary>
+    /// <summary>
+    /// Runs a parser and replaces its exception with the specified error, because the original message can contain the secret.
+    /// </summary>
     private static T Parse<T>(Func<T> parse, string error)
     {
         try
@@ -146,7 +157,7 @@ internal sealed class AzureStore : IObjectStore
         }
         catch (Exception problem) when (problem is FormatException or ArgumentException)
         {
-            // The exception is thrown below, without the original as its cause.
+            // A new exception is thrown below, deliberately without the original as its inner exception.
         }
 
         throw new IOException(error);

@@ -6,18 +6,24 @@ using RaftNode.Backups.Stores;
 
 namespace RaftNode.CloudStores;
 
-/// <summary>The keys in the environment or, without them, the AWS SDK's default credential chain, which is searched on first use.</summary>
+/// <summary>
+/// Provides AWS credentials from the access keys in the environment. If no keys are set, the AWS SDK's default credential chain is resolved
+/// on first use.
+/// </summary>
 internal sealed class S3Credentials : AWSCredentials
 {
     private readonly ImmutableCredentials? _keys;
     private ImmutableCredentials? _latest;
 
-    /// <summary>Reads the keys. The SDK creates its STS client by reflection, so the attributes keep it in a trimmed build.</summary>
+    /// <summary>
+    /// Reads the access keys from the environment. The attributes preserve the STS client in trimmed builds, because the SDK creates that
+    /// client by reflection.
+    /// </summary>
     [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceClient))]
     [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceConfig))]
     public S3Credentials(StoreVariables variables)
     {
-        // Half a key pair is a mistake, and must not silently select another identity.
+        // If either key is set, require both. An incomplete key pair must not silently fall back to a different identity.
         if ((variables.Find(StoreVariables.AccessKey) ?? variables.Find(StoreVariables.SecretKey)) is not null)
         {
             _keys = new ImmutableCredentials(

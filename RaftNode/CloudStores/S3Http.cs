@@ -8,7 +8,7 @@ using RaftNode.Network.Tls.Files;
 
 namespace RaftNode.CloudStores;
 
-/// <summary>Creates the HTTP clients of the AWS SDK, which by itself ignores <c>AWS_CA_BUNDLE</c>.</summary>
+/// <summary>Creates HTTP clients for the AWS SDK that honor <c>AWS_CA_BUNDLE</c>, which the SDK itself ignores.</summary>
 internal sealed class S3Http(StoreVariables variables) : HttpClientFactory
 {
     private const string CaBundle = "AWS_CA_BUNDLE";
@@ -22,17 +22,24 @@ internal sealed class S3Http(StoreVariables variables) : HttpClientFactory
             SslOptions = { RemoteCertificateValidationCallback = Validate },
         };
 
-        // S3 calls are limited by their cancellation tokens. The credential chain passes none, so its clients keep their timeout.
+        // S3 calls time out through their cancellation tokens. The credential chain doesn't pass a token, so keep the client timeout for
+        // it.
         var client = new HttpClient(new ETagRemover { InnerHandler = sockets });
         client.Timeout = clientConfig.Timeout ?? client.Timeout;
         return client;
     }
 
-    /// <summary>Lets the SDK reuse one HTTP client, although it creates an STS client for each renewal of credentials.</summary>
+    /// <summary>
+    /// Returns a cache key that lets the SDK reuse one HTTP client, even though it creates a new STS client each time it refreshes
+    /// credentials.
+    /// </summary>
     public override string GetConfigUniqueString(IClientConfig clientConfig) =>
         $"{clientConfig.ServiceId} {clientConfig.AllowAutoRedirect}";
 
-    /// <summary>Trusts the system's CAs and those in the bundle. It throws instead of returning false, to report the reason.</summary>
+    /// <summary>
+    /// Validates the server certificate against the system CAs and the CA bundle. Throws instead of returning false so that the reason is
+    /// reported.
+    /// </summary>
     private bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (errors == SslPolicyErrors.None)
@@ -50,7 +57,7 @@ internal sealed class S3Http(StoreVariables variables) : HttpClientFactory
             throw new AuthenticationException($"{Describe(leaf, chain)}. For a private CA, set {CaBundle} to its PEM file");
         }
 
-        // The file is read for each connection, so a renewed bundle needs no restart.
+        // Read the file for each connection, so that an updated bundle takes effect without a restart.
         using var custom = new X509Chain
         {
             ChainPolicy = { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
@@ -65,10 +72,11 @@ internal sealed class S3Http(StoreVariables variables) : HttpClientFactory
         $"The server's certificate, issued by {leaf.Issuer}, is not trusted: "
         + string.Join(", ", chain.ChainStatus.Select(status => $"{status.Status} ({status.StatusInformation.Trim()})"));
 
-    /// <summary>
-    /// Stops the SDK from comparing ETags with MD5 hashes. Some providers use other ETags, and a mismatch would look like a failed
-    /// download instead of a damaged object. Uploads carry a checksum, and each object has its own.
-    /// </summary>
+    /// <summary>Removes the ETag header so that the SDK doesn't compare it with an MD5 hash.</summary>
+    /// <remarks>
+    /// Some providers use other kinds of ETag, and a mismatch would look like a failed download instead of a corrupt object. Uploads
+    /// include a checksum, and each object contains its own.
+    /// </remarks>
     private sealed class ETagRemover : DelegatingHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -5,13 +5,16 @@ using RaftNode.Backups.Stores;
 
 namespace RaftNode.CloudStores;
 
-/// <summary>The options of the S3 client, from environment variables and the AWS profile.</summary>
+/// <summary>Holds the S3 client options, which are read from environment variables and the AWS profile.</summary>
 internal sealed class S3Options
 {
-    /// <summary>The region that stores without regions expect in signatures.</summary>
+    /// <summary>The region used to sign requests to S3-compatible stores that don't have regions.</summary>
     private const string DefaultRegion = "us-east-1";
 
-    /// <summary>A restore retries transient failures, and still reports a persistent failure within seconds.</summary>
+    /// <summary>
+    /// The maximum number of retries per request. A restore recovers from transient failures but still reports a persistent failure within
+    /// seconds.
+    /// </summary>
     private const int Retries = 2;
 
     private readonly string? _endpoint;
@@ -31,19 +34,24 @@ internal sealed class S3Options
         Encryption = variables.Find("AWS_S3_SSE") ?? (KmsKeyId is null ? null : "aws:kms");
     }
 
-    /// <summary>Whether the bucket is in the path instead of the host name, or null to choose automatically.</summary>
+    /// <summary>
+    /// Gets a value indicating whether to use path-style instead of virtual-hosted addressing, or null to choose automatically.
+    /// </summary>
     public bool? ForcePathStyle { get; }
 
-    /// <summary>Whether uploads carry a CRC-32 header instead of Content-MD5. Many compatible stores reject that header.</summary>
+    /// <summary>
+    /// Gets a value indicating whether uploads send a CRC-32 header instead of Content-MD5. Many S3-compatible stores reject the CRC-32
+    /// header.
+    /// </summary>
     public bool SendsCrc { get; }
 
-    /// <summary>The server-side encryption that uploads request, or null for the bucket's default.</summary>
+    /// <summary>Gets the server-side encryption method to request for uploads, or null to use the bucket's default.</summary>
     public string? Encryption { get; }
 
     public string? KmsKeyId { get; }
 
-    /// <summary>Creates the client's configuration.</summary>
-    /// <param name="forcePathStyle">The addressing style, or null for path style at a custom endpoint only.</param>
+    /// <summary>Creates the configuration for an S3 client.</summary>
+    /// <param name="forcePathStyle">Whether to use path-style addressing, or null to use it only with a custom endpoint.</param>
     public AmazonS3Config CreateConfig(bool? forcePathStyle)
     {
         var config = new AmazonS3Config

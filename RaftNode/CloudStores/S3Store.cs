@@ -10,13 +10,18 @@ using RaftNode.Backups.Stores;
 
 namespace RaftNode.CloudStores;
 
-/// <summary>A bucket of S3 or of a compatible store. Only the S3 types name the client package, so it is loaded only for them.</summary>
+/// <summary>
+/// Stores backup objects in an Amazon S3 or S3-compatible bucket. Only the S3 types reference the AWS SDK, so the SDK is loaded only when
+/// this store is used.
+/// </summary>
 internal sealed class S3Store : IObjectStore
 {
-    /// <summary>The suffix of Amazon's directory buckets, which don't support Content-MD5.</summary>
+    /// <summary>The name suffix of Amazon S3 directory buckets, which don't support Content-MD5.</summary>
     private const string DirectoryBucketSuffix = "--x-s3";
 
-    /// <summary>The error codes with which providers demand the bucket's name in the host name.</summary>
+    /// <summary>
+    /// The error codes that providers return when they require virtual-hosted addressing instead of path-style addressing.
+    /// </summary>
     private static readonly string[] PathStyleErrors =
     [
         "InvalidPathAccess", "PathStyleDomainForbidden", "PathStyleRequestNotAllowed", "SecondLevelDomainForbidden",
@@ -28,7 +33,7 @@ internal sealed class S3Store : IObjectStore
     private readonly S3Options _options;
     private readonly AmazonS3Client _configured;
 
-    /// <summary>The client for virtual-hosted requests, once the provider has rejected path-style requests.</summary>
+    /// <summary>The client for virtual-hosted requests, which is created when the provider rejects a path-style request.</summary>
     private readonly Lazy<AmazonS3Client> _virtualHosted;
 
     public S3Store(string bucket, StoreVariables variables)
@@ -50,7 +55,10 @@ internal sealed class S3Store : IObjectStore
             ? $"HTTP {(int)failed.StatusCode} {failed.ErrorCode}"
             : null;
 
-    /// <summary>Uploads in one plain request with a checksum. Object Lock requires the checksum, and many providers lack chunks.</summary>
+    /// <summary>
+    /// Uploads an object in a single request with a checksum. Object Lock requires the checksum, and many providers don't support chunked
+    /// encoding.
+    /// </summary>
     [SuppressMessage("Security", "CA5351", Justification = "Content-MD5 detects transmission errors, and the protocol defines it.")]
     public Task PutAsync(string name, ArraySegment<byte> bytes, CancellationToken token) => SendAsync(client => client.PutObjectAsync(
         new PutObjectRequest
@@ -121,7 +129,10 @@ internal sealed class S3Store : IObjectStore
         }
     }
 
-    /// <summary>A provider without ListObjectsV2 may reply in the older format, which has no continuation token.</summary>
+    /// <summary>
+    /// Lists one page with ListObjectsV2. A provider that doesn't support V2 can reply in the V1 format, which has no continuation token,
+    /// so the next page then uses V1.
+    /// </summary>
     private async Task<Page> ListV2Async(string folder, string? continuation, CancellationToken token)
     {
         var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = folder, ContinuationToken = continuation };
@@ -158,6 +169,6 @@ internal sealed class S3Store : IObjectStore
         }
     }
 
-    /// <summary>One page of a listing, and the request for the next page if there is one.</summary>
+    /// <summary>Holds one page of a listing and a function that fetches the next page, if there is one.</summary>
     private sealed record Page(List<S3Object> Objects, Func<Task<Page>>? Next);
 }

@@ -4,11 +4,12 @@ using System.Numerics;
 namespace RaftNode;
 
 /// <summary>
-/// CRC-32C (Castagnoli), which processors compute: it finds every change of up to 32 bits in a row, and all but one of 4 billion others.
+/// Computes hardware-accelerated CRC-32C (Castagnoli) checksums. The checksum detects every burst error of up to 32 bits and misses only
+/// about one in 4 billion other errors.
 /// </summary>
 internal static class Crc32C
 {
-    /// <summary>Continues a checksum over more bytes. The checksum of no bytes is 0.</summary>
+    /// <summary>Updates a checksum with additional bytes. Pass 0 to start a new checksum.</summary>
     public static uint Append(uint checksum, ReadOnlySpan<byte> bytes)
     {
         var state = ~checksum;

@@ -2,10 +2,12 @@ using System.Runtime.Versioning;
 
 namespace RaftNode;
 
-/// <summary>Chooses between Linux's own calls and the portable ones.</summary>
+/// <summary>Selects between Linux-specific system calls and portable .NET APIs.</summary>
 internal static class Platform
 {
-    /// <summary>The environment variable whose value 1 selects the portable calls on Linux too, so that they can be tested there.</summary>
+    /// <summary>
+    /// The name of an environment variable that, when set to 1, selects the portable APIs on Linux so that they can be tested there.
+    /// </summary>
     public const string PortableVariable = "REDIS_TOPOLOGIES_PORTABLE";
 
     [SupportedOSPlatformGuard("linux")]

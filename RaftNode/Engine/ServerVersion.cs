@@ -1,6 +1,6 @@
 namespace RaftNode;
 
-/// <summary>The names and versions by which the server identifies itself.</summary>
+/// <summary>Defines the names and versions that the server reports to clients.</summary>
 internal static class ServerVersion
 {
     /// <summary>The Redis version that the server reports. Clients use it to decide which commands they can send.</summary>
@@ -9,18 +9,26 @@ internal static class ServerVersion
     /// <summary>The Redis version whose commands the first release of this server supported.</summary>
     public const string RedisOfFirstRelease = "7.0.15";
 
-    /// <summary><see cref="Redis"/> as a number, with one byte for each part.</summary>
+    /// <summary>
+    /// The reported Redis version (<see cref="Redis"/>) as an integer, with one byte each for the major, minor and patch versions.
+    /// </summary>
     public const int RedisNumber = 0x00_08_08_00;
 
-    /// <summary>The name that HELLO has among the modules, so that clients need not try whether RAFT.TRACE is known.</summary>
+    /// <summary>
+    /// The module name listed in the HELLO reply, which lets clients detect support for RAFT.TRACE without trying the command.
+    /// </summary>
     public const string Module = "raftnode";
 
-    /// <summary>Rises with each new capability that clients may rely on.</summary>
+    /// <summary>
+    /// The module version listed in the HELLO reply. It is incremented for each new capability that clients can depend on.
+    /// </summary>
     public const int ModuleVersion = 1;
 
-    /// <summary>The version of this server.</summary>
+    /// <summary>Gets the RaftNode version.</summary>
     public static string Own { get; } = typeof(ServerVersion).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
 
-    /// <summary>The answer to <c>--version</c>, in redis-server's form, by which scripts know a server.</summary>
+    /// <summary>
+    /// Gets the output of <c>--version</c>. It uses the same format as redis-server, so that scripts recognize the server.
+    /// </summary>
     public static string Line { get; } = $"Redis server v={Redis} RaftNode={Own}";
 }

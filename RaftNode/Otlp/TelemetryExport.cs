@@ -13,20 +13,24 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Otlp;
 
 /// <summary>
-/// Sends metrics, spans and the log over OTLP, as OpenTelemetry's own environment variables say. Nothing of it is loaded where
-/// <see cref="IsWanted"/> is false.
+/// Exports metrics, traces and logs over OTLP, as configured by the standard OpenTelemetry environment variables. The OpenTelemetry SDK
+/// isn't loaded if <see cref="IsWanted"/> is false.
 /// </summary>
 internal sealed class TelemetryExport : IDisposable
 {
-    /// <summary>The variable with the endpoint for all of it. Aspire gives it to every resource of its.</summary>
+    /// <summary>
+    /// The environment variable that specifies the OTLP endpoint for all signals. Aspire sets it for the resources that it runs.
+    /// </summary>
     private const string EndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-    /// <summary>The signals that can have an endpoint of their own: metrics, spans and lines of the log.</summary>
+    /// <summary>The OpenTelemetry signals, each of which can have its own endpoint.</summary>
     private static readonly string[] Signals = ["METRICS", "TRACES", "LOGS"];
 
     private const string DefaultServiceName = "raftnode";
 
-    /// <summary>The remaining telemetry is sent before the process ends, unless the collector is gone.</summary>
+    /// <summary>
+    /// The maximum time to wait for pending telemetry to be exported on shutdown, in milliseconds, in case the collector is unavailable.
+    /// </summary>
     private const int EndPatienceMilliseconds = 1000;
 
     private readonly ServerMeter _meter;
@@ -35,9 +39,9 @@ internal sealed class TelemetryExport : IDisposable
     private readonly ILoggerFactory? _logs;
     private readonly ServerLogger _log;
 
-    /// <summary>Begins.</summary>
-    /// <param name="cache">The metrics.</param>
-    /// <param name="log">Sends its lines there too from now on.</param>
+    /// <summary>Starts exporting telemetry.</summary>
+    /// <param name="cache">The source of the metrics.</param>
+    /// <param name="log">The logger whose entries are exported from now on.</param>
     public TelemetryExport(MetricsCache cache, ServerLogger log)
     {
         _meter = new ServerMeter(cache, TimeProvider.System);
@@ -84,8 +88,8 @@ internal sealed class TelemetryExport : IDisposable
         Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
 
     /// <summary>
-    /// The exporter reads the variables for all signals by itself, and none of those for one. Values that it would not understand there are
-    /// left out here too.
+    /// Applies the signal-specific OTLP environment variables, because the exporter reads only the general ones. Invalid values are
+    /// ignored.
     /// </summary>
     private static void Direct(OtlpExporterOptions options, string signal)
     {
@@ -103,7 +107,9 @@ internal sealed class TelemetryExport : IDisposable
         };
     }
 
-    /// <summary>The name that is set, by either of OpenTelemetry's variables, wins over ours.</summary>
+    /// <summary>
+    /// Creates the OpenTelemetry resource. A service name set through an OpenTelemetry environment variable overrides the default name.
+    /// </summary>
     private static ResourceBuilder Resource() =>
         ResourceBuilder.CreateEmpty().AddService(DefaultServiceName).AddTelemetrySdk().AddEnvironmentVariableDetector();
 }

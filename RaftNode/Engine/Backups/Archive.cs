@@ -4,13 +4,20 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Backups;
 
-/// <summary>The backups at a location. Each call has a timeout, and each failure is a <see cref="BackupException"/>.</summary>
+/// <summary>
+/// Reads and writes the backups at a storage location. Every operation has a timeout, and every failure is thrown as a
+/// <see cref="BackupException"/>.
+/// </summary>
 internal sealed class Archive(StoreLocation location, StoreVariables variables, CloudStoreFactory? cloudStores) : IDisposable
 {
-    /// <summary>The timeout for a page of names, or for an object of the usual size: enough at 70 KB a second.</summary>
+    /// <summary>
+    /// The timeout for one page of a listing or for uploading an object of the usual size. It allows transfer rates as low as 70 KB/s.
+    /// </summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>The timeout for a download, whose size is not known in advance: a single entry can be a gigabyte.</summary>
+    /// <summary>
+    /// The timeout for a download. It is long because the size isn't known in advance, and a single log entry can be a gigabyte.
+    /// </summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(10);
 
     private readonly IObjectStore _store = Open(location, variables, cloudStores);
@@ -18,7 +25,10 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
     /// <inheritdoc cref="IObjectStore.AuthenticateAsync"/>
     public Task AuthenticateAsync() => CallAsync("accessed", CallTimeout, limit => _store.AuthenticateAsync(limit.Token));
 
-    /// <summary>Passes each object of a group, or of all groups for null, to a callback. The names are not kept in memory.</summary>
+    /// <summary>
+    /// Invokes a callback for each object of a Raft group, or of all groups if <paramref name="group"/> is null. The listing isn't buffered
+    /// in memory.
+    /// </summary>
     public Task ListAsync(string? group, Action<StoredObject> found) => CallAsync("listed", CallTimeout, async limit =>
     {
         await foreach (var one in _store.ListAsync(group is null ? location.Prefix : $"{location.Prefix}{group}/", limit.Token))
@@ -28,16 +38,16 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
         }
     });
 
-    /// <summary>Appends the checksum to the content and stores the object.</summary>
+    /// <summary>Appends a checksum to the content and uploads the object.</summary>
     public Task WriteAsync(string name, MemoryStream content) => CallAsync(
         "written",
         CallTimeout * Math.Max(1, content.Length / BackupObject.FullBytes),
         limit => _store.PutAsync(location.Prefix + name, ObjectCodec.Seal(name, content), limit.Token));
 
-    /// <summary>Reads an object and checks its checksum without keeping its content. Returns the length of the content.</summary>
+    /// <summary>Downloads an object and verifies its checksum without keeping the content. Returns the length of the content.</summary>
     public Task<long> VerifyAsync(string name) => CopyAsync(name, Stream.Null);
 
-    /// <summary>Returns the verified content of an object, which is valid until the buffer is reused.</summary>
+    /// <summary>Downloads an object and returns its verified content. The content is valid until the buffer is reused.</summary>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(string name, ObjectBuffer buffer)
     {
         var content = buffer.Reset();
@@ -45,7 +55,7 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
         return content.GetBuffer().AsMemory(0, (int)length);
     }
 
-    /// <summary>Returns the entries of a log object, which are valid until the buffer is reused.</summary>
+    /// <summary>Downloads a log object and returns its entries. The entries are valid until the buffer is reused.</summary>
     public async Task<List<LogEntry>> ReadAsync(string group, LogRange range, ObjectBuffer buffer) =>
         ObjectCodec.Decode(range, await ReadAsync(range.NameIn(group), buffer));
 
@@ -87,7 +97,7 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
         }
         catch (Exception problem) when (problem is not BackupException)
         {
-            // Each cloud SDK has its own exception types, which this library doesn't reference.
+            // Catch all exceptions, because each cloud SDK has its own exception types and this library doesn't reference the SDKs.
             var reason = limit.IsCancellationRequested
                 ? $"No response within {timeout.TotalSeconds} s"
                 : StoreErrors.Describe(problem, variables, _store);

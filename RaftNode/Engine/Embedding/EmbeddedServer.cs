@@ -10,12 +10,15 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Embedding;
 
-/// <summary>One run of a server on a thread of another program. Any thread may call it.</summary>
-/// <remarks>It takes the place of Program.cs, without signals, the console and the export of telemetry, which are the program's.</remarks>
+/// <summary>Runs a server once on a dedicated thread inside a host process. This class is thread-safe.</summary>
+/// <remarks>This class replaces Program.cs. Signal handling, console output and telemetry export are left to the host process.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and callers may use it after the run.")]
 internal sealed class EmbeddedServer
 {
-    /// <summary>The stack of a main thread on Linux, so that scripts nest as deep as in a server's own process.</summary>
+    /// <summary>
+    /// The stack size of the server thread, in bytes. It matches the main thread's stack on Linux, so scripts can nest as deeply as in a
+    /// standalone server.
+    /// </summary>
     private const int StackBytes = 8 << 20;
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -24,33 +27,39 @@ internal sealed class EmbeddedServer
     private volatile RedisServer? _server;
     private Pause? _pause;
 
-    /// <summary>Starts the thread.</summary>
-    /// <param name="setup">The settings, which serve one run.</param>
-    /// <param name="testClock">The clock of the data, or null for the machine's.</param>
-    /// <param name="log">Takes the log.</param>
+    /// <summary>Starts the server thread.</summary>
+    /// <param name="setup">The server settings, which can be used for only one run.</param>
+    /// <param name="testClock">The clock to use for the data, such as key expiration, or null to use the system clock.</param>
+    /// <param name="log">The logger.</param>
     public EmbeddedServer(ServerSetup setup, TimeProvider? testClock, ILogger log)
     {
         var machine = new SharedMachine(testClock, _killed.Token);
 
-        // UnsafeStart leaves the caller's context behind, such as its current span.
+        // UnsafeStart prevents the caller's execution context, such as its current span, from flowing to the server thread.
         new Thread(() => Live(setup, machine, log), StackBytes) { IsBackground = true, Name = "raftnode" }.UnsafeStart();
     }
 
-    /// <summary>Completes when the server accepts connections, or fails with the reason why it cannot.</summary>
+    /// <summary>Gets a task that completes when the server is accepting connections, or fails if the server can't start.</summary>
     public Task Opened => _opened.Task;
 
-    /// <summary>Completes when the server has given everything back. The result is the failure that ended it, or null.</summary>
+    /// <summary>
+    /// Gets a task that completes when the server has stopped and released its resources. The result is the exception that stopped the
+    /// server, or null.
+    /// </summary>
     public Task<Exception?> Ended => _ended.Task;
 
-    /// <summary>The metrics, while the server runs.</summary>
+    /// <summary>Gets the metrics cache, or null if the server isn't running.</summary>
     public MetricsCache? Metrics => _server?.Metrics;
 
-    /// <summary>The native memory that was still counted at the end, in bytes. Anything but 0 is a defect.</summary>
+    /// <summary>
+    /// Gets the amount of native memory that was still allocated when the server stopped, in bytes. Any value other than 0 indicates a
+    /// leak.
+    /// </summary>
     public long LeakedBytes { get; private set; }
 
     public bool IsPaused => Volatile.Read(ref _pause) is not null;
 
-    /// <summary>Reads the settings of a run in the invariant culture, which the server has in its own process.</summary>
+    /// <summary>Parses the server settings using the invariant culture, as a standalone server does.</summary>
     /// <exception cref="ConfigurationException">A setting is invalid.</exception>
     public static ServerSetup ReadSetup(CommandLine settings)
     {
@@ -66,14 +75,14 @@ internal sealed class EmbeddedServer
         }
     }
 
-    /// <summary>Asks for an orderly end, as SIGTERM does. A server that cannot save its data refuses.</summary>
+    /// <summary>Requests a graceful shutdown, like SIGTERM. The server keeps running if it can't save its data.</summary>
     public void Stop()
     {
         _server?.Stop();
         Resume();
     }
 
-    /// <summary>Ends it after the current round, without a handover or a last snapshot.</summary>
+    /// <summary>Stops the server after the current event loop iteration, without a leadership transfer or a final snapshot.</summary>
     public Task KillAsync()
     {
         _ = _killed.CancelAsync();
@@ -82,7 +91,9 @@ internal sealed class EmbeddedServer
         return Ended;
     }
 
-    /// <summary>Holds it after the current round. The kernel still takes connections and bytes for it.</summary>
+    /// <summary>
+    /// Pauses the server after the current event loop iteration. The operating system still accepts connections and buffers incoming data.
+    /// </summary>
     public Task PauseAsync()
     {
         var pause = LazyInitializer.EnsureInitialized(ref _pause, static () => new Pause());
@@ -104,7 +115,7 @@ internal sealed class EmbeddedServer
         }
         catch (Exception problem)
         {
-            // An unhandled exception would end the program.
+            // Report the exception through the tasks, because an unhandled exception would terminate the host process.
             _ended.SetResult(problem);
             _opened.TrySetException(problem);
         }

@@ -6,7 +6,7 @@ using RaftNode.Server.Core;
 
 namespace RaftNode.Embedding;
 
-/// <summary>This machine, for a server in the process of another program.</summary>
+/// <summary>Provides the operating system services for a server that is embedded in a host process.</summary>
 internal sealed class SharedMachine(TimeProvider? testClock, CancellationToken killed) : IMachine
 {
     private GroupEnvironment? _environment;
@@ -23,7 +23,7 @@ internal sealed class SharedMachine(TimeProvider? testClock, CancellationToken k
 
     public StartThread? SnapshotThread => null;
 
-    /// <summary>Whether the thread pool has finished its work on the files of a member.</summary>
+    /// <summary>Gets a value indicating whether all background work on the Raft files has completed.</summary>
     public bool IsIdle => _environment?.IsIdle != false;
 
     public Random CreateRandom() => new();

@@ -2,20 +2,26 @@ using RaftNode.Backups.Stores;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>The <c>raft.backup</c> settings. Times are in milliseconds.</summary>
+/// <summary>Holds the <c>raft.backup*</c> settings. Times are in milliseconds.</summary>
 internal sealed class BackupSettings
 {
-    /// <summary>Null without a backup.</summary>
+    /// <summary>Gets or sets the backup location, or null if backups are disabled.</summary>
     public StoreLocation? Location { get; set; }
 
-    /// <summary>The time between copies of the log. The default makes 60,000 objects a week, which a store lists in seconds.</summary>
+    /// <summary>
+    /// Gets or sets the interval between log uploads. The default produces about 60,000 objects a week, which an object store can list in
+    /// seconds.
+    /// </summary>
     public long Interval { get; set; } = 10 * TimeSpan.MillisecondsPerSecond;
 
-    /// <summary>The time between copies of a snapshot, and so the most log that a restore replays.</summary>
+    /// <summary>Gets or sets the interval between snapshot uploads, which limits how much of the log a restore has to replay.</summary>
     public long SnapshotInterval { get; set; } = 6 * TimeSpan.MillisecondsPerHour;
 
     public long Retention { get; set; } = 7 * TimeSpan.MillisecondsPerDay;
 
-    /// <summary>The log that members keep for a store that is away. The default is no more than they keep anyway under load.</summary>
+    /// <summary>
+    /// Gets or sets the number of bytes of log that nodes retain while the backup store is unavailable. The default is no more than nodes
+    /// retain anyway under load.
+    /// </summary>
     public long BacklogBytes { get; set; } = 128L << 20;
 }

@@ -3,13 +3,21 @@ using RaftNode.Raft.Host;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>The backup during one leader's term. A deposed leader's last calls do no harm, since they carry committed data.</summary>
+/// <summary>
+/// Runs the backup for one leader term. Uploads that complete after the leader is deposed are harmless, because they contain only committed
+/// data.
+/// </summary>
 internal sealed class BackupTerm : IDisposable
 {
-    /// <summary>A log this many milliseconds overdue counts as a problem, though no call has failed.</summary>
+    /// <summary>
+    /// How long a log upload can be overdue before the backup is reported as failing, in milliseconds. This applies even if no request has
+    /// failed.
+    /// </summary>
     private const long Tolerance = 30_000;
 
-    /// <summary>The longest time that RAFT.BACKUP waits for verification, in milliseconds. A large backup takes much longer.</summary>
+    /// <summary>
+    /// The maximum time that RAFT.BACKUP waits for verification, in milliseconds. Verifying a large backup takes much longer.
+    /// </summary>
     private const long VerificationWait = 5000;
 
     private readonly CopyContext _context;
@@ -36,22 +44,28 @@ internal sealed class BackupTerm : IDisposable
 
     public Catalog? Catalog => _log.Catalog;
 
-    /// <summary>The latest moment that can be restored; null if none is known.</summary>
+    /// <summary>Gets the latest point in time that can be restored, or null if there is none or it isn't known yet.</summary>
     public long? Reach => Catalog?.Windows is [.., var last] ? last.Until : null;
 
     public bool IsBusy => _log.IsBusy || _snapshots.Job.IsRunning || _verifier.Job.IsRunning;
 
-    /// <summary>The failure of a copy since the last <see cref="Want"/>, until it is tried again.</summary>
+    /// <summary>
+    /// Gets the error that is blocking the backup until the next retry, or null. Calling <see cref="Want"/> clears the error by retrying
+    /// immediately.
+    /// </summary>
     public string? Obstacle => new[] { _log.Job, _snapshots.Job }.FirstOrDefault(job => job.IsPausing)?.Problem ?? _integrity.Obstacle;
 
     public string? Problem => _log.Job.Problem ?? _snapshots.Job.Problem ?? _integrity.Problem
         ?? (_isLate ? $"The store is slow or unresponsive: the log is over {Tolerance / 1000} s overdue" : null)
         ?? _verifier.Job.Problem ?? _retention.Job.Problem;
 
-    /// <summary>Returns the milliseconds since <see cref="Reach"/>, or since the term began if that is unknown.</summary>
+    /// <summary>
+    /// Returns the number of milliseconds since the latest restorable time (<see cref="Reach"/>), or since the start of the term if that
+    /// time is unknown.
+    /// </summary>
     public long LagAt(long now) => now - (Reach ?? _start);
 
-    /// <summary>Works without pauses until the backup reaches a moment.</summary>
+    /// <summary>Requests that the backup catch up to the specified time as soon as possible, skipping any pending retry delays.</summary>
     public void Want(long moment)
     {
         _wanted = moment;
@@ -62,10 +76,12 @@ internal sealed class BackupTerm : IDisposable
         _integrity.RetryAtOnce();
     }
 
-    /// <summary>Whether a moment can be restored, as far as is known.</summary>
+    /// <summary>Determines whether the backup extends to the specified time, based on an up-to-date listing.</summary>
     public bool Reaches(long moment) => _log.IsFresh && Reach >= moment;
 
-    /// <summary>Whether the backup has been verified since a moment, or the wait for that has timed out.</summary>
+    /// <summary>
+    /// Determines whether the backup has been verified since the specified time, or the wait for verification has timed out.
+    /// </summary>
     public bool IsVerifiedSince(long moment) => _verifier.VerifiedAt >= moment || _integrity.Now - moment >= VerificationWait;
 
     public void Step(long now)

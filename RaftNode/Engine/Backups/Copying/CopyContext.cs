@@ -3,6 +3,6 @@ using RaftNode.Raft.Host;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>The services that the parts of a <see cref="BackupTerm"/> share.</summary>
+/// <summary>Holds the services that the components of a <see cref="BackupTerm"/> share.</summary>
 internal sealed record CopyContext(
     BackupSettings Settings, Archive Archive, string Group, GroupNode Node, LeaderTerm Lead, ILogger Logger, Action Failed);

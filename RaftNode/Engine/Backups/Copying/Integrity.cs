@@ -3,10 +3,15 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>Tracks which objects still need verification, and which damage still needs repair. Only the event loop uses it.</summary>
+/// <summary>
+/// Tracks which backup objects need verification and which corruption needs repair. This class is used only on the event loop.
+/// </summary>
 internal sealed class Integrity(CopyContext context)
 {
-    /// <summary>The pause after damage recurs, in milliseconds. It doubles, so a store that corrupts every upload isn't flooded.</summary>
+    /// <summary>
+    /// The initial delay when corruption recurs, in milliseconds. The delay doubles each time, to avoid flooding a store that corrupts
+    /// every upload.
+    /// </summary>
     private const long FirstPause = 1000;
     private const long LongestPause = TimeSpan.MillisecondsPerHour;
 
@@ -14,41 +19,49 @@ internal sealed class Integrity(CopyContext context)
     private long _nextPause;
     private long _pausesUntil;
 
-    /// <summary>The time of the current step.</summary>
+    /// <summary>Gets or sets the time of the current event loop iteration, in Unix milliseconds.</summary>
     public long Now { get; set; }
 
-    /// <summary>The objects that are new or have changed since they were last read.</summary>
+    /// <summary>Gets the objects that are new or have changed since they were last verified.</summary>
     public HashSet<BackupObject> Unverified { get; } = [];
 
-    /// <summary>The latest damage, until its repair has been verified.</summary>
+    /// <summary>Gets a description of the most recent corruption, or null once the repair has been verified.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>The number of times that damage was found.</summary>
+    /// <summary>Gets the number of times that corrupt or missing objects were detected.</summary>
     public long Findings { get; private set; }
 
-    /// <summary>The highest index of a damaged snapshot. The backup needs an intact snapshot that is at least as recent.</summary>
+    /// <summary>
+    /// Gets the highest log index of any corrupt snapshot. The backup needs an intact snapshot that is at least this recent.
+    /// </summary>
     public long SnapshotIndex { get; private set; }
 
-    /// <summary>The last entry that retention has deleted. A listing during a deletion can show spurious holes up to this entry.</summary>
+    /// <summary>
+    /// Gets or sets the index of the last entry deleted by the retention policy. A listing made during a deletion can show false gaps up to
+    /// this index.
+    /// </summary>
     public long ExpiredIndex { get; set; }
 
     /// <inheritdoc cref="Listing.Watermark"/>
     public DateTimeOffset? Watermark { get; private set; }
 
-    /// <summary>Whether verification and new snapshots are paused because damage has recurred.</summary>
+    /// <summary>Gets a value indicating whether verification and snapshot uploads are paused because corruption has recurred.</summary>
     public bool IsPausing => Now < _pausesUntil;
 
-    /// <summary>The damage that repeated repairs have failed to remove, while the next attempt is pending. Otherwise null.</summary>
+    /// <summary>
+    /// Gets a description of corruption that persists after repeated repairs, or null. The value is set only while waiting for the next
+    /// attempt.
+    /// </summary>
     public string? Obstacle => IsPausing && _nextPause > 2 * FirstPause ? Problem : null;
 
     public void RetryAtOnce() => _pausesUntil = 0;
 
     public IEnumerable<(long First, long Last)> HolesOf(Catalog catalog) => catalog.Holes.Where(hole => hole.First > ExpiredIndex);
 
-    /// <summary>Whether the end of the backup can be restored, and everything that was damaged has been replaced.</summary>
+    /// <summary>Determines whether all corrupt objects have been replaced and the end of the backup can be restored.</summary>
     public bool IsRepaired(Catalog catalog) => catalog.Base?.Index >= SnapshotIndex && catalog.LastIndex >= _logIndex;
 
-    /// <summary>Compares a new listing with the previous catalog, and reports the objects that have disappeared.</summary>
+    /// <summary>Compares a new listing with the previous catalog and reports any objects that have disappeared.</summary>
     public void Accept(Listing listing, Catalog? previous)
     {
         var catalog = listing.Catalog;
@@ -68,7 +81,7 @@ internal sealed class Integrity(CopyContext context)
         }
     }
 
-    /// <summary>Marks objects as damaged, each with its error. The copiers then replace them.</summary>
+    /// <summary>Marks objects as corrupt, given the error for each object. The uploaders then replace the objects.</summary>
     public void Report(Catalog catalog, IReadOnlyDictionary<BackupObject, string> damage)
     {
         if (damage.Count > 0)

@@ -1,9 +1,11 @@
 namespace RaftNode.Backups.Copying;
 
-/// <summary>One call of the store at a time. It runs on the thread pool, and its result takes effect on the event loop.</summary>
+/// <summary>Runs one backup store operation at a time on the thread pool, and applies its result on the event loop.</summary>
 internal sealed class Job(Action failed)
 {
-    /// <summary>The pause after a failure, in milliseconds. The store's client has made the quick retries already.</summary>
+    /// <summary>
+    /// The delay before retrying after a failure, in milliseconds. The storage client has already performed its own fast retries.
+    /// </summary>
     private const long RetryDelay = 5000;
 
     private Task<Action>? _running;
@@ -11,16 +13,16 @@ internal sealed class Job(Action failed)
 
     public bool IsRunning => _running is not null;
 
-    /// <summary>Whether it has failed and waits for the next attempt.</summary>
+    /// <summary>Gets a value indicating whether the job has failed and is waiting for its retry delay to elapse.</summary>
     public bool IsPausing => _retriesAt != 0;
 
-    /// <summary>The last failure, until the owner clears it.</summary>
+    /// <summary>Gets or sets the most recent error. The owner of the job is responsible for clearing it.</summary>
     public string? Problem { get; set; }
 
-    /// <summary>Begins work that returns the action for the event loop.</summary>
+    /// <summary>Starts an operation on the thread pool. The operation returns a continuation to run on the event loop.</summary>
     public void Begin(Func<Task<Action>> work) => _running = Task.Run(work);
 
-    /// <summary>Takes the result of finished work, and returns whether more may begin.</summary>
+    /// <summary>Applies the result of the operation if it has completed. Returns true if a new operation can start.</summary>
     public bool TryFinish(long now)
     {
         if (_running is { IsCompleted: true } done)
@@ -40,7 +42,7 @@ internal sealed class Job(Action failed)
         return !IsRunning && !IsPausing;
     }
 
-    /// <summary>Blocks until the work has finished, and returns false if the time runs out first.</summary>
+    /// <summary>Blocks until the operation completes. Returns false if the timeout expires first.</summary>
     public bool Wait(TimeSpan time) => time > TimeSpan.Zero && (_running is null || Task.WaitAny([_running], time) == 0);
 
     public void Fail(string problem, long now)

@@ -3,17 +3,19 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>The result of listing a group's backup and reading its last entry.</summary>
+/// <summary>Holds the result of listing a Raft group's backup and reading its last log entry.</summary>
 /// <param name="Catalog">The objects in the store.</param>
-/// <param name="Changed">The objects that were written or modified since the previous listing.</param>
-/// <param name="Watermark">The modification time of the last log object. The next listing reports changes from that time on.</param>
-/// <param name="LastIndex">The highest index in the name of any log object, including damaged ones.</param>
+/// <param name="Changed">The objects that were created or modified since the previous listing.</param>
+/// <param name="Watermark">The modification time of the last log object. The next listing reports changes from this time onward.</param>
+/// <param name="LastIndex">The highest index in the name of any log object, including corrupt objects.</param>
 internal sealed record Listing(Catalog Catalog, List<BackupObject> Changed, DateTimeOffset? Watermark, long LastIndex)
 {
-    /// <summary>The last entry of the last intact log object, or null. Its payload is in the buffer that it was read into.</summary>
+    /// <summary>
+    /// Gets the last entry of the last intact log object, or null. The entry's payload refers to the buffer that the object was read into.
+    /// </summary>
     public LogEntry? LastEntry { get; private set; }
 
-    /// <summary>The damaged objects that were found at the end of the log, each with its error.</summary>
+    /// <summary>Gets the corrupt objects found at the end of the log, with the error for each object.</summary>
     public Dictionary<BackupObject, string> Damage { get; } = [];
 
     public static async Task<Listing> ReadAsync(
@@ -41,7 +43,7 @@ internal sealed record Listing(Catalog Catalog, List<BackupObject> Changed, Date
 
     private async Task ReadLastEntryAsync(CopyContext context, long logStart, ObjectBuffer buffer)
     {
-        // Entries before the start of the leader's log can't be compared with it, so the search stops there.
+        // Stop searching at the start of the leader's log, because earlier entries can't be compared with the log.
         foreach (var range in Catalog.Logs.Where(range => range.Last >= Math.Min(logStart, Catalog.LastIndex))
             .OrderByDescending(range => range.Last))
         {

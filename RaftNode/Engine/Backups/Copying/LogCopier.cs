@@ -7,18 +7,22 @@ using RaftNode.Telemetry.Logging;
 namespace RaftNode.Backups.Copying;
 
 /// <summary>
-/// Copies committed entries in passes, from where the store's own list ends. Each pass ends with an empty entry, whose time proves that
-/// the backup lacks no earlier write, even in a quiet group.
+/// Uploads committed log entries in periodic passes, starting after the last entry in the backup store. Each pass ends with a no-op entry,
+/// whose timestamp proves that the backup contains all earlier writes even if the group is idle.
 /// </summary>
 internal sealed class LogCopier(CopyContext context, Integrity integrity)
 {
-    /// <summary>The store is listed again after this many milliseconds, so that objects which have vanished are noticed.</summary>
+    /// <summary>
+    /// The interval between listings of the store, in milliseconds. Listing periodically detects objects that have disappeared.
+    /// </summary>
     private const long ListInterval = TimeSpan.MillisecondsPerHour;
 
     private readonly RaftMember _core = context.Node.Core;
     private readonly ObjectBuffer _buffer = new();
 
-    /// <summary>The first entries of the holes that this term has tried to fill. If a hole returns, a new snapshot repairs it.</summary>
+    /// <summary>
+    /// The first index of each gap that this leader has tried to fill. If the same gap reappears, a new snapshot is uploaded instead.
+    /// </summary>
     private readonly HashSet<long> _filled = [];
     private (long First, long Last)? _checkedHole;
     private long _listsAt;
@@ -29,19 +33,21 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
 
     public Job Job { get; } = new(context.Failed);
 
-    /// <summary>The content of the store; null until it is listed.</summary>
+    /// <summary>Gets the contents of the backup store, or null until the first listing completes.</summary>
     public Catalog? Catalog { get; private set; }
 
-    /// <summary>Whether the catalog was listed after the last <see cref="Refresh"/>.</summary>
+    /// <summary>Gets a value indicating whether the store has been listed since the last call to <see cref="Refresh"/>.</summary>
     public bool IsFresh => _listsAt > 0 && !_isListing;
 
-    /// <summary>Whether a pass waits for the store or for its last entry's commit.</summary>
+    /// <summary>Gets a value indicating whether an upload pass is waiting for the store or for its last entry to be committed.</summary>
     public bool IsBusy => Job.IsRunning || _checkedHole is not null || _passEnd > _core.Commit;
 
-    /// <summary>The time at which the catalog's listing began.</summary>
+    /// <summary>Gets the time when the listing for the current catalog started.</summary>
     public long ListedAt { get; private set; }
 
-    /// <summary>A range of entries that the backup lacks and this node's log still has, or null.</summary>
+    /// <summary>
+    /// Gets a range of entries that is missing from the backup but is still in this node's log, or null if there is none.
+    /// </summary>
     public (long First, long Last)? FillableHole => Catalog is null ? null : _checkedHole ?? integrity.HolesOf(Catalog)
         .Where(hole => hole.First > _core.LogStart.Index && hole.Last <= _core.Commit && !_filled.Contains(hole.First))
         .Select(hole => ((long, long)?)hole)
@@ -49,7 +55,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
 
     public void Refresh() => _listsAt = 0;
 
-    /// <summary>Has the next pass begin at once.</summary>
+    /// <summary>Makes the next upload pass start immediately.</summary>
     public void Hasten() => _passesAt = 0;
 
     public void Step(long now)
@@ -88,7 +94,10 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         }
     }
 
-    /// <summary>Blocks while it copies all committed entries, and returns whether they can be restored. It needs no majority.</summary>
+    /// <summary>
+    /// Uploads all remaining committed entries synchronously, and returns true if they can be restored. This method doesn't require a
+    /// quorum.
+    /// </summary>
     public bool TryCopyRest(long now, Func<TimeSpan> timeLeft)
     {
         Job.RetryAtOnce();
@@ -104,7 +113,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
             }
             else if (catalog.LastIndex < Math.Max(1, _core.LogStart.Index))
             {
-                // Entries after a gap are useless without a snapshot, which takes too long.
+                // Entries after a gap can't be restored without a snapshot, and uploading a snapshot would take too long.
                 return false;
             }
             else
@@ -141,12 +150,18 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         (Catalog, ListedAt, _isListing) = (listing.Catalog, now, false);
     }
 
-    /// <summary>RAFT.CLUSTER takes any id, and folders can be put back from copies. Two histories must not mix in one backup.</summary>
+    /// <summary>
+    /// Determines whether an entry from the backup is consistent with this node's log. This prevents two histories from being mixed in one
+    /// backup, which could happen if a group ID is reused or the nodes are restored from disk copies.
+    /// </summary>
     private bool FitsLog(LogEntry entry) => entry.Index < _core.LogStart.Index
         || (_core.Has(entry.Position)
             && (entry.Index == _core.LogStart.Index || _core.Read(entry.Index, maxBytes: 1) is not [var own, ..] || own == entry));
 
-    /// <summary>Fills a hole only if the entry before it is the leader's. After a rollback, it belongs to an abandoned history.</summary>
+    /// <summary>
+    /// Uploads the entries that are missing from a gap, but only if the entry before the gap matches the leader's log. After a rollback,
+    /// that entry can belong to an abandoned history.
+    /// </summary>
     private void FillHole(Catalog catalog, long first, long last, long now)
     {
         if (catalog.Logs.FirstOrDefault(range => range.Last == first - 1) is not { } before)
@@ -164,7 +179,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
             }
             catch (BackupException problem) when (problem.IsDamage)
             {
-                // Verification finds this object too. The hole then starts earlier, and is tried again.
+                // Verification will also detect this corrupt object. The gap then starts earlier and is retried.
                 return static () => { };
             }
         });
@@ -172,7 +187,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
 
     private void BeginPassIfDue(Catalog catalog, long now)
     {
-        // A restart forgets the entries before the latest snapshot, so those do not wait for the interval.
+        // Upload entries covered by the latest snapshot without waiting for the interval, because a restart discards them.
         var execution = context.Node.Execution;
         var isDue = now >= _passesAt || _core.Snapshot.Position.Index > catalog.LastIndex
             || Math.Abs(execution.BytesSinceSnapshot - _bytesAtPass) >= BackupObject.FullBytes;
@@ -202,7 +217,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         });
     }
 
-    /// <summary>Writes one object with as many entries of a committed range as fit.</summary>
+    /// <summary>Uploads one log object that contains as many entries of a committed range as fit.</summary>
     private void Write(long first, long last, long now, Action? written = null)
     {
         if (_core.Read(first, BackupObject.FullBytes) is not { } read)
@@ -217,7 +232,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
             var range = new LogRange(first, entries[^1].Index, entries.Max(EntryReader.TimeOf));
             var content = ObjectCodec.Encode(entries, _buffer.Reset());
 
-            // A slow upload must not keep entries alive that the log has dropped from memory.
+            // Release the entries, so that a slow upload doesn't keep them alive after the log cache has evicted them.
             entries = [];
             await context.Archive.WriteAsync(range.NameIn(context.Group), content);
             return () =>

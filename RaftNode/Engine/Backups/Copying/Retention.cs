@@ -2,21 +2,27 @@ using RaftNode.Backups.Layout;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>Objects that have expired, and the objects that must be verified before those are deleted.</summary>
+/// <summary>Lists the expired backup objects, and the objects that must be verified before the expired ones are deleted.</summary>
 /// <param name="Expired">The objects to delete, in order.</param>
-/// <param name="Required">The objects that restore the oldest retained moment.</param>
+/// <param name="Required">The objects needed to restore the oldest retained point in time.</param>
 internal sealed record RetentionPlan(IReadOnlyList<BackupObject> Expired, IReadOnlyList<BackupObject> Required)
 {
     public static RetentionPlan None { get; } = new([], []);
 }
 
-/// <summary>Deletes the objects that no retained moment needs. The <see cref="Verifier"/> decides when that is safe.</summary>
+/// <summary>
+/// Deletes backup objects that are no longer needed to restore any time within the retention period. The <see cref="Verifier"/> decides
+/// when deletion is safe.
+/// </summary>
 internal sealed class Retention(CopyContext context, LogCopier log, Integrity integrity)
 {
-    /// <summary>A longer delay of the log is a stopped group or a clock that has jumped. Neither may age the whole backup away.</summary>
+    /// <summary>
+    /// The maximum delay between log objects that counts toward the retention period. A longer delay means that the group was stopped or
+    /// the clock jumped, and neither should cause the entire backup to expire.
+    /// </summary>
     private const long LongestDelay = TimeSpan.MillisecondsPerHour;
 
-    /// <summary>Whether a deletion has just failed. The listing that follows it must not start another attempt at once.</summary>
+    /// <summary>Indicates that a deletion just failed, so the listing that follows must not trigger an immediate retry.</summary>
     private bool _skipsListing;
 
     public Job Job { get; } = new(context.Failed);
@@ -62,7 +68,7 @@ internal sealed class Retention(CopyContext context, LogCopier log, Integrity in
         });
     }
 
-    /// <summary>Returns the error that stopped the deletion, or null.</summary>
+    /// <summary>Deletes the expired objects. Returns the error that stopped the deletion, or null on success.</summary>
     private async Task<string?> TryDeleteAsync(IReadOnlyList<BackupObject> expired)
     {
         try

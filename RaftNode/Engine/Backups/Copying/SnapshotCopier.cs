@@ -3,12 +3,16 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>Copies the leader's latest snapshot piece by piece: at the start, after a gap or damage, and at intervals.</summary>
+/// <summary>
+/// Uploads the leader's latest snapshot in chunks. A snapshot is uploaded initially, periodically, and after a gap or corruption.
+/// </summary>
 internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integrity integrity) : IDisposable
 {
     private readonly ObjectBuffer _buffer = new();
 
-    /// <summary>The open file outlasts its removal, so a slow store never has to begin again.</summary>
+    /// <summary>
+    /// The snapshot file being uploaded. The open stream stays readable after the file is deleted, so a slow upload never has to restart.
+    /// </summary>
     private Stream? _file;
     private SnapshotPiece? _next;
     private long _damagedIndex;
@@ -45,7 +49,8 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
     {
         var index = context.Node.Core.Snapshot.Position.Index;
 
-        // The replacement of a damaged snapshot gets a later index, and so other names: a store may refuse to overwrite objects.
+        // Replace a corrupt snapshot with one at a later index, which has different object names. A store may not allow objects to be
+        // overwritten.
         if (index <= Math.Max(latest?.Index ?? 0, Math.Max(_damagedIndex, integrity.SnapshotIndex)) || index + 1 < run.First)
         {
             _isTaking = true;

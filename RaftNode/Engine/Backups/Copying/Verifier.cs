@@ -2,17 +2,23 @@ using RaftNode.Backups.Layout;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>
-/// Reads objects back after each listing: those that are new or changed, those that retention relies on, and a sample of those that the
-/// latest restore needs. Retention deletes only after all of them were found intact.
-/// </summary>
+/// <summary>Verifies backup objects by downloading them after each listing.</summary>
+/// <remarks>
+/// It checks new or changed objects, the objects that the retention policy depends on, and a sample of the objects needed to restore the
+/// latest state. Expired objects are deleted only after all of these were found intact.
+/// </remarks>
 internal sealed class Verifier(CopyContext context, LogCopier log, Integrity integrity, Retention retention)
 {
-    /// <summary>The size of the sample, which finds corruption that a listing doesn't show. Successive samples rotate.</summary>
+    /// <summary>
+    /// The maximum number of bytes sampled per verification. Sampling detects corruption that a listing doesn't show, and successive
+    /// samples rotate through the objects.
+    /// </summary>
     private const long SampleBytes = 32 << 20;
     private const int SampleObjects = 128;
 
-    /// <summary>An object counts as damaged after this many failed reads in a row, each preceded by a successful listing.</summary>
+    /// <summary>
+    /// The number of consecutive failed reads after which an object is considered corrupt. Each read must follow a successful listing.
+    /// </summary>
     private const int ReadAttempts = 3;
 
     private Catalog? _checked;
@@ -22,12 +28,12 @@ internal sealed class Verifier(CopyContext context, LogCopier log, Integrity int
 
     public Job Job { get; } = new(context.Failed);
 
-    /// <summary>The time of the latest listing whose verification found the backup restorable.</summary>
+    /// <summary>Gets the time of the most recent listing for which verification confirmed that the backup can be restored.</summary>
     public long VerifiedAt { get; private set; }
 
     public void Step(long now)
     {
-        // An object that retention is deleting would look lost.
+        // Wait for any deletion to finish, because an object that is being deleted would be reported as lost.
         if (!Job.TryFinish(now) || !retention.Job.TryFinish(now)
             || integrity.IsPausing || log is not { IsFresh: true, Catalog: { } catalog })
         {
@@ -45,7 +51,7 @@ internal sealed class Verifier(CopyContext context, LogCopier log, Integrity int
         }
     }
 
-    /// <summary>Ends a running verification after its current object.</summary>
+    /// <summary>Stops the verification in progress after the current object.</summary>
     public void Stop() => _isStopped = true;
 
     private void Begin(Catalog catalog, bool isRepaired)
@@ -53,7 +59,7 @@ internal sealed class Verifier(CopyContext context, LogCopier log, Integrity int
         var (plan, findings, listedAt) = (isRepaired ? retention.Plan(catalog) : RetentionPlan.None, integrity.Findings, log.ListedAt);
         var pass = new Pass([.. catalog.Damaged]);
 
-        // The objects that retention relies on come last, so that they are read shortly before the deletion.
+        // Verify the objects that the retention policy depends on last, so that they are read just before the deletion.
         BackupObject[] required = [.. catalog.Objects.Where(integrity.Unverified.Contains).Except(plan.Required), .. plan.Required];
         var sample = Sample(catalog, required);
         _checked = catalog;
@@ -75,7 +81,10 @@ internal sealed class Verifier(CopyContext context, LogCopier log, Integrity int
         });
     }
 
-    /// <summary>Returns the next part of the latest restore's objects and of the damaged ones, which may have been put right.</summary>
+    /// <summary>
+    /// Returns the next sample of objects to verify. The sample is drawn from the objects needed for the latest restore and from the
+    /// corrupt objects, which may have been repaired.
+    /// </summary>
     private BackupObject[] Sample(Catalog catalog, BackupObject[] required)
     {
         var chain = catalog.Base is { } latest ? catalog.ChainOf(latest, moment: null) : [];
@@ -110,7 +119,7 @@ internal sealed class Verifier(CopyContext context, LogCopier log, Integrity int
         }
     }
 
-    /// <summary>Records the results of a pass, and returns whether it read all of its objects.</summary>
+    /// <summary>Records the results of a verification pass. Returns true if the pass read all of its objects.</summary>
     private bool Apply(Pass pass)
     {
         var catalog = log.Catalog!;
@@ -142,15 +151,15 @@ internal sealed class Verifier(CopyContext context, LogCopier log, Integrity int
         return pass.Failure is null;
     }
 
-    /// <summary>The results of one verification.</summary>
+    /// <summary>Holds the results of one verification pass.</summary>
     private sealed record Pass(HashSet<BackupObject> KnownDamage)
     {
         public List<(BackupObject Object, bool IsIntact)> Read { get; } = [];
 
-        /// <summary>The newly found damage, with the error of each object.</summary>
+        /// <summary>Gets the newly detected corrupt objects, with the error for each object.</summary>
         public Dictionary<BackupObject, string> Damage { get; } = [];
 
-        /// <summary>The read that failed without showing damage, and so ended the pass.</summary>
+        /// <summary>Gets or sets the read that ended the pass by failing for a reason other than corruption, or null.</summary>
         public (BackupObject Object, string Problem)? Failure { get; set; }
     }
 }

@@ -2,22 +2,28 @@ using System.Globalization;
 
 namespace RaftNode.Backups.Layout;
 
-/// <summary>An object of a backup. Its name says all that a plan needs, so there is no index that two leaders could both write.</summary>
+/// <summary>
+/// Represents an object in a backup. The object's name contains all the metadata needed to plan a restore, so there is no index file that
+/// two leaders could overwrite.
+/// </summary>
 internal abstract record BackupObject
 {
-    /// <summary>The folder of this layout within that of a group.</summary>
+    /// <summary>The version of the backup layout, which is the name of a subdirectory in each Raft group's directory.</summary>
     public const string Version = "v1";
 
-    /// <summary>The usual limit of an object: one request to any store, and a few milliseconds to read from the log.</summary>
+    /// <summary>
+    /// The usual maximum size of an object, in bytes. An object of this size fits in a single request to any store and takes a few
+    /// milliseconds to read from the log.
+    /// </summary>
     public const int FullBytes = 4 << 20;
 
     protected abstract string FileName { get; }
 
-    /// <summary>Whether a folder's name is the id of a group.</summary>
+    /// <summary>Determines whether a directory name is a valid Raft group ID.</summary>
     public static bool IsGroup(string name) => name.Length == 32 && name.All(char.IsAsciiHexDigitLower);
 
-    /// <summary>Returns null for a name that is not part of a backup.</summary>
-    /// <exception cref="BackupException">The name belongs to another version of the layout.</exception>
+    /// <summary>Parses an object name. Returns null if the object isn't part of a backup.</summary>
+    /// <exception cref="BackupException">The name belongs to a different version of the backup layout.</exception>
     public static BackupObject? Parse(string name) => name.Split('/') switch
     {
         [_, Version, var file] => ParseFile(file.Split('-')) is { } found && found.FileName == file ? found : null,
@@ -40,24 +46,30 @@ internal abstract record BackupObject
         long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1;
 }
 
-/// <summary>Committed entries that follow each other, with the latest time in them; 0 if none has a time.</summary>
+/// <summary>
+/// Represents a range of consecutive committed entries. <c>Time</c> is the latest timestamp in the range, or 0 if no entry has a timestamp.
+/// </summary>
 internal sealed record LogRange(long First, long Last, long Time) : BackupObject
 {
     protected override string FileName => $"log-{First:d19}-{Last:d19}-{Time}";
 
-    /// <summary>Whether these entries continue the data as of an index.</summary>
+    /// <summary>
+    /// Determines whether this range can be replayed on top of a state that includes the entries up to the specified index.
+    /// </summary>
     public bool Continues(long index) => First <= index + 1 && index <= Last;
 }
 
-/// <summary>A piece of a snapshot; the first has number 1.</summary>
+/// <summary>Represents one chunk of a snapshot in a backup. Chunks are numbered from 1.</summary>
 internal sealed record SnapshotPiece(BackupSnapshot Snapshot, long Number) : BackupObject
 {
     protected override string FileName => $"snapshot-{Snapshot.Index:d19}-{Snapshot.Time}-{Snapshot.Term}-{Number}-{Snapshot.Pieces}";
 }
 
-/// <summary>A snapshot in a backup.</summary>
-/// <param name="Index">The last entry whose effect it has.</param>
-/// <param name="Time">A time that none of these entries exceeds.</param>
-/// <param name="Term">The term of the leader that copied it. Members' snapshots of one index differ, so their pieces must not mix.</param>
-/// <param name="Pieces">The number of its objects.</param>
+/// <summary>Represents a snapshot in a backup.</summary>
+/// <param name="Index">The index of the last entry included in the snapshot.</param>
+/// <param name="Time">An upper bound on the timestamps of the included entries.</param>
+/// <param name="Term">
+/// The term of the leader that uploaded the snapshot. Snapshots of the same index differ between nodes, so their chunks must not be mixed.
+/// </param>
+/// <param name="Pieces">The number of chunks.</param>
 internal sealed record BackupSnapshot(long Index, long Time, long Term, long Pieces);

@@ -1,22 +1,24 @@
 namespace RaftNode.Backups.Layout;
 
-/// <summary>The moments from one to another, both included, that a backup can restore.</summary>
+/// <summary>Represents an inclusive time range that a backup can restore.</summary>
 internal readonly record struct BackupWindow(long From, long Until)
 {
     public override string ToString() => $"{Moment.Text(From)}/{Moment.Text(Until)}";
 }
 
-/// <summary>The content of one group's backup, derived from the names of its objects. Damaged objects count as missing.</summary>
+/// <summary>
+/// Describes the contents of one Raft group's backup, based on the names of its objects. Corrupt objects are treated as missing.
+/// </summary>
 internal sealed class Catalog
 {
     private readonly List<LogRange> _logs;
     private readonly List<SnapshotPiece> _pieces;
     private readonly HashSet<BackupObject> _damaged = [];
 
-    /// <summary>The log objects, joined where no entry is missing between them. Objects of two leaders may overlap.</summary>
+    /// <summary>The log objects, merged into runs of consecutive entries. Objects uploaded by different leaders can overlap.</summary>
     private readonly List<LogRange> _runs = [];
 
-    /// <summary>The snapshots that have all their pieces, oldest first.</summary>
+    /// <summary>The snapshots for which all chunks are present, oldest first.</summary>
     private BackupSnapshot[] _snapshots = [];
 
     public Catalog(IReadOnlyCollection<BackupObject> objects)
@@ -25,24 +27,29 @@ internal sealed class Catalog
         Rebuild();
     }
 
-    /// <summary>The objects that are in the store but are known to be unusable.</summary>
+    /// <summary>Gets the objects that exist in the store but are known to be unusable.</summary>
     public IReadOnlySet<BackupObject> Damaged => _damaged;
 
-    /// <summary>All objects in the store, including the damaged ones.</summary>
+    /// <summary>Gets all objects in the store, including corrupt objects.</summary>
     public IEnumerable<BackupObject> Objects => _pieces.Concat<BackupObject>(_logs).Concat(_damaged);
 
-    /// <summary>The usable log objects, ordered by their first entry.</summary>
+    /// <summary>Gets the usable log objects, ordered by their first index.</summary>
     public IReadOnlyList<LogRange> Logs => _logs;
 
-    /// <summary>The latest entries that follow each other; null without any.</summary>
+    /// <summary>Gets the most recent run of consecutive entries, or null if the backup has no entries.</summary>
     public LogRange? LastRun => _runs.LastOrDefault();
 
     public long LastIndex => LastRun?.Last ?? 0;
 
-    /// <summary>The latest snapshot that the latest entries continue; null if they cannot be restored.</summary>
+    /// <summary>
+    /// Gets the latest snapshot on top of which the most recent entries can be replayed, or null if those entries can't be restored.
+    /// </summary>
     public BackupSnapshot? Base => LastRun is { } run ? BasesOf(run).LastOrDefault() : null;
 
-    /// <summary>A window ends a millisecond before its last entry, since the next entry may have the same time.</summary>
+    /// <summary>
+    /// Gets the time ranges that can be restored. Each range ends one millisecond before its last entry, because the next entry could have
+    /// the same timestamp.
+    /// </summary>
     public IReadOnlyList<BackupWindow> Windows =>
     [
         .. from run in _runs
@@ -53,7 +60,7 @@ internal sealed class Catalog
 
     public int Gaps => Math.Max(0, _runs.Count - 1);
 
-    /// <summary>The ranges of entries that are missing between a run or a snapshot and the next run.</summary>
+    /// <summary>Gets the ranges of entries that are missing between a snapshot or a run of entries and the next run.</summary>
     public IEnumerable<(long First, long Last)> Holes =>
         from end in _snapshots.Select(snapshot => snapshot.Index).Where(index => !_runs.Exists(run => run.Continues(index)))
             .Concat(_runs.Select(run => run.Last))
@@ -61,7 +68,7 @@ internal sealed class Catalog
         where next is not null
         select (end + 1, next.First - 1);
 
-    /// <summary>Records an object that was written or was found intact.</summary>
+    /// <summary>Adds an object that was uploaded or verified as intact.</summary>
     public void Add(BackupObject intact)
     {
         _damaged.Remove(intact);
@@ -82,7 +89,7 @@ internal sealed class Catalog
         }
     }
 
-    /// <summary>Marks objects as damaged. Objects that aren't in the store are ignored.</summary>
+    /// <summary>Marks objects as corrupt. Objects that aren't in the store are ignored.</summary>
     public void Exclude(IEnumerable<BackupObject> damaged)
     {
         if (damaged.ToHashSet() is { Count: > 0 } wanted)
@@ -94,7 +101,9 @@ internal sealed class Catalog
         }
     }
 
-    /// <summary>Returns the objects that a restore reads to get from a snapshot to a moment. Null means as far as the log goes.</summary>
+    /// <summary>
+    /// Returns the objects needed to restore from a snapshot to the specified time, or to the end of the log if the time is null.
+    /// </summary>
     public IEnumerable<BackupObject> ChainOf(BackupSnapshot snapshot, long? moment)
     {
         for (var number = 1; number <= snapshot.Pieces; number++)
@@ -112,16 +121,19 @@ internal sealed class Catalog
         }
     }
 
-    /// <summary>Returns the latest restorable snapshot that is not later than a time, or null.</summary>
+    /// <summary>Returns the latest restorable snapshot at or before the specified time, or null if there is none.</summary>
     public BackupSnapshot? BaseAt(long time) => _runs.SelectMany(BasesOf).LastOrDefault(snapshot => snapshot.Time <= time);
 
-    /// <summary>Returns the snapshots from which the log leads to a moment, latest first. Null means the end of the backup.</summary>
+    /// <summary>
+    /// Returns the snapshots from which the log can be replayed to the specified time, latest first. A null time means the end of the
+    /// backup.
+    /// </summary>
     public IReadOnlyList<BackupSnapshot> BasesFor(long? moment) =>
         (moment is null ? LastRun : _runs.Find(run => moment < run.Time)) is { } found
             ? [.. BasesOf(found).Where(snapshot => moment is null || snapshot.Time <= moment).Reverse()]
             : [];
 
-    /// <summary>Returns the log objects with the entries after an index, up to the next gap.</summary>
+    /// <summary>Returns the log objects that contain the entries after the specified index, up to the next gap.</summary>
     public IEnumerable<LogRange> After(long index)
     {
         foreach (var range in _logs)
@@ -134,7 +146,10 @@ internal sealed class Catalog
         }
     }
 
-    /// <summary>Returns the time that lies a duration before the log's end. A step between two objects counts up to a limit.</summary>
+    /// <summary>
+    /// Returns the time that is <paramref name="duration"/> before the end of the log. The interval between two consecutive objects counts
+    /// as at most <paramref name="longestStep"/>.
+    /// </summary>
     public long TimeBeforeEnd(long duration, long longestStep)
     {
         var time = LastRun?.Time ?? 0;
@@ -152,14 +167,17 @@ internal sealed class Catalog
         return time - duration;
     }
 
-    /// <summary>Returns the objects that no moment from a time on needs. Deleted in this order, they never leave a gap.</summary>
+    /// <summary>
+    /// Returns the objects that aren't needed to restore the specified time or any later time. Deleting them in the returned order never
+    /// leaves a gap.
+    /// </summary>
     public IReadOnlyList<BackupObject> NeedlessFrom(long time) => BaseAt(time) is not { } kept ? [] :
     [
         .. Objects.OfType<SnapshotPiece>().Where(piece => piece.Snapshot.Time < kept.Time),
         .. Objects.OfType<LogRange>().Where(range => range.Last < kept.Index),
     ];
 
-    /// <summary>Names the moments that can be restored, and all that is missing.</summary>
+    /// <summary>Describes the restorable time ranges and any missing data.</summary>
     public override string ToString() => string.Join("; ", (IEnumerable<string>)
     [
         Windows is [_, ..] windows ? $"it covers {string.Join(" and ", windows)}" : "it covers no moment",

@@ -3,13 +3,16 @@ using System.Text.RegularExpressions;
 
 namespace RaftNode.Backups.Layout;
 
-/// <summary>Milliseconds of Unix time as ISO 8601 text.</summary>
+/// <summary>Converts between Unix milliseconds and ISO 8601 timestamps.</summary>
 internal static partial class Moment
 {
     public static string Text(long time) =>
         DateTimeOffset.FromUnixTimeMilliseconds(time).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Returns null for any text but a time with its zone: a guessed zone would restore another hour's data.</summary>
+    /// <summary>
+    /// Parses a timestamp, or returns null if it is invalid or has no time zone. Guessing the time zone could restore data from the wrong
+    /// hour.
+    /// </summary>
     public static long? Parse(string text)
     {
         text = text.Trim().ToUpperInvariant().Replace(',', '.').Replace(" UTC", "Z");

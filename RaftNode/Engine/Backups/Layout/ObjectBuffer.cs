@@ -1,13 +1,15 @@
 namespace RaftNode.Backups.Layout;
 
-/// <summary>A reusable buffer for one object, so that transfers don't allocate a large array each.</summary>
+/// <summary>A reusable buffer for one backup object, which avoids allocating a large array for each transfer.</summary>
 internal sealed class ObjectBuffer
 {
     private const int Capacity = BackupObject.FullBytes + ObjectCodec.ChecksumBytes;
 
     private MemoryStream? _stream;
 
-    /// <summary>Returns the empty buffer, which invalidates its previous content. Memory for an oversized entry is released.</summary>
+    /// <summary>
+    /// Clears and returns the buffer, invalidating its previous content. A buffer that grew for an oversized entry is replaced.
+    /// </summary>
     public MemoryStream Reset()
     {
         _stream = _stream is { Capacity: Capacity } ? _stream : new MemoryStream(Capacity);

@@ -5,10 +5,10 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Backups.Layout;
 
-/// <summary>The bytes of a backup's objects.</summary>
+/// <summary>Encodes and decodes backup objects.</summary>
 /// <remarks>
-/// An object is <c>content, CRC-32C (4)</c>. The checksum covers the name too, so an object is intact only in its own place. The content
-/// of a log object is <c>term (8), kind (1), length (4), payload</c> for each entry. Numbers are little-endian.
+/// An object is <c>content, CRC-32C (4)</c>. The checksum also covers the object's name, so a renamed object fails verification. The
+/// content of a log object is <c>term (8), kind (1), length (4), payload</c> for each entry. Numbers are little-endian.
 /// </remarks>
 internal static class ObjectCodec
 {
@@ -18,10 +18,10 @@ internal static class ObjectCodec
     private const int LengthAt = KindAt + 1;
     private const int PayloadAt = LengthAt + sizeof(int);
 
-    /// <summary>The size of one read from a store. It stays below the threshold of the large object heap.</summary>
+    /// <summary>The buffer size for reading from a store, in bytes. It is below the threshold of the large object heap.</summary>
     private const int ReadBytes = 64 * 1024;
 
-    /// <summary>Appends the checksum to an object's content, and returns the whole object.</summary>
+    /// <summary>Appends the checksum to an object's content and returns the complete object.</summary>
     public static ArraySegment<byte> Seal(string name, MemoryStream content)
     {
         var length = (int)content.Length;
@@ -31,15 +31,15 @@ internal static class ObjectCodec
         return bytes;
     }
 
-    /// <summary>Copies an object's content to a stream while it computes the checksum.</summary>
-    /// <returns>The length of the content, or null if the object is damaged or was renamed.</returns>
+    /// <summary>Copies an object's content to a stream and verifies the checksum.</summary>
+    /// <returns>The length of the content, or null if the object is corrupt or was renamed.</returns>
     public static async Task<long?> OpenAsync(string name, Stream source, Stream content, CancellationToken token)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(ReadBytes);
         var (checksum, length, held) = (ChecksumOf(name), 0L, 0);
         while (await source.ReadAsync(buffer.AsMemory(held), token) is > 0 and var read)
         {
-            // The last bytes are held back, because they are the checksum if the stream ends here.
+            // Hold back the last four bytes, because they are the checksum if the stream ends here.
             var count = Math.Max(0, held + read - ChecksumBytes);
             (checksum, length, held) = (Crc32C.Append(checksum, buffer.AsSpan(0, count)), length + count, held + read - count);
             await content.WriteAsync(buffer.AsMemory(0, count), token);

@@ -6,12 +6,17 @@ using RaftNode.Raft.Host.Entries;
 
 namespace RaftNode.Backups.Restoring;
 
-/// <summary>Brings data to a moment of a backup, as a follower would. It blocks, since the data belongs to one thread.</summary>
+/// <summary>
+/// Restores data to a point in time by loading a snapshot and replaying log entries from a backup. The methods are synchronous, because the
+/// data can be accessed by only one thread.
+/// </summary>
 internal sealed class BackupReplay(Archive archive, string group, Catalog catalog, IGroupData data, TextWriter output)
 {
     private readonly ObjectBuffer _buffer = new();
 
-    /// <summary>Loads the first intact one of some snapshots through a temporary file, and returns its index.</summary>
+    /// <summary>
+    /// Loads the first intact snapshot in a list and returns its log index. The snapshot is downloaded to a temporary file.
+    /// </summary>
     public long Load(IReadOnlyList<BackupSnapshot> snapshots, string temporaryPath)
     {
         for (var i = 0; ; i++)
@@ -33,20 +38,26 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
         }
     }
 
-    /// <summary>Executes the entries after an index, and stops before the first that is later than the moment.</summary>
+    /// <summary>
+    /// Applies the entries after the specified index, stopping before the first entry whose timestamp is later than
+    /// <paramref name="until"/>.
+    /// </summary>
     public void Execute(long index, long? until)
     {
         foreach (var entry in EntriesAfter(index).TakeWhile(entry => until is null || EntryReader.TimeOf(entry) <= until))
         {
             if (entry.Kind != EntryKind.Members)
             {
-                // A new term drops the chunks of the former leader.
+                // The first entry of a new term discards any chunks from the previous leader.
                 data.Execute(entry.Kind == EntryKind.Data ? entry.Payload : EntryChunk.End(data.Time), isNews: false);
             }
         }
     }
 
-    /// <summary>Returns each entry once. A damaged object is skipped only if other objects contain its entries.</summary>
+    /// <summary>
+    /// Returns the entries after the specified index, without duplicates. A corrupt object is skipped only if other objects contain the
+    /// same entries.
+    /// </summary>
     private IEnumerable<LogEntry> EntriesAfter(long index)
     {
         var damaged = new List<(LogRange Range, string Problem)>();

@@ -3,7 +3,9 @@ using RaftNode.Backups.Stores;
 
 namespace RaftNode.Backups.Restoring;
 
-/// <summary>A command line with <c>--restore LOCATION[/GROUP] [--until TIME | --list]</c> among a server's settings.</summary>
+/// <summary>
+/// Represents a command line that contains <c>--restore LOCATION[/GROUP] [--until TIME | --list]</c> in addition to server settings.
+/// </summary>
 internal sealed record RestoreOptions(StoreLocation Location, string? Group, long? Until, bool Lists, IReadOnlyList<string> Settings)
 {
     private const string RestoreOption = "--restore";
@@ -12,8 +14,8 @@ internal sealed record RestoreOptions(StoreLocation Location, string? Group, lon
 
     public static bool AreIn(IEnumerable<string> arguments) => arguments.Any(argument => Is(argument, RestoreOption));
 
-    /// <summary>Separates the options from the settings.</summary>
-    /// <exception cref="BackupException">An option is wrong.</exception>
+    /// <summary>Parses the restore options and separates them from the server settings.</summary>
+    /// <exception cref="BackupException">An option is invalid.</exception>
     public static RestoreOptions Read(IEnumerable<string> arguments)
     {
         var rest = arguments.ToList();
@@ -31,7 +33,10 @@ internal sealed record RestoreOptions(StoreLocation Location, string? Group, lon
     private static bool Is(string argument, string option) =>
         argument.Split('=', ' ')[0].Equals(option, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Removes an option and returns its value, which follows in the same argument or in the next ones.</summary>
+    /// <summary>
+    /// Removes an option from the list and returns its value. The value can be in the same argument as the option or in the following
+    /// arguments.
+    /// </summary>
     private static string? Take(List<string> arguments, string option)
     {
         var at = arguments.FindIndex(argument => Is(argument, option));

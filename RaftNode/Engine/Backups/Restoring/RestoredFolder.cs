@@ -11,14 +11,17 @@ using RaftNode.Raft.Wal.Snapshots;
 
 namespace RaftNode.Backups.Restoring;
 
-/// <summary>The folder of a new group's only member. It is written under another name, and renamed when it is complete.</summary>
+/// <summary>
+/// Creates the Raft directory for the only node of a restored group. The directory is written under a temporary name and renamed when it is
+/// complete.
+/// </summary>
 internal sealed class RestoredFolder : IDisposable
 {
     private readonly string _folder;
     private readonly FolderDisk _disk;
 
-    /// <summary>Begins the folder, in place of the remains of an interrupted restore.</summary>
-    /// <exception cref="IOException">The folder has files, or another process has it.</exception>
+    /// <summary>Creates the temporary directory, deleting any files left by an interrupted restore.</summary>
+    /// <exception cref="IOException">The target directory isn't empty, or another process has locked it.</exception>
     public RestoredFolder(string folder, ulong memberId)
     {
         _folder = folder;
@@ -31,12 +34,17 @@ internal sealed class RestoredFolder : IDisposable
         }
     }
 
-    /// <summary>A new id: members of the old group refuse this one, and its backup gets a folder of its own.</summary>
+    /// <summary>
+    /// Gets the identity of the restored node. The group ID is new, so nodes of the original group reject this node and its backups go to a
+    /// separate directory.
+    /// </summary>
     public LogIdentity Identity { get; }
 
     public string TemporaryPath => Path.Combine(DraftOf(_folder), "download");
 
-    /// <summary>Refuses to start beside an unfinished restore. An empty server there would pass for the restored one.</summary>
+    /// <summary>
+    /// Throws if an unfinished restore exists. Otherwise, a server that started empty could be mistaken for the restored server.
+    /// </summary>
     public static void RequireNoDraft(string folder)
     {
         if (Directory.Exists(DraftOf(folder)))
@@ -45,7 +53,7 @@ internal sealed class RestoredFolder : IDisposable
         }
     }
 
-    /// <summary>Writes an empty log, and begins the snapshot that comes before it.</summary>
+    /// <summary>Creates an empty log for a single-node group and starts writing its initial snapshot.</summary>
     public SnapshotDraft Found(MemberEndpoints own, TimeProvider time)
     {
         var members = MemberSet.Of([new Member(Identity.MemberId, own.Peer, own.Client, MemberRole.Voter)]);
@@ -85,7 +93,7 @@ internal sealed class RestoredFolder : IDisposable
             throw new BackupException($"{_folder} is not empty, and a restore replaces no data. Give another --dir, or move it away");
         }
 
-        // A running server that has no group yet holds the lock.
+        // Try to acquire the directory lock, which a running server holds even before it has joined a group.
         new FolderDisk(_folder).Dispose();
     }
 }

@@ -3,10 +3,16 @@ using RaftNode.Persistence.Files;
 
 namespace RaftNode.Backups.Stores;
 
-/// <summary>Objects as files. The folder is made only within an existing one, since a missing parent may be an unmounted volume.</summary>
+/// <summary>
+/// Stores backup objects as files in a directory. The directory is created only if its parent exists, because a missing parent can indicate
+/// an unmounted volume.
+/// </summary>
 internal sealed class FolderStore(string root) : IObjectStore
 {
-    /// <summary>Objects are one directory below their group's. An unreadable directory is an error, not an empty backup.</summary>
+    /// <summary>
+    /// The options for listing objects, which are one level below their group's directory. An unreadable directory causes an error instead
+    /// of looking like an empty backup.
+    /// </summary>
     private static readonly EnumerationOptions Search =
         new() { RecurseSubdirectories = true, MaxRecursionDepth = 1, IgnoreInaccessible = false };
 
@@ -48,7 +54,7 @@ internal sealed class FolderStore(string root) : IObjectStore
 
     public void Dispose()
     {
-        // No file stays open.
+        // There are no open files to close.
     }
 
     private static void Create(DirectoryInfo folder)
@@ -61,7 +67,7 @@ internal sealed class FolderStore(string root) : IObjectStore
         }
     }
 
-    /// <summary>Returns the groups' directories. Others, such as lost+found, are never searched.</summary>
+    /// <summary>Returns the directories of the Raft groups. Other directories, such as lost+found, are never searched.</summary>
     private DirectoryInfo[] Groups()
     {
         try

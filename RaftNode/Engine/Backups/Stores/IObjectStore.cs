@@ -1,29 +1,32 @@
 namespace RaftNode.Backups.Stores;
 
-/// <summary>An object in a listing, with the time of its last change by the store's clock, if the store reports it.</summary>
+/// <summary>Represents an object in a listing, with its last modification time by the store's clock if the store reports one.</summary>
 internal readonly record struct StoredObject(string Name, DateTimeOffset? Modified);
 
-/// <summary>A place for named bytes. Names have <c>/</c> between their folders. Failures are the exceptions of its own client.</summary>
+/// <summary>
+/// Represents an object store, such as an S3 bucket or a directory. Object names use <c>/</c> as the path separator. Methods throw the
+/// exceptions of the underlying client.
+/// </summary>
 internal interface IObjectStore : IDisposable
 {
-    /// <summary>The secrets that the client has obtained at run time, which errors must not contain.</summary>
+    /// <summary>Gets the secrets that the client obtained at run time, which must be redacted from error messages.</summary>
     IEnumerable<string?> Secrets => [];
 
-    /// <summary>Obtains credentials from a credential chain, if the store uses one. The store itself is not contacted.</summary>
+    /// <summary>Obtains credentials from the credential chain, if the store uses one. The store itself isn't contacted.</summary>
     Task AuthenticateAsync(CancellationToken token) => Task.CompletedTask;
 
-    /// <summary>Returns what the client's exception knows beyond its message, such as an error code, or null.</summary>
+    /// <summary>Returns additional details from a client exception, such as an error code, or null if there are none.</summary>
     string? DetailOf(Exception problem) => null;
 
-    /// <summary>Stores an object durably. It appears as a whole or not at all.</summary>
+    /// <summary>Stores an object atomically and durably.</summary>
     Task PutAsync(string name, ArraySegment<byte> bytes, CancellationToken token);
 
-    /// <summary>Starts a download. Returns null if the object does not exist.</summary>
+    /// <summary>Opens a stream to download an object. Returns null if the object doesn't exist.</summary>
     Task<Stream?> OpenReadAsync(string name, CancellationToken token);
 
-    /// <summary>Returns all objects, with their full names, below a folder, which is empty or ends with <c>/</c>.</summary>
+    /// <summary>Lists all objects under a prefix by their full names. The prefix is either empty or ends with <c>/</c>.</summary>
     IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken token);
 
-    /// <summary>Removes an object, if it exists.</summary>
+    /// <summary>Deletes an object if it exists.</summary>
     Task DeleteAsync(string name, CancellationToken token);
 }

@@ -2,10 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace RaftNode.Backups.Stores;
 
-/// <summary>Turns the exception of a store's client into one line that names the cause and contains no secrets.</summary>
+/// <summary>Formats an exception from a storage client as a single line that describes the cause, with secrets redacted.</summary>
 internal static partial class StoreErrors
 {
-    /// <summary>Long enough for a credential chain, which reports why each of its sources failed.</summary>
+    /// <summary>
+    /// The maximum length of a description, in characters. It is large enough for a credential chain error, which explains why each source
+    /// failed.
+    /// </summary>
     private const int MaxLength = 1500;
     private const string Redacted = "(redacted)";
 
@@ -18,7 +21,7 @@ internal static partial class StoreErrors
         var text = "";
         for (var cause = problem; cause is not null; cause = cause.InnerException)
         {
-            // An aggregate's message repeats the same error for each retry.
+            // Skip the message of an AggregateException, which repeats the same error for each retry.
             var message = cause is AggregateException ? "" : Clean(cause.Message, secrets);
             if (!text.Contains(message, StringComparison.Ordinal))
             {
@@ -41,14 +44,16 @@ internal static partial class StoreErrors
         return string.Join(' ', words).TrimEnd('.');
     }
 
-    /// <summary>Matches secrets that no variable holds: JSON web tokens, session tokens, signatures, and the user info of a URL.</summary>
+    /// <summary>
+    /// Matches secrets that don't come from environment variables: JSON Web Tokens, session tokens, signatures and the user info in a URL.
+    /// </summary>
     [GeneratedRegex(
         @"eyJ[\w-]+\.[\w.-]+|[A-Za-z0-9+/=%]{100,}|(?<=\b(sig|Signature)=)[^&\s,]+|(?<=://)[^/@\s]+(?=@)",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 5000)]
     private static partial Regex Token();
 
-    /// <summary>Matches text without information, and the response dump that Azure's client appends.</summary>
+    /// <summary>Matches boilerplate in exception messages, including the response dump that the Azure client appends.</summary>
     [GeneratedRegex(
         @", see inner exception|^Exception of type '\S+' was thrown\.|\n(RequestId|Time|Status|ErrorCode):.*"
         + @"|\n(Additional Information|Content|Headers):[\s\S]*|See the troubleshooting guide for more information\. \S+",

@@ -1,14 +1,17 @@
 namespace RaftNode.Backups.Stores;
 
-/// <summary>The place of backups: a folder, <c>s3://bucket/prefix</c> or <c>azure://container/prefix</c>.</summary>
-/// <param name="Scheme">Empty for a folder.</param>
-/// <param name="Root">The folder, bucket or container.</param>
-/// <param name="Prefix">The beginning of all names: empty, or ending with <c>/</c>.</param>
+/// <summary>Represents a backup location: a directory, <c>s3://bucket/prefix</c> or <c>azure://container/prefix</c>.</summary>
+/// <param name="Scheme">The URL scheme, or an empty string for a directory.</param>
+/// <param name="Root">The directory, bucket or container.</param>
+/// <param name="Prefix">The prefix of all object names, which is either empty or ends with <c>/</c>.</param>
 internal sealed record StoreLocation(string Scheme, string Root, string Prefix)
 {
     public const string Forms = "s3://bucket/prefix or azure://container/prefix; endpoints and credentials go in environment variables";
 
-    /// <summary>Returns null for any other text. It may be an address with credentials, so no message may quote it.</summary>
+    /// <summary>
+    /// Parses a backup location, or returns null if it is invalid. Invalid text can contain credentials, so callers must not include it in
+    /// messages.
+    /// </summary>
     public static StoreLocation? Parse(string text)
     {
         if (text.Split("://", 2) is not [var scheme, var rest])
@@ -24,8 +27,8 @@ internal sealed record StoreLocation(string Scheme, string Root, string Prefix)
                 : null;
     }
 
-    /// <summary>Makes the client, without any request.</summary>
-    /// <exception cref="IOException">A variable is missing or wrong.</exception>
+    /// <summary>Creates the storage client without sending a request.</summary>
+    /// <exception cref="IOException">An environment variable is missing or invalid.</exception>
     public IObjectStore Open(StoreVariables variables, CloudStoreFactory? cloudStores) => Scheme.Length == 0
         ? new FolderStore(Root)
         : cloudStores?.Invoke(this, variables)

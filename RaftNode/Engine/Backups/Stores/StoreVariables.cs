@@ -1,7 +1,8 @@
 namespace RaftNode.Backups.Stores;
 
 /// <summary>
-/// The environment variables with a store's address and credentials. As settings they would show in CONFIG GET and in command lines.
+/// Reads a backup store's endpoint and credentials from environment variables. They aren't server settings, because settings are visible in
+/// CONFIG GET and on the command line.
 /// </summary>
 internal sealed class StoreVariables(Func<string, string?> read)
 {
@@ -20,7 +21,10 @@ internal sealed class StoreVariables(Func<string, string?> read)
 
     public static StoreVariables OfProcess { get; } = new(Environment.GetEnvironmentVariable);
 
-    /// <summary>Returns a value without the line end or quotes that secret files and <c>.env</c> files leave on it, or null.</summary>
+    /// <summary>
+    /// Returns the value of a variable, or null if it isn't set. Surrounding whitespace and quotes, which secret files and <c>.env</c>
+    /// files often add, are removed.
+    /// </summary>
     public string? Find(string name) => read(name)?.Trim(' ', '\t', '\r', '\n', '"', '\uFEFF') is [_, ..] value ? value : null;
 
     public string Require(string name) => Find(name) ?? throw new IOException($"Set the environment variable {name}");
@@ -37,7 +41,9 @@ internal sealed class StoreVariables(Func<string, string?> read)
         _ => throw new IOException($"{name} must be true or false"),
     };
 
-    /// <summary>Returns the secrets in the variables. A store may quote the request in its error.</summary>
+    /// <summary>
+    /// Returns the secrets in the environment variables so that they can be redacted. A store can echo the request in its error message.
+    /// </summary>
     public IEnumerable<string?> Secrets() => SecretNames.Select(Find).Concat(
         from part in $"{Find(ConnectionString)};{Find(SasToken)}".Split(';', '&', '?')
         let pair = part.Replace("SharedAccessSignature=", "", StringComparison.OrdinalIgnoreCase).Split('=', 2)

@@ -1,13 +1,14 @@
 namespace RaftNode.Raft.Host;
 
 /// <summary>
-/// The list of all that the replies of a round wait for. The same list says how far the group has come. Each item is a number that only
-/// grows within a term, so rounds are released in order.
+/// Describes the conditions that must be met before a batch of replies can be sent. The same type describes how far the Raft group has
+/// progressed. Each value only increases within a term, so batches are released in order.
 /// </summary>
-/// <param name="Index">An entry that is committed.</param>
-/// <param name="Read">A check that this member still leads, confirmed by a majority or the lease; 0 for none.</param>
+/// <param name="Index">The log index that must be committed.</param>
+/// <param name="Read">The number of the leadership check that a quorum or the leader lease must confirm, or 0 for none.</param>
 /// <param name="Invalidation">
-/// An invalidation that near caches have carried out; 0 for none. A commit includes that, but a key can expire without an entry.
+/// The number of the near cache invalidation that must complete, or 0 for none. A commit already waits for invalidations, but a key can
+/// expire without a log entry.
 /// </param>
 internal readonly record struct Agreement(long Index, long Read, long Invalidation = 0)
 {

@@ -1,11 +1,13 @@
 namespace RaftNode.Raft.Host;
 
-/// <summary>The party that waits for a write to a member's own disk.</summary>
+/// <summary>Specifies what is waiting for a write to the local log, which determines the thread that performs the write.</summary>
 internal enum DiskNeed
 {
-    /// <summary>The caller, which writes on its own thread unless the disk is slow.</summary>
+    /// <summary>The caller is waiting. It writes on its own thread unless the disk is slow.</summary>
     Caller,
 
-    /// <summary>Clients. The caller has other work, so it writes on its own thread only if the disk is very fast.</summary>
+    /// <summary>
+    /// Clients are waiting, but the caller has other work to do. It writes on its own thread only if the disk is very fast.
+    /// </summary>
     Clients,
 }

@@ -6,50 +6,63 @@ using RaftNode.Raft.Wal.Snapshots;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>
-/// The progress of the data through the log. A follower executes what is committed. A leader has executed all of its log, since it executes
-/// first and proposes then; should it be deposed and the end of its log be cut off, the data is loaded again.
-/// </summary>
+/// <summary>Applies log entries to the state machine and tracks the applied position.</summary>
+/// <remarks>
+/// A follower applies only committed entries. A leader executes commands before it proposes their changes, so its data reflects its entire
+/// log. If a leader is deposed and its log is truncated, the data is reloaded.
+/// </remarks>
 internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore store, TimeProvider time) : IDisposable
 {
-    /// <summary>The longest time for which clients and other members may wait for the execution without a break.</summary>
+    /// <summary>The maximum time to spend applying entries before yielding to clients and other nodes.</summary>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The bytes of entries that are read from the log at a time.</summary>
+    /// <summary>The maximum number of bytes of entries to read from the log at a time.</summary>
     private const long ReadBytes = 1 << 20;
 
     private ISnapshotLoad? _load;
     private LogPosition _loading;
 
-    /// <summary>Whether the last chunk of a request has just passed. Execution pauses there, so that a snapshot can begin.</summary>
+    /// <summary>
+    /// Indicates that the last chunk of a large request was just applied. Applying pauses at that point so that a snapshot can start.
+    /// </summary>
     private bool _mayTakeSnapshot;
 
-    /// <summary>The last entry that subscribers have seen, or that was in the log at the start.</summary>
+    /// <summary>
+    /// The position of the last entry whose messages were published to subscribers. The initial value is the end of the log at startup.
+    /// </summary>
     private LogPosition _announced = core.Last;
 
-    /// <summary>The last entry whose effect the data has.</summary>
+    /// <summary>Gets the position of the last entry applied to the data.</summary>
     public LogPosition Position { get; private set; } = core.Snapshot.Position;
 
     public bool IsLoading => _load is not null;
 
-    /// <summary>The size of the entries that were executed since the last snapshot, in bytes.</summary>
+    /// <summary>Gets or sets the total size of the entries applied since the last snapshot, in bytes.</summary>
     public long BytesSinceSnapshot { get; set; }
 
-    /// <summary>Whether a long request is only partly in the log. A snapshot taken now would lack its first chunks.</summary>
+    /// <summary>
+    /// Gets a value indicating whether only some of the chunks of a large request have been applied. A snapshot taken now would lose those
+    /// chunks.
+    /// </summary>
     public bool IsWithinChunks { get; private set; }
 
-    /// <summary>The reason why a snapshot failed to load, or null. The data is empty then.</summary>
+    /// <summary>Gets the exception that caused a snapshot to fail to load, or null. The data is empty after a failed load.</summary>
     public Exception? LoadProblem { get; private set; }
 
-    /// <summary>Whether a follower has executed all committed entries, or a leader its whole log.</summary>
+    /// <summary>
+    /// Gets a value indicating whether all available entries have been applied: the committed entries on a follower, or the entire log on a
+    /// leader.
+    /// </summary>
     public bool IsComplete => _load is null && LoadProblem is null && Position.Index >= Limit;
 
-    /// <summary>Whether the data holds only committed changes. A deposed leader's may hold more.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the data contains only committed changes. A deposed leader's data can contain uncommitted changes.
+    /// </summary>
     public bool IsAgreed => !IsLoading && Position.Index <= core.Commit && core.Has(Position);
 
     private long Limit => core.Role == RaftRole.Leader ? core.Last.Index : core.Commit;
 
-    /// <summary>Notes an entry that the leader has executed before proposing it.</summary>
+    /// <summary>Advances the applied position past an entry that the leader executed before proposing it.</summary>
     public void NoteProposed(LogPosition position, ReadOnlyMemory<byte> payload)
     {
         Invariant.Holds(position.Index == Position.Index + 1, "a leader proposes what follows the last that it has executed");
@@ -58,10 +71,10 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         NoteChunk(payload.Span);
     }
 
-    /// <summary>Executes some more, if there is more.</summary>
-    /// <returns>Whether the next round should go on with it at once.</returns>
-    /// <exception cref="IOException">The log cannot be read.</exception>
-    /// <exception cref="Entries.EntryException">An entry cannot be executed.</exception>
+    /// <summary>Applies pending entries, or continues loading a snapshot, for one time slice.</summary>
+    /// <returns>True if the next event loop iteration should continue the work immediately.</returns>
+    /// <exception cref="IOException">The log can't be read.</exception>
+    /// <exception cref="Entries.EntryException">An entry can't be applied.</exception>
     public bool Step()
     {
         var start = time.GetTimestamp();
@@ -74,7 +87,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
             }
             else if (core.Role != RaftRole.Leader && data.IsSnapshotOverloaded)
             {
-                // The snapshot's writer wakes the event loop when it has caught up.
+                // Wait for the snapshot writer, which wakes the event loop when it has caught up.
                 return false;
             }
             else
@@ -91,7 +104,10 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         return !IsComplete;
     }
 
-    /// <summary>Reports to the core how far committed entries are executed. Entries that replaced executed ones are not.</summary>
+    /// <summary>
+    /// Reports the highest committed and applied index to the Raft core. Nothing is reported if another leader has overwritten the last
+    /// applied entry.
+    /// </summary>
     public void NoteApplied()
     {
         if (_load is null && core.Has(Position) && Math.Min(Position.Index, core.Commit) is var index && index > core.Applied)
@@ -100,8 +116,8 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         }
     }
 
-    /// <summary>Begins to replace the data with a snapshot.</summary>
-    /// <exception cref="IOException">The snapshot cannot be read.</exception>
+    /// <summary>Starts replacing the data with the contents of a snapshot.</summary>
+    /// <exception cref="IOException">The snapshot can't be read.</exception>
     public void BeginLoad(LogPosition snapshot)
     {
         Rewind();
@@ -109,8 +125,8 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         _load = data.BeginLoad(store.OpenRead(snapshot) ?? throw new IOException($"The snapshot up to {snapshot} is gone"));
     }
 
-    /// <summary>Starts again from the latest snapshot, since the data holds changes that were never committed.</summary>
-    /// <exception cref="IOException">The latest snapshot cannot be read.</exception>
+    /// <summary>Reloads the data from the latest snapshot to discard changes that were never committed.</summary>
+    /// <exception cref="IOException">The latest snapshot can't be read.</exception>
     public void Rebuild()
     {
         if (core.Snapshot.Position != LogPosition.Origin)
@@ -201,7 +217,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         }
         else if (entry.Kind == EntryKind.TermStart && IsWithinChunks)
         {
-            // The chunks of a former leader are not needed any more.
+            // A new term has started, so discard the chunks that the previous leader sent.
             IsWithinChunks = false;
             data.Execute(EntryChunk.End(data.Time), isNews: false);
         }
@@ -210,6 +226,9 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     private void NoteChunk(ReadOnlySpan<byte> payload) =>
         IsWithinChunks = EntryChunk.Is(payload) ? EntryChunk.TotalOf(payload) > 0 : IsWithinChunks;
 
-    /// <summary>Whether subscribers have yet to see an entry. They saw nothing of a deposed leader's uncommitted entries.</summary>
+    /// <summary>
+    /// Determines whether an entry's messages still need to be published to subscribers. Messages are never published for uncommitted
+    /// entries.
+    /// </summary>
     private bool IsNews(LogEntry entry) => entry.Index > core.Applied && entry.Position > _announced;
 }

@@ -3,13 +3,13 @@ using RedisTopologies.Shared;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>The services that all parts of a member share. They last as long as the server.</summary>
+/// <summary>Holds the services that all components of a Raft node share. The services live as long as the server.</summary>
 internal sealed record GroupContext(
     GroupSettings Settings, IGroupData Data, IGroupEnvironment Environment, TimeProvider Time, ILogger Logger)
 {
     private readonly LeaseClock _clock = new(Time);
     private readonly TimeSpan _start = new LeaseClock(Time).Now;
 
-    /// <summary>The monotonic time, read anew at each use. It goes on while the machine sleeps, as leases need.</summary>
+    /// <summary>Gets the current monotonic time. The clock keeps running while the machine is suspended, which leases require.</summary>
     public TimeSpan Now => _clock.Now - _start;
 }

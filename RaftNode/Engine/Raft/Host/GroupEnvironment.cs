@@ -10,12 +10,12 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>The real environment: folders, sockets and threads.</summary>
+/// <summary>The production environment of a Raft node, which uses the real file system, sockets and threads.</summary>
 internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimeProvider time, ILogger log) : IGroupEnvironment
 {
     private int _running;
 
-    /// <summary>Whether all work of <see cref="RunInBackground"/> has ended.</summary>
+    /// <summary>Gets a value indicating whether all work started by <see cref="RunInBackground"/> has completed.</summary>
     public bool IsIdle => Volatile.Read(ref _running) == 0;
 
     public LogLimits LogLimits => LogLimits.Default;

@@ -10,13 +10,16 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>Opens and closes the <see cref="GroupNode"/>: at the start, at founding or joining, and around a full disk.</summary>
-/// <param name="context">The member's services.</param>
-/// <param name="endpoints">Returns the endpoints that the settings have now.</param>
-/// <param name="dataFolder">Returns the server's folder.</param>
+/// <summary>
+/// Manages the lifetime of the <see cref="GroupNode"/>. The node opens at startup or when the server creates or joins a Raft group, and it
+/// closes while the disk is full.
+/// </summary>
+/// <param name="context">The shared services.</param>
+/// <param name="endpoints">A function that returns the currently configured endpoints.</param>
+/// <param name="dataFolder">A function that returns the server's data directory.</param>
 internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints> endpoints, Func<string> dataFolder) : IDisposable
 {
-    /// <summary>The interval at which a full disk is tried again.</summary>
+    /// <summary>The interval between attempts to reopen the node while the disk is full.</summary>
     private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(1);
 
     private readonly BackgroundWork _requests = new(context.Environment);
@@ -25,22 +28,22 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
     private TimeSpan? _reopensAt;
     private bool _wasRemoved;
 
-    /// <summary>The running member; null without a group, and while the disk is full.</summary>
+    /// <summary>Gets the running Raft node, or null if the server isn't in a Raft group or its disk is full.</summary>
     public GroupNode? Node { get; private set; }
 
-    /// <summary>The ids of the group and of this member; both are 0 without a group.</summary>
+    /// <summary>Gets the Raft group ID and the node ID. Both are 0 if the server isn't in a group.</summary>
     public LogIdentity Identity { get; private set; }
 
     public IDisk? Disk { get; private set; }
 
-    /// <summary>Cancels the requests to other members when the server ends.</summary>
+    /// <summary>Gets a token that cancels requests to other nodes when the server shuts down.</summary>
     public CancellationToken Ending => _ending.Token;
 
     public GroupJoining Joining => field ??= new GroupJoining(this, _requests, context);
 
     public OwnAddress Address => field ??= new OwnAddress(this, _requests, context);
 
-    /// <summary>The endpoints of this server. A running member keeps its address for peers when CONFIG SET moves the port.</summary>
+    /// <summary>Gets the endpoints of this server. A running node keeps its peer address even if CONFIG SET changes the port.</summary>
     public MemberEndpoints Endpoints => Node is null ? endpoints() : endpoints() with { Peer = _peerAddress };
 
     public GroupPhase Phase => _wasRemoved ? GroupPhase.Removed
@@ -49,20 +52,20 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
         : Joining.IsUnderWay ? GroupPhase.Joining
         : GroupPhase.None;
 
-    /// <summary>Whether the node is closed until its disk has free space.</summary>
+    /// <summary>Gets a value indicating whether the node is closed because its disk is full.</summary>
     public bool IsDiskFull => _reopensAt is not null;
 
-    /// <summary>The time until the next <see cref="Step"/> is due; null if none is.</summary>
+    /// <summary>Gets the time until <see cref="Step"/> must be called again, or null if no timer is pending.</summary>
     public TimeSpan? TimeToStep => (Node?.NextDeadline ?? _reopensAt) is { } deadline ? deadline - context.Now : null;
 
     public IGroupData Data => context.Data;
 
     public string Folder => Path.Combine(dataFolder(), context.Settings.FolderName);
 
-    /// <summary>Takes the member's folder, and resumes the membership that is stored there, if any.</summary>
-    /// <exception cref="LogException">The folder cannot be used: the message says what to do.</exception>
+    /// <summary>Locks the Raft directory and, if it contains a node identity, restarts the node from the stored state.</summary>
+    /// <exception cref="LogException">The directory can't be used. The message explains how to fix the problem.</exception>
     /// <exception cref="RdbException">No snapshot can be loaded.</exception>
-    /// <exception cref="IOException">A file cannot be read, or the port is taken.</exception>
+    /// <exception cref="IOException">A file can't be read, or the port is in use.</exception>
     public void Open()
     {
         Disk = context.Environment.OpenDisk(Folder);
@@ -72,16 +75,16 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
         }
     }
 
-    /// <summary>Makes the server one of the first members of a new group.</summary>
-    /// <returns>Null, or the error.</returns>
+    /// <summary>Bootstraps this server as one of the initial nodes of a new Raft group.</summary>
+    /// <returns>An error reply, or null on success.</returns>
     public string? Found(UInt128 clusterId, ulong id, MemberSet members) =>
         Begin(new LogIdentity(clusterId, id), members, RecoveredState.Founding(members));
 
-    /// <summary>Makes the server the member that a group has taken in.</summary>
-    /// <returns>Null, or the error.</returns>
+    /// <summary>Starts this server as a node of the Raft group that accepted its join request.</summary>
+    /// <returns>An error reply, or null on success.</returns>
     public string? Enter(Joined joined) => Begin(new LogIdentity(joined.ClusterId, joined.Id), joined.Members, founding: null);
 
-    /// <summary>Returns a member's address for clients with TLS, or for those without.</summary>
+    /// <summary>Returns the address at which TLS or plaintext clients can reach a node.</summary>
     public HostAndPort ClientAddressOf(Member member, bool isEncrypted)
     {
         var ports = member.Id == Identity.MemberId ? endpoints().Ports() : Node?.Peers.PortsOf(member.Id) ?? default;
@@ -107,7 +110,8 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
         _wasRemoved |= node.IsRemoved;
         if (node.Log.Problem is { } problem)
         {
-            // A member with a full disk leaves until there is room. A disk that fails otherwise is not trusted again by this process.
+            // If the disk is full, close the node until space is available. Any other disk error is fatal, because the disk can't be
+            // trusted afterward.
             context.Logger.LogFailed(problem.Message);
             CloseNode();
             _reopensAt = problem.IsFull ? context.Now + DiskRetry : throw problem;
@@ -145,7 +149,7 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
 
     private GroupNode OpenNode(LogIdentity identity, RecoveredState? founding)
     {
-        // The ports come first: a server that cannot be reached must not become a member on its disk.
+        // Bind the ports first, so that a server that can't accept connections doesn't record its membership on disk.
         var (environment, own, inbox) = (context.Environment, endpoints(), new PeerInbox());
         var peers = environment.OpenPeers(identity, own, context.Settings.Secret, inbox);
         if (context.Settings.Secret.Length == 0)
@@ -205,7 +209,7 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
     {
         try
         {
-            // Room is checked first: loading all data at each attempt would block clients for as long as the disk is full.
+            // Check for free space first. Reloading all data on every attempt would block clients for as long as the disk is full.
             DiskRoom.Require(Disk!, context.Environment.LogLimits.PreparedBytes);
             Resume(Identity);
             context.Logger.LogRecovered();

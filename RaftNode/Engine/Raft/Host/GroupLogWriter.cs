@@ -5,28 +5,43 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>The log on the disk, with the thread that writes it while the disk is slow or much is to be written.</summary>
+/// <summary>
+/// Writes the Raft log to disk. Small writes run on the calling thread, and a background thread takes over for large writes or when the
+/// disk is slow.
+/// </summary>
 internal sealed class GroupLogWriter : IGroupLog
 {
-    /// <summary>A larger write takes longer than handing it to the writing thread.</summary>
+    /// <summary>
+    /// The largest write to perform on the calling thread, in bytes. Larger writes take longer than a handoff to the writer thread.
+    /// </summary>
     private const long MaxBytesAtOnce = 256 * 1024;
 
-    /// <summary>After a write this slow, the writing thread takes over for a while. It is half a heartbeat.</summary>
+    /// <summary>
+    /// The write duration above which the disk is considered slow and the writer thread takes over. The value is half the default heartbeat
+    /// interval.
+    /// </summary>
     private static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(30);
 
-    /// <summary>A leader writes on the event loop while writes average less than this. A hand-off costs two thread switches.</summary>
+    /// <summary>
+    /// The average write duration below which a leader writes directly on the event loop. A handoff to the writer thread costs two context
+    /// switches.
+    /// </summary>
     private static readonly TimeSpan QuickWrite = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The number of the last writes that make the average time of a write, about.</summary>
+    /// <summary>The approximate number of recent writes in the moving average of the write duration.</summary>
     private const int AveragedWrites = 8;
 
-    /// <summary>
-    /// The least interval between marks. A mark costs a tenth of a write, and the next write is as good a proof. Unmarked entries are
-    /// written again after a restart.
-    /// </summary>
+    /// <summary>The minimum interval between sync markers, which record that the log is durable.</summary>
+    /// <remarks>
+    /// A marker costs about a tenth of a write, and the next write serves the same purpose. Entries that no marker covers are rewritten
+    /// after a restart.
+    /// </remarks>
     private static readonly TimeSpan MarkInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The time for which the writing thread keeps a slow disk: about as long as a busy disk stays busy.</summary>
+    /// <summary>
+    /// How long writes stay on the writer thread after the disk was found to be slow. The value is about as long as a burst of disk
+    /// activity lasts.
+    /// </summary>
     private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
 
     private readonly RecoveredLog _recovered;
@@ -127,7 +142,7 @@ internal sealed class GroupLogWriter : IGroupLog
             return false;
         }
 
-        // Every disk stalls now and then, so one slow write counts only up to a limit.
+        // Every disk stalls occasionally, so cap the effect of a single slow write on the average.
         var elapsed = _time.GetElapsedTime(start);
         _average += (TimeSpan.FromTicks(Math.Min(elapsed.Ticks, 2 * QuickWrite.Ticks)) - _average) / AveragedWrites;
         _slowAt = null;

@@ -11,8 +11,8 @@ using RaftNode.Telemetry.Logging;
 namespace RaftNode.Raft.Host;
 
 /// <summary>
-/// A running member, which owns the Raft core. Each round it feeds the core messages, finished writes and the time, and carries out the
-/// effects.
+/// Drives the Raft core for a running node. On each event loop iteration, it passes messages, completed writes and the current time to the
+/// core, and then performs the resulting effects.
 /// </summary>
 internal sealed class GroupNode : IDisposable
 {
@@ -49,10 +49,14 @@ internal sealed class GroupNode : IDisposable
 
     public MemberSnapshots Snapshots { get; }
 
-    /// <summary>The term in which this member serves; null unless it leads and has executed its whole log.</summary>
+    /// <summary>
+    /// Gets the leader state for the current term, or null unless this node is the leader and has applied its entire log.
+    /// </summary>
     public LeaderTerm? Lead { get; private set; }
 
-    /// <summary>The outcomes of <see cref="BeginRead"/> while this member does not serve.</summary>
+    /// <summary>
+    /// Gets the results of the <see cref="BeginRead"/> calls that completed while this node wasn't serving as the leader.
+    /// </summary>
     public Queue<ReadOutcome> ReadOutcomes { get; } = new();
 
     public LeaseStatistics LeaseStatistics { get; } = new();
@@ -61,35 +65,43 @@ internal sealed class GroupNode : IDisposable
 
     public long ElectionsWon { get; private set; }
 
-    /// <summary>Whether the next round should begin at once.</summary>
+    /// <summary>Gets a value indicating whether work is pending, so the next event loop iteration should start immediately.</summary>
     public bool HasMore { get; private set; }
 
     public TimeSpan Now => _context.Now;
 
     public TimeSpan NextDeadline => Earlier(Earlier(Core.NextDeadline, Peers.NextDeadline), Lead?.Leases.Deadline);
 
-    /// <summary>The greatest age that a follower's data can have; null if it is unknown.</summary>
+    /// <summary>Gets an upper bound on how stale a follower's data is, or null if the bound is unknown.</summary>
     public TimeSpan? DataAge => Execution.IsAgreed && Execution.Position.Index == Core.Commit ? Now - Core.CaughtUpAt : null;
 
-    /// <summary>Whether this member's removal is committed. Absence proves nothing: a newcomer reads older member sets first.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the removal of this node has been committed. Being absent from the membership isn't enough, because
+    /// a new node replays older memberships first.
+    /// </summary>
     public bool IsRemoved => Core is { Role: not RaftRole.Leader, AreMembersCommitted: true, Members.VoterCount: > 0, Commit: > 0 }
         && Core.Members.Retired.Contains(Core.Id);
 
-    /// <summary>Whether followers write at the same time, so that this member's disk can come last.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the local log write can be deferred to the end of the iteration, because followers write the same
+    /// entries in parallel.
+    /// </summary>
     private bool WritesLast => Core.Role == RaftRole.Leader && Core.Members.VoterCount > 1;
 
-    /// <summary>Begins a check that this member still leads. On a follower it asks the leader for the commit index.</summary>
-    /// <returns>The number of the check.</returns>
+    /// <summary>
+    /// Starts a linearizable read. A leader confirms that it is still the leader, and a follower asks the leader for the commit index.
+    /// </summary>
+    /// <returns>The number that identifies the read.</returns>
     public long BeginRead(bool mayUseLease)
     {
-        // The clock is read after the data: the lease may have ended since the round began.
+        // Read the clock after reading the data, because the lease may have expired since the iteration started.
         Core.Read(++ReadRounds, mayUseLease || !_context.Settings.HasQuorumReads, Now);
         return ReadRounds;
     }
 
-    /// <summary>Does the work of a round.</summary>
-    /// <exception cref="IOException">The data cannot be loaded or executed: the server has to end.</exception>
-    /// <exception cref="EntryException">An entry cannot be executed: the server has to end.</exception>
+    /// <summary>Performs the Raft work of one event loop iteration.</summary>
+    /// <exception cref="IOException">The data can't be loaded or the log can't be read. The server must shut down.</exception>
+    /// <exception cref="EntryException">An entry can't be applied. The server must shut down.</exception>
     public void Step()
     {
         var now = Now;
@@ -103,7 +115,7 @@ internal sealed class GroupNode : IDisposable
         CarryOut();
         if (Core.Role == RaftRole.Follower)
         {
-            // The leader waits for this disk and not for this data, so writing goes before executing.
+            // Write the log before applying entries. The leader waits for followers to persist entries, not to apply them.
             Flush(now);
         }
 
@@ -124,14 +136,14 @@ internal sealed class GroupNode : IDisposable
         Flush(now);
     }
 
-    /// <summary>Sends and writes all that was proposed or asked since <see cref="Step"/>.</summary>
+    /// <summary>Sends the messages and writes the log entries produced since the last call to <see cref="Step"/>.</summary>
     public void Flush(TimeSpan now)
     {
         do
         {
             CarryOut();
 
-            // Messages go first: the other members write while this one waits for its disk.
+            // Send messages first, so that the other nodes write to their disks in parallel with this node.
             Peers.Flush(now);
             if (WritesLast)
             {
@@ -145,8 +157,8 @@ internal sealed class GroupNode : IDisposable
         Execution.NoteApplied();
     }
 
-    /// <summary>Writes a leader's log, after followers have their entries and clients their replies.</summary>
-    /// <returns>Whether that has committed more entries.</returns>
+    /// <summary>Performs the leader's deferred log write, after entries have been sent to followers and replies to clients.</summary>
+    /// <returns>True if the commit index advanced.</returns>
     public bool WriteLast()
     {
         if (!WritesLast)
@@ -176,9 +188,12 @@ internal sealed class GroupNode : IDisposable
     private static TimeSpan Earlier(TimeSpan one, TimeSpan? other) => other < one ? other.Value : one;
 
     /// <summary>
-    /// Gives the transport the members. Only committed removals count, since others can be undone. The list may lack members unless it
-    /// has the leader. A sole voter's list may come from an outdated disk, which no other voter would notice.
+    /// Passes the current membership to the transport. Only committed removals are included, because uncommitted ones can be rolled back.
     /// </summary>
+    /// <remarks>
+    /// The membership is considered up to date only if it includes the leader and has more than one voter. A single voter may have been
+    /// restored from an outdated disk, and no other voter would detect that.
+    /// </remarks>
     private void UpdatePeers()
     {
         _removedCount = Core.Removed.Length;
@@ -223,7 +238,7 @@ internal sealed class GroupNode : IDisposable
             Log.Post(LogWrite.Of(effects));
         }
 
-        // The transport has to know a new member before the first message to it.
+        // The transport must know about a new node before the first message is sent to that node.
         if (effects.HasNewRole || effects.HasNewMembers || Core.Removed.Length != _removedCount)
         {
             UpdatePeers();
@@ -285,7 +300,7 @@ internal sealed class GroupNode : IDisposable
         _snapshotFiles.Complete();
         if (Lead is { } lead && Snapshots.IsDue(now))
         {
-            // A snapshot must hold no change that the log lacks.
+            // Propose pending changes first, because a snapshot must not contain changes that aren't in the log.
             lead.TryProposeChanges();
             if (lead.HasUnproposed)
             {
@@ -319,7 +334,7 @@ internal sealed class GroupNode : IDisposable
             Rebuild();
         }
 
-        // Entries wait for the next round: the server would still take their changes for those of its clients.
+        // Defer applying entries to the next iteration. In this iteration, the server would still treat their changes as client writes.
         HasMore = true;
     }
 }

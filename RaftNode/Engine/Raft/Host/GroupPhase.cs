@@ -1,20 +1,22 @@
 namespace RaftNode.Raft.Host;
 
-/// <summary>The phases of a server's membership in a group.</summary>
+/// <summary>Specifies the state of a server's membership in a Raft group.</summary>
 internal enum GroupPhase
 {
-    /// <summary>The server has no group yet.</summary>
+    /// <summary>The server hasn't created or joined a Raft group yet.</summary>
     None,
 
-    /// <summary>The server has asked to become a member.</summary>
+    /// <summary>The server has asked to join a Raft group.</summary>
     Joining,
 
-    /// <summary>The server is a member, and its data is not there yet: a snapshot or entries are being executed.</summary>
+    /// <summary>
+    /// The server belongs to a Raft group but can't serve data yet, because it is loading a snapshot or waiting for disk space.
+    /// </summary>
     Loading,
 
-    /// <summary>The server is a member.</summary>
+    /// <summary>The server is a running node of a Raft group.</summary>
     Up,
 
-    /// <summary>The server was a member. Its id is never used again.</summary>
+    /// <summary>The server was removed from its Raft group. Its node ID is never reused.</summary>
     Removed,
 }

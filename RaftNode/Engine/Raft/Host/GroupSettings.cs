@@ -3,113 +3,179 @@ using RaftNode.Raft.Host.Retries;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>The <c>raft.</c> settings. Names, and defaults where they make sense, are those of RedisRaft.</summary>
+/// <summary>Holds the <c>raft.*</c> settings. The names match those of RedisRaft, and so do the defaults where appropriate.</summary>
 internal sealed class GroupSettings
 {
-    /// <summary>Below this a garbage collection or a slow disk would be taken for a dead leader.</summary>
+    /// <summary>
+    /// The minimum election timeout, in milliseconds. With a shorter timeout, a GC pause or a slow disk would be mistaken for a leader
+    /// failure.
+    /// </summary>
     public const int LeastElectionMilliseconds = 100;
 
     private const long MaxInFlightBytes = 256L << 20;
 
-    /// <summary><c>raft.enabled</c>: the data is kept in the group's log, not in RDB or AOF files.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether Raft is enabled (<c>raft.enabled</c>). If so, data is persisted in the Raft log instead of
+    /// RDB or AOF files.
+    /// </summary>
     public bool IsOn { get; set; }
 
-    /// <summary>The id of this member (<c>raft.id</c>); 0 lets the group choose. It does not change once the server is a member.</summary>
+    /// <summary>
+    /// Gets or sets the node ID (<c>raft.id</c>), or 0 to let the Raft group assign one. The ID doesn't change after the server has joined
+    /// a group.
+    /// </summary>
     public long Id { get; set; }
 
-    /// <summary><c>raft.addr</c>: <c>host:port</c> for other members; empty for the first bound address and <see cref="Port"/>.</summary>
+    /// <summary>
+    /// Gets or sets the <c>host:port</c> address advertised to other nodes (<c>raft.addr</c>). If empty, the first bound address and
+    /// <see cref="Port"/> are used.
+    /// </summary>
     public string Address { get; set; } = "";
 
-    /// <summary><c>raft.client-addr</c>: <c>host:port</c> for clients; empty for the host above and <c>port</c>.</summary>
+    /// <summary>
+    /// Gets or sets the <c>host:port</c> address advertised to clients (<c>raft.client-addr</c>). If empty, the host of the peer address
+    /// and the <c>port</c> setting are used.
+    /// </summary>
     public string ClientAddress { get; set; } = "";
 
-    /// <summary><c>raft.port</c>: the port for other members; 0 for <c>port</c> plus 10000, as in Redis Cluster.</summary>
+    /// <summary>
+    /// Gets or sets the port for connections from other nodes (<c>raft.port</c>). If 0, the client port plus 10000 is used, as in Redis
+    /// Cluster.
+    /// </summary>
     public int Port { get; set; }
 
-    /// <summary><c>raft.secret</c>: members prove that they know it. If it is empty, any process can pose as a member.</summary>
+    /// <summary>
+    /// Gets or sets the shared secret that nodes use to authenticate each other (<c>raft.secret</c>). If empty, any process can impersonate
+    /// a node.
+    /// </summary>
     public string Secret { get; set; } = "";
 
     /// <summary>
-    /// <c>cluster-service-name</c>: the name under which SENTINEL MASTERS lists the leader besides <c>mymaster</c>. An AppHost sets it for
-    /// any image, so it has the <c>cluster-</c> prefix that older versions ignore. They fail to start on an unknown <c>raft.</c> setting.
+    /// Gets or sets the name under which SENTINEL MASTERS lists the leader, in addition to <c>mymaster</c> (<c>cluster-service-name</c>).
     /// </summary>
+    /// <remarks>
+    /// The AppHost passes this setting to every image version. Older versions ignore unknown <c>cluster-</c> settings but fail to start on
+    /// an unknown <c>raft.</c> setting.
+    /// </remarks>
     public string ServiceName { get; set; } = "";
 
-    /// <summary>The folder of log and snapshots, in the server's own (<c>raft.folder</c>).</summary>
+    /// <summary>
+    /// Gets or sets the directory for the Raft log and snapshots, relative to the server's data directory (<c>raft.folder</c>).
+    /// </summary>
     public string FolderName { get; set; } = "raft";
 
-    /// <summary><c>raft.election-timeout</c>: a silent leader is replaced after one to two of these, a dead one after half.</summary>
+    /// <summary>
+    /// Gets or sets the election timeout, in milliseconds (<c>raft.election-timeout</c>). An unresponsive leader is replaced after one to
+    /// two timeouts, and a leader whose process has exited is replaced after half a timeout.
+    /// </summary>
     public int ElectionMilliseconds { get; set; } = 600;
 
-    /// <summary>The longest wait for a leader. An election takes up to two timeouts, and the first may fail.</summary>
+    /// <summary>
+    /// Gets the maximum time to wait for a leader, in milliseconds. The value allows for two elections of up to two election timeouts each.
+    /// </summary>
     public int LeaderlessMilliseconds => 4 * ElectionMilliseconds;
 
-    /// <summary><c>raft.request-timeout</c>, as RedisRaft calls the interval between heartbeats.</summary>
+    /// <summary>
+    /// Gets or sets the heartbeat interval, in milliseconds. The setting is named <c>raft.request-timeout</c>, as in RedisRaft.
+    /// </summary>
     public int HeartbeatMilliseconds { get; set; } = 60;
 
-    /// <summary><c>raft.follower-proxy</c>: a follower forwards commands to the leader instead of answering MOVED.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a follower forwards commands to the leader instead of replying with MOVED
+    /// (<c>raft.follower-proxy</c>).
+    /// </summary>
     public bool IsProxy { get; set; }
 
     /// <summary>
-    /// <c>raft.moving-timeout</c>: the time that clients get to move to the leader. With a handover it fits into the ten seconds after
-    /// which orchestrators kill a process.
+    /// Gets or sets the grace period for clients to move to the new leader, in milliseconds (<c>raft.moving-timeout</c>). The default plus
+    /// a leadership transfer fits within the 10 seconds that orchestrators allow before they kill a process.
     /// </summary>
     public int MovingMilliseconds { get; set; } = 3000;
 
-    /// <summary><c>raft.proxy-response-timeout</c>: the longest wait for the reply to a forwarded command.</summary>
+    /// <summary>
+    /// Gets or sets the maximum time to wait for the reply to a forwarded command, in milliseconds (<c>raft.proxy-response-timeout</c>).
+    /// </summary>
     public int ProxyMilliseconds { get; set; } = 10_000;
 
-    /// <summary>The time that joining a group may take, in milliseconds (<c>raft.join-timeout</c>).</summary>
+    /// <summary>Gets or sets the timeout for joining a Raft group, in milliseconds (<c>raft.join-timeout</c>).</summary>
     public int JoinMilliseconds { get; set; } = 120_000;
 
-    /// <summary><c>raft.log-max-file-size</c>: the growth of the log that triggers a snapshot.</summary>
+    /// <summary>
+    /// Gets or sets the number of bytes by which the log can grow before a snapshot is taken (<c>raft.log-max-file-size</c>).
+    /// </summary>
     public long SnapshotLogBytes { get; set; } = 128L << 20;
 
-    /// <summary><c>raft.log-max-cache-size</c>: the part of the log that stays in memory for members that lag a little.</summary>
+    /// <summary>
+    /// Gets or sets the maximum size of the recent log entries kept in memory for lagging followers, in bytes
+    /// (<c>raft.log-max-cache-size</c>).
+    /// </summary>
     public long CachedLogBytes { get; set; } = 64L << 20;
 
-    /// <summary>The limit of each large buffer. The server derives it from its memory limit.</summary>
+    /// <summary>
+    /// Gets or sets the maximum size of each large buffer, in bytes. The server derives this value from its memory limit.
+    /// </summary>
     public long BufferBytes { get; set; } = long.MaxValue;
 
-    /// <summary>The effective size of the log cache.</summary>
+    /// <summary>Gets the effective size limit of the log cache, in bytes.</summary>
     public long LogCacheBytes => Math.Min(CachedLogBytes, BufferBytes);
 
-    /// <summary>The size of uncommitted or unwritten entries at which writes wait.</summary>
+    /// <summary>
+    /// Gets the size limit for uncommitted or unpersisted entries, in bytes. Write commands wait while the limit is reached.
+    /// </summary>
     public long InFlightBytes => Math.Min(MaxInFlightBytes, BufferBytes / 2);
 
-    /// <summary>The size of all recorded replies at which sessions are evicted.</summary>
+    /// <summary>
+    /// Gets the size limit for the replies stored for deduplication, in bytes. Sessions are evicted when the limit is exceeded.
+    /// </summary>
     public long RetryBytes => 2 * Math.Min(RetryLimits.MaxBytes / 2, BufferBytes);
 
     public RetryLimits Retries { get; set; } = new();
 
-    /// <summary>The first pause in the leases of a cache that keeps delaying writes. Zero turns the penalty off.</summary>
+    /// <summary>
+    /// Gets or sets the initial time for which a near cache is denied leases after it repeatedly delays writes. Zero disables the penalty.
+    /// </summary>
     public TimeSpan LeasePenalty { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The latest part of the log that compaction spares, for a backup that lags.</summary>
+    /// <summary>
+    /// Gets or sets the number of bytes of recent log entries that compaction retains, so that a lagging backup can catch up.
+    /// </summary>
     public long KeptLogBytes { get; set; }
 
-    /// <summary>A request of this size goes ahead in chunks. A shorter one delays others less than one more message would.</summary>
+    /// <summary>
+    /// Gets or sets the request size, in bytes, from which a request is replicated in chunks before it runs. For smaller requests, the
+    /// extra message would cost more time than chunking saves.
+    /// </summary>
     public int LongRequestBytes { get; set; } = 1 << 20;
 
-    /// <summary>The length of a chunk, in bytes: as long as entries usually get, which fit into one frame between members.</summary>
+    /// <summary>
+    /// Gets or sets the size of a chunk, in bytes. The default is the usual maximum size of a log entry, which fits in one transport frame.
+    /// </summary>
     public int ChunkBytes { get; set; } = 48 * 1024;
 
-    /// <summary>The uncommitted bytes at which chunks pause. Other writes wait behind them: 50 ms at 10 MB a second.</summary>
+    /// <summary>
+    /// Gets or sets the number of uncommitted bytes at which the leader stops proposing chunks. Other writes queue behind the chunks, for
+    /// about 50 ms at 10 MB/s with the default value.
+    /// </summary>
     public long ChunksInFlightBytes { get; set; } = 512 * 1024;
 
     /// <summary>
-    /// Whether a read waits until a majority has confirmed that this server leads still (<c>raft.quorum-reads</c>). Without that the lease
-    /// of the leader has to do, which counts on clocks that run at about the same speed.
+    /// Gets or sets a value indicating whether reads wait for a quorum to confirm that this node is still the leader
+    /// (<c>raft.quorum-reads</c>). If false, reads rely on the leader lease, which assumes that all clocks run at about the same rate.
     /// </summary>
     public bool HasQuorumReads { get; set; } = true;
 
     /// <summary>
-    /// <c>raft.cache-lease</c>: the longest wait for a near cache; 0 gives no leases. The default is the leader's own lease at the default
-    /// election timeout, which no client's lease can exceed.
+    /// Gets or sets the maximum duration of a near cache lease, in milliseconds, or 0 to disable leases (<c>raft.cache-lease</c>).
     /// </summary>
+    /// <remarks>
+    /// This is also the longest time that a write waits for a near cache. A client lease can't outlast the leader lease, so the default
+    /// equals the leader lease at the default election timeout.
+    /// </remarks>
     public int CacheLeaseMilliseconds { get; set; } = 240;
 
-    /// <summary>Returns the core's settings: the given limits, with the times that follow from these settings.</summary>
+    /// <summary>
+    /// Returns the settings for the Raft core by combining the specified limits with the timeouts derived from these settings.
+    /// </summary>
     public RaftSettings ForCore(RaftSettings limits)
     {
         var heartbeat = TimeSpan.FromMilliseconds(Math.Min(HeartbeatMilliseconds, ElectionMilliseconds / 4));
@@ -126,7 +192,7 @@ internal sealed class GroupSettings
             CachedBytes = LogCacheBytes,
             WindowBytes = Math.Min(limits.WindowBytes, InFlightBytes),
 
-            // The limit applies before a command runs: the core must not refuse a change that was executed.
+            // The host enforces this limit before a command runs. The core must not reject a change that has already been executed.
             UncommittedBytes = long.MaxValue,
         };
     }

@@ -4,46 +4,54 @@ using RaftNode.Raft.Host.Entries;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>The data that the members of a group have in common. The same entries in the same order make the same data.</summary>
+/// <summary>
+/// Represents the replicated state machine. Applying the same entries in the same order produces the same data on every node.
+/// </summary>
 internal interface IGroupData
 {
-    /// <summary>The time of the latest entry that was executed, in milliseconds of Unix time: the leader's goes on from there.</summary>
+    /// <summary>
+    /// Gets the timestamp of the last applied entry, in Unix milliseconds. A new leader's clock continues from this value.
+    /// </summary>
     long Time { get; }
 
-    /// <summary>The time of this server, in milliseconds of Unix time; it never goes back behind <see cref="Time"/>.</summary>
+    /// <summary>Gets the current time on this server, in Unix milliseconds. The value is never earlier than <see cref="Time"/>.</summary>
     long Now { get; }
 
     bool IsTakingSnapshot { get; }
 
-    /// <summary>Whether entries must wait for a running snapshot, which would otherwise take too much memory.</summary>
+    /// <summary>
+    /// Gets a value indicating whether applying entries must pause, because the snapshot in progress would otherwise use too much memory.
+    /// </summary>
     bool IsSnapshotOverloaded { get; }
 
-    /// <summary>Copies a slice of an entry's long string ahead, so that <see cref="Execute"/> is quick.</summary>
-    /// <returns>Whether there is more to do before it is executed.</returns>
+    /// <summary>
+    /// Copies the next part of a large string in an entry ahead of time, so that <see cref="Execute"/> doesn't block for long.
+    /// </summary>
+    /// <returns>True if more copying is needed before the entry can be applied.</returns>
     bool CopySome(ReadOnlyMemory<byte> payload);
 
-    /// <summary>Executes an entry. Subscribers get its messages only if <paramref name="isNews"/>.</summary>
-    /// <exception cref="EntryException">The entry cannot be executed, and the data differs from the group's.</exception>
+    /// <summary>Applies a log entry. The entry's messages are published to subscribers only if <paramref name="isNews"/> is true.</summary>
+    /// <exception cref="EntryException">The entry can't be applied, so the data has diverged from the rest of the Raft group.</exception>
     void Execute(ReadOnlyMemory<byte> payload, bool isNews);
 
-    /// <summary>Begins to write the present data. The result is reported on the thread of the event loop.</summary>
+    /// <summary>Starts writing a snapshot of the current data. The callback runs on the event loop thread.</summary>
     void BeginSnapshot(ISnapshotTarget target, Action<SnapshotResult> done);
 
-    /// <summary>Cancels a running snapshot, and returns once its result is reported.</summary>
+    /// <summary>Cancels the snapshot in progress, if any, and blocks until its result has been reported.</summary>
     void StopSnapshot();
 
-    /// <summary>Empties the data and begins to load a snapshot. The load closes the stream.</summary>
+    /// <summary>Clears the data and starts loading a snapshot. The returned object takes ownership of the stream.</summary>
     ISnapshotLoad BeginLoad(Stream snapshot);
 
     void Clear();
 }
 
-/// <summary>A snapshot that is being loaded.</summary>
+/// <summary>Represents an incremental snapshot load.</summary>
 internal interface ISnapshotLoad : IDisposable
 {
-    /// <summary>Loads some more.</summary>
-    /// <returns>False when all is loaded.</returns>
-    /// <exception cref="RdbException">The snapshot is damaged; the data is empty.</exception>
-    /// <exception cref="IOException">The snapshot cannot be read; the data is empty.</exception>
+    /// <summary>Loads the next part of the snapshot.</summary>
+    /// <returns>True if there is more to load, or false if loading is complete.</returns>
+    /// <exception cref="RdbException">The snapshot is corrupt. The data is left empty.</exception>
+    /// <exception cref="IOException">The snapshot can't be read. The data is left empty.</exception>
     bool Step();
 }

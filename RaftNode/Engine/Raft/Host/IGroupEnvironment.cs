@@ -5,33 +5,37 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>A member's only way to disk, network, threads and chance. The simulation replaces it.</summary>
+/// <summary>
+/// Abstracts a Raft node's access to the disk, network, threads and randomness, so that simulation tests can replace them.
+/// </summary>
 internal interface IGroupEnvironment
 {
     LogLimits LogLimits { get; }
 
-    /// <summary>The limits of the core; the times that it waits are a matter of <see cref="GroupSettings"/>.</summary>
+    /// <summary>Gets the size limits for the Raft core. The timeouts come from <see cref="GroupSettings"/> instead.</summary>
     RaftSettings CoreLimits { get; }
 
-    /// <summary>Creates and locks a member's folder. The caller disposes of the disk if it is disposable.</summary>
-    /// <exception cref="IOException">The folder cannot be opened.</exception>
+    /// <summary>
+    /// Creates and locks a node's Raft directory. The caller must dispose the result if it implements <see cref="IDisposable"/>.
+    /// </summary>
+    /// <exception cref="IOException">The directory can't be opened.</exception>
     IDisk OpenDisk(string folder);
 
     IGroupLog BeginLog(RecoveredLog recovered);
 
-    /// <summary>Listens for other members, and connects to them once they are known.</summary>
-    /// <exception cref="IOException">The port is taken, or the address is not this machine's.</exception>
+    /// <summary>Creates the transport, which listens for other nodes and connects to them once the membership is known.</summary>
+    /// <exception cref="IOException">The port is in use, or the address doesn't belong to this machine.</exception>
     IPeers OpenPeers(LogIdentity identity, MemberEndpoints endpoints, string secret, PeerInbox inbox);
 
-    /// <summary>Wraps the data. The simulation plants defects here.</summary>
+    /// <summary>Wraps the state machine. Simulation tests use this hook to inject faults.</summary>
     IGroupData Around(IGroupData data);
 
-    /// <summary>Returns a random seed.</summary>
+    /// <summary>Returns a seed for a random number generator.</summary>
     int Draw();
 
-    /// <summary>Wakes the event loop, from any thread.</summary>
+    /// <summary>Wakes the event loop. This method can be called from any thread.</summary>
     void Wake();
 
-    /// <summary>Runs work that waits for the disk on another thread, then wakes the event loop.</summary>
+    /// <summary>Runs blocking disk I/O on a background thread, and wakes the event loop when the work completes.</summary>
     void RunInBackground(Action action);
 }

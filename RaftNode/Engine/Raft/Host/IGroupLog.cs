@@ -3,26 +3,28 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>A member's log on its disk, as the event loop uses it.</summary>
+/// <summary>Provides the event loop's view of a node's write-ahead log.</summary>
 internal interface IGroupLog : IDisposable
 {
-    /// <summary>The number of the last write that is on the disk, with all before it.</summary>
+    /// <summary>Gets the sequence number of the last persisted write. All earlier writes are also persisted.</summary>
     long Durable { get; }
 
-    /// <summary>The failure of the disk, or null. After a failure nothing more will be on the disk.</summary>
+    /// <summary>Gets the disk error, or null if there is none. No further writes are persisted after an error.</summary>
     DiskException? Problem { get; }
 
-    /// <summary>The number of bytes that were posted and are not on the disk.</summary>
+    /// <summary>Gets the number of bytes that are queued but not yet persisted.</summary>
     long PendingBytes { get; }
 
     LogStatistics Statistics { get; }
 
-    /// <summary>Queues a write for the next <see cref="Flush"/>.</summary>
+    /// <summary>Queues a write for the next call to <see cref="Flush"/>.</summary>
     void Post(LogWrite write);
 
-    /// <summary>Begins the queued writes.</summary>
+    /// <summary>Starts writing the queued writes to disk.</summary>
     void Flush(DiskNeed need);
 
-    /// <summary>Lets go of entries up to an index, which a snapshot on the disk contains.</summary>
+    /// <summary>
+    /// Queues the deletion of the entries up to the specified index. A persisted snapshot must already cover those entries.
+    /// </summary>
     void PostCompact(long index);
 }

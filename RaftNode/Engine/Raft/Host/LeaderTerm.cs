@@ -7,7 +7,7 @@ using RaftNode.Raft.Host.Leases;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>One term in which this member serves as the leader. It turns the changes of commands into entries and proposes them.</summary>
+/// <summary>Holds the leader's state for one term. It packs the changes made by commands into log entries and proposes them.</summary>
 internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog log, LeaseStatistics statistics, GroupContext context)
 {
     private readonly long _term = core.Term;
@@ -19,38 +19,53 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
 
     public ClientLeases Leases { get; } = new(core, context.Environment.CoreLimits.Leases, statistics);
 
-    /// <summary>Whether the core still leads in this term.</summary>
+    /// <summary>Gets a value indicating whether this node is still the leader in this term.</summary>
     public bool IsCurrent => core.Role == RaftRole.Leader && core.Term == _term;
 
-    /// <summary>Whether the core is handing over. Its log takes no entries meanwhile.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a leadership transfer is in progress. No entries can be proposed during a transfer.
+    /// </summary>
     public bool IsTransferring => core.TransferTarget != 0;
 
-    /// <summary>Whether a write may run now. Writes wait while a slow disk or a lost quorum keeps too many bytes in memory.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a write command can run now. Writes wait during a leadership transfer, and while too many bytes are
+    /// pending because of a slow disk or a lost quorum.
+    /// </summary>
     public bool MayWrite => !IsTransferring && Math.Max(log.PendingBytes, _inFlightBytes + _entries.Bytes) < context.Settings.InFlightBytes;
 
-    /// <summary>Whether the next chunk of a long request fits. This member's disk may be slower than those of a majority.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the next chunk of a large request can be proposed. The check includes unpersisted bytes, because the
+    /// leader's disk can be slower than those of its followers.
+    /// </summary>
     public bool MayProposeChunk => !IsTransferring && Math.Max(_inFlightBytes, log.PendingBytes / 4) < context.Settings.ChunksInFlightBytes;
 
     public bool HasUnproposed => !_entries.IsEmpty;
 
-    /// <summary>Whether this round has put a change of members into the log, which has not been sent yet.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a membership change was appended during this event loop iteration and hasn't been sent yet.
+    /// </summary>
     public bool HasMemberChange { get; set; }
 
-    /// <summary>The last entry that may have changed data. Replies need not wait for later ones, such as chunks.</summary>
+    /// <summary>
+    /// Gets the index of the last entry that may have changed the data. Replies don't need to wait for later entries, such as chunks.
+    /// </summary>
     public long ChangedIndex { get; private set; } = execution.Position.Index;
 
-    /// <summary>The progress of the group's agreement in this term. Entries that another leader has replaced do not count.</summary>
+    /// <summary>
+    /// Gets the commit index, confirmed read and completed invalidation reached in this term. Entries that another leader has overwritten
+    /// aren't counted.
+    /// </summary>
     public Agreement Reached => new(IsCurrent ? core.Commit : _committedAtEnd, _confirmedRead, Leases.Settled);
 
-    /// <summary>Takes the changes of a command, which are proposed at the end of the round.</summary>
+    /// <summary>Buffers the changes made by a command. The changes are proposed at the end of the event loop iteration.</summary>
     public void Add(Effects effects, long now)
     {
         _entries.Add(effects, now);
         _isAwaitedEverywhere |= effects.AreAwaited;
     }
 
-    /// <summary>Proposes the changes that have gathered.</summary>
-    /// <returns>Whether the log has a new entry, whose commit proves that this member still leads.</returns>
+    /// <summary>Proposes the buffered changes.</summary>
+    /// <returns>True if the log has a new entry. Committing that entry also proves that this node is still the leader.</returns>
     public bool TryProposeChanges()
     {
         var isMemberChange = HasMemberChange;
@@ -94,7 +109,7 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
         return refusal;
     }
 
-    /// <summary>Counts the entries that the core has committed and the reads that it has confirmed.</summary>
+    /// <summary>Updates the number of in-flight bytes and the last confirmed read from the output of the Raft core.</summary>
     public void Note(RaftEffects effects)
     {
         foreach (var entry in effects.Committed)
@@ -111,13 +126,14 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
         }
     }
 
-    /// <summary>Fixes <see cref="Reached"/> once the term is over.</summary>
+    /// <summary>Freezes <see cref="Reached"/> at its final value after this node has lost leadership.</summary>
     public void End()
     {
         var index = Math.Min(core.Commit, execution.Position.Index);
         _committedAtEnd = core.Has(new LogPosition(_term, index)) ? index : 0;
 
-        // Subscribers get the messages of these entries now, and must not get them again when the data is rebuilt.
+        // The messages of these entries are published now. Mark the entries as applied so that reloading the data doesn't publish them
+        // again.
         core.NoteApplied(Math.Max(core.Applied, _committedAtEnd));
     }
 }

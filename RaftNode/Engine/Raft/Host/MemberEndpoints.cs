@@ -6,10 +6,12 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>A server's addresses for members and clients, its listeners for members, and its credentials.</summary>
+/// <summary>
+/// Holds a server's advertised peer and client addresses, the endpoints on which it listens for other nodes, and its credentials.
+/// </summary>
 internal sealed record MemberEndpoints(HostAndPort Peer, HostAndPort Client, IReadOnlyList<IPEndPoint> Listen, Credentials Credentials)
 {
-    /// <summary>Whether the settings say where others reach it, and not just where it listens.</summary>
+    /// <summary>Gets a value indicating whether the settings specify an advertised address, rather than only a listen address.</summary>
     public bool IsAnnounced { get; init; }
 
     /// <inheritdoc cref="TransportSettings.Tls"/>
@@ -18,19 +20,19 @@ internal sealed record MemberEndpoints(HostAndPort Peer, HostAndPort Client, IRe
     /// <inheritdoc cref="TransportSettings.Ports"/>
     public Func<ClientPorts> Ports { get; init; } = static () => default;
 
-    /// <summary>The certificates for requests to the client ports of other members; null for clear text.</summary>
+    /// <summary>Gets the TLS configuration for requests to the client ports of other nodes, or null to use plaintext.</summary>
     public TlsContext? RequestTls { get; init; }
 
     public string Text => $"{Peer} {Client}";
 
-    /// <summary>Whether the settings name a host. If not, the host in the log stays.</summary>
+    /// <summary>Gets a value indicating whether the settings specify a host. If not, the host recorded in the membership is kept.</summary>
     public bool HasHost { get; init; } = true;
 
-    /// <summary>Returns the addresses that should replace those in the log.</summary>
+    /// <summary>Returns the peer and client addresses that should replace those recorded in the membership.</summary>
     public (HostAndPort Peer, HostAndPort Client) PlaceOf(Member known) =>
         HasHost ? (Peer, Client) : (Peer with { Host = known.Peer.Host }, Client with { Host = known.Client.Host });
 
-    /// <summary>Whether clients reach this very server at an address.</summary>
+    /// <summary>Determines whether an address refers to this server's own client port.</summary>
     public bool IsOwn(HostAndPort address) => address.Port == Client.Port
         && (address.Host == Client.Host || address.Host == "localhost"
             || (IPAddress.TryParse(address.Host, out var ip) && IPAddress.IsLoopback(ip)));

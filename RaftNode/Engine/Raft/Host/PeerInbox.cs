@@ -4,14 +4,18 @@ using RaftNode.Raft.Transport;
 
 namespace RaftNode.Raft.Host;
 
-/// <summary>Keeps the transport's events until the round ends: a message must not depose a leader between two commands.</summary>
+/// <summary>
+/// Buffers transport events until the end of the event loop iteration, so that a message can't depose the leader between two commands.
+/// </summary>
 internal sealed class PeerInbox : IPeerEvents
 {
     private readonly Queue<RaftMessage> _received = new();
     private readonly Queue<ulong> _unreachable = new();
     private readonly Queue<ulong> _gone = new();
 
-    /// <summary>The members that RAFT.DEBUG CUTOFF has cut off. Messages from and to them are dropped.</summary>
+    /// <summary>
+    /// Gets or sets the IDs of the nodes that RAFT.DEBUG CUTOFF has isolated. Messages to and from these nodes are dropped.
+    /// </summary>
     public HashSet<ulong> CutOff { get; set; } = [];
 
     public void Received(RaftMessage message)

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about the append-only file; ids 200 to 249.</summary>
+/// <summary>Defines the log messages for the append-only file (event IDs 200 to 249).</summary>
 internal static partial class AofLog
 {
     [LoggerMessage(200, LogLevel.Warning, "Error writing to the AOF file: {Problem}. Writes are refused until it succeeds again")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about the backup of a group; ids 900 to 949.</summary>
+/// <summary>Defines the log messages for Raft group backups (event IDs 900 to 949).</summary>
 internal static partial class BackupLog
 {
     [LoggerMessage(900, LogLevel.Warning, "The backup has a problem, and the group goes on: {Problem}")]

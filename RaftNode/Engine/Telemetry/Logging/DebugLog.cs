@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages of the DEBUG command; ids 250 to 299.</summary>
+/// <summary>Defines the log messages for the DEBUG command (event IDs 250 to 299).</summary>
 internal static partial class DebugLog
 {
     [LoggerMessage(250, LogLevel.Warning, "DEBUG LOG: {Message}")]

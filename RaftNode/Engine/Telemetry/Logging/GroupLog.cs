@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about the server's Raft group; ids 400 to 449.</summary>
+/// <summary>Defines the log messages for the server's Raft group (event IDs 400 to 449).</summary>
 internal static partial class GroupLog
 {
     [LoggerMessage(400, LogLevel.Information, "Member {Id} of cluster {Cluster}: the log ends at {Last}, the snapshot at {Snapshot}")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages of a group that follows a master; ids 890 to 899.</summary>
+/// <summary>Defines the log messages for a Raft group that replicates from a Redis master (event IDs 890 to 899).</summary>
 internal static partial class ImportLog
 {
     [LoggerMessage(890, LogLevel.Information, "The group stops following its master at offset {Offset}: {Reason}")]

@@ -1,12 +1,12 @@
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>Keeps repeated lines from filling the log.</summary>
+/// <summary>Rate-limits repeated messages so that they don't flood the log.</summary>
 internal sealed class LogThrottle
 {
-    /// <summary>The time within which the same line is not logged again.</summary>
+    /// <summary>The minimum interval between two identical messages.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
 
-    /// <summary>The most different lines within that time. Further ones are left out.</summary>
+    /// <summary>The maximum number of distinct messages per interval. Additional messages are suppressed.</summary>
     private const int MaxLines = 256;
 
     private readonly Dictionary<string, TimeSpan> _saidAt = [];

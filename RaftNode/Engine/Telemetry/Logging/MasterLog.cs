@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages of a master about its replicas; ids 760 to 789.</summary>
+/// <summary>Defines the log messages that a master writes about its replicas (event IDs 760 to 789).</summary>
 internal static partial class MasterLog
 {
     [LoggerMessage(760, LogLevel.Information, "Replica {Replica} gets all data: {Reason}")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>Logs the refused handshakes at the port of a setting. A host that repeats its mistake does not fill the log.</summary>
+/// <summary>Logs failed TLS handshakes on one port. Repeated failures from the same host are rate-limited.</summary>
 internal sealed class RefusedHandshakes(ILogger log, string portSetting)
 {
     private readonly LogThrottle _throttle = new();

@@ -2,7 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The lines about the link to a master. They begin as Redis's do, which tools look for.</summary>
+/// <summary>
+/// Defines the log messages that a replica writes about the link to its master. Messages that Redis also logs start with the same text,
+/// because tools search for it.
+/// </summary>
 internal static partial class ReplicaLog
 {
     [LoggerMessage(860, LogLevel.Information, "Connecting to MASTER {Host}:{Port}")]

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about the server itself and its clients; ids 1 to 99.</summary>
+/// <summary>Defines the general log messages for the server and its clients (event IDs 1 to 99).</summary>
 internal static partial class ServerLog
 {
     [LoggerMessage(1, LogLevel.Warning, "A listener rests: accepting a connection failed, for want of descriptors or memory")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about saving and loading all data; ids 150 to 199.</summary>
+/// <summary>Defines the log messages for saving and loading RDB snapshots (event IDs 150 to 199).</summary>
 internal static partial class SnapshotLog
 {
     [LoggerMessage(150, LogLevel.Information, "DB saved on disk")]

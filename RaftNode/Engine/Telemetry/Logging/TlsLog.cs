@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about TLS; ids 550 to 599.</summary>
+/// <summary>Defines the log messages for TLS (event IDs 550 to 599).</summary>
 internal static partial class TlsLog
 {
     [LoggerMessage(550, LogLevel.Warning, "A connection from {Address} to {Port} was refused: {Problem}")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about the connections between members; ids 350 to 399.</summary>
+/// <summary>Defines the log messages for connections between Raft nodes (event IDs 350 to 399).</summary>
 internal static partial class TransportLog
 {
     [LoggerMessage(350, LogLevel.Information, "Connected with member {Member} at {Address}, {Direction}")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging;
 
-/// <summary>The log messages about ACL users; ids 650 to 699.</summary>
+/// <summary>Defines the log messages for ACL users (event IDs 650 to 699).</summary>
 internal static partial class UserLog
 {
     [LoggerMessage(650, LogLevel.Warning, "requirepass is left out: the rules of the default user have other passwords")]

@@ -1,53 +1,63 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>The status of the append-only log, as INFO persistence reports it under the names given.</summary>
+/// <summary>Holds the status of the append-only file (AOF), as reported by INFO persistence.</summary>
 internal sealed record AofStatus
 {
-    /// <summary><c>aof_enabled</c>; the fields from <see cref="CurrentBytes"/> on are reported only then.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the AOF is enabled (<c>aof_enabled</c>). <see cref="CurrentBytes"/> and the properties after it are
+    /// reported only if the AOF is enabled.
+    /// </summary>
     public required bool IsEnabled { get; init; }
 
-    /// <summary>The number of commands and transactions appended since the server started.</summary>
+    /// <summary>Gets the number of commands and transactions appended since the server started.</summary>
     public long Appended { get; init; }
 
-    /// <summary>The part of <see cref="Appended"/> that is on disk. Null if the file is off, has no base, or failed to sync.</summary>
+    /// <summary>
+    /// Gets how many of the <see cref="Appended"/> commands and transactions have been fsynced. The value is null if the AOF is disabled,
+    /// has no base file, or failed to fsync.
+    /// </summary>
     public long? Synced { get; init; }
 
-    /// <summary><c>aof_rewrite_in_progress</c></summary>
+    /// <summary>Gets a value indicating whether an AOF rewrite is in progress (<c>aof_rewrite_in_progress</c>).</summary>
     public required bool IsRewriting { get; init; }
 
-    /// <summary><c>aof_rewrite_scheduled</c></summary>
+    /// <summary>Gets a value indicating whether an AOF rewrite is scheduled (<c>aof_rewrite_scheduled</c>).</summary>
     public required bool IsRewriteScheduled { get; init; }
 
-    /// <summary><c>aof_last_rewrite_time_sec</c>; -1 when there was none.</summary>
+    /// <summary>
+    /// Gets the duration of the last AOF rewrite in seconds, or -1 if there hasn't been one (<c>aof_last_rewrite_time_sec</c>).
+    /// </summary>
     public required long LastRewriteSeconds { get; init; }
 
-    /// <summary><c>aof_current_rewrite_time_sec</c>; -1 when there is none.</summary>
+    /// <summary>
+    /// Gets the elapsed time of the current AOF rewrite in seconds, or -1 if none is running (<c>aof_current_rewrite_time_sec</c>).
+    /// </summary>
     public required long CurrentRewriteSeconds { get; init; }
 
-    /// <summary><c>aof_last_bgrewrite_status</c>: <c>ok</c> or <c>err</c>.</summary>
+    /// <summary>Gets a value indicating whether the last AOF rewrite succeeded (<c>aof_last_bgrewrite_status</c>).</summary>
     public required bool IsLastRewriteOk { get; init; }
 
-    /// <summary><c>aof_rewrites</c></summary>
+    /// <summary>Gets the number of AOF rewrites since startup (<c>aof_rewrites</c>).</summary>
     public required long Rewrites { get; init; }
 
-    /// <summary><c>aof_rewrites_consecutive_failures</c></summary>
+    /// <summary>Gets the number of consecutive failed AOF rewrites (<c>aof_rewrites_consecutive_failures</c>).</summary>
     public required int RewriteFailures { get; init; }
 
-    /// <summary><c>aof_last_write_status</c>: <c>ok</c> or <c>err</c>.</summary>
+    /// <summary>Gets a value indicating whether the last write to the AOF succeeded (<c>aof_last_write_status</c>).</summary>
     public required bool IsLastWriteOk { get; init; }
 
-    /// <summary><c>aof_current_size</c>, in bytes.</summary>
+    /// <summary>Gets the current size of the AOF, in bytes (<c>aof_current_size</c>).</summary>
     public required long CurrentBytes { get; init; }
 
-    /// <summary><c>aof_base_size</c>: how long the log was after its last rewrite, in bytes.</summary>
+    /// <summary>Gets the size of the AOF after the last rewrite, in bytes (<c>aof_base_size</c>).</summary>
     public required long BaseBytes { get; init; }
 
-    /// <summary><c>aof_buffer_length</c>, in bytes.</summary>
+    /// <summary>Gets the number of buffered bytes that haven't been written to the AOF yet (<c>aof_buffer_length</c>).</summary>
     public required long PendingBytes { get; init; }
 
-    /// <summary><c>aof_pending_bio_fsync</c></summary>
+    /// <summary>Gets a value indicating whether a background fsync is pending (<c>aof_pending_bio_fsync</c>).</summary>
     public required bool IsSyncing { get; init; }
 
-    /// <summary><c>aof_delayed_fsync</c></summary>
+    /// <summary>Gets the number of times that a slow fsync delayed a write to the AOF (<c>aof_delayed_fsync</c>).</summary>
     public required long DelayedSyncs { get; init; }
 }

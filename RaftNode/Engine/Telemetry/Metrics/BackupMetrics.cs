@@ -1,6 +1,6 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>The backup of a group, as its leader sees it.</summary>
+/// <summary>Holds the backup metrics of a Raft group, as reported by the leader.</summary>
 internal sealed record BackupMetrics(bool IsFailing, double LagSeconds, long Failures, int Gaps)
 {
     public static IEnumerable<Metric> Rows =>

@@ -1,15 +1,18 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>The times that things took, counted by their length.</summary>
-/// <param name="Count">The number of the times.</param>
-/// <param name="Seconds">The sum of the times.</param>
-/// <param name="CountsUpTo">The number of the times that were no longer than each of <see cref="Bounds"/>.</param>
+/// <summary>Holds a histogram of durations.</summary>
+/// <param name="Count">The number of measurements.</param>
+/// <param name="Seconds">The sum of all durations, in seconds.</param>
+/// <param name="CountsUpTo">
+/// The cumulative number of measurements that are less than or equal to each value in <see cref="Bounds"/>.
+/// </param>
 internal sealed record DurationMetrics(long Count, double Seconds, IReadOnlyList<long> CountsUpTo)
 {
     private const double NanosecondsInSecond = 1e9;
 
     /// <summary>
-    /// The range from a GET to a command that stalls all clients. Measurements are capped at a second, so the bounds end below it.
+    /// The upper bounds of the histogram buckets, in nanoseconds. Measurements are capped at one second, so the largest bound is below
+    /// that.
     /// </summary>
     private static readonly long[] NanosecondBounds =
     [
@@ -17,13 +20,16 @@ internal sealed record DurationMetrics(long Count, double Seconds, IReadOnlyList
         1_000_000, 2_500_000, 5_000_000, 10_000_000, 25_000_000, 50_000_000, 100_000_000, 250_000_000, 500_000_000,
     ];
 
-    /// <summary>The bounds in seconds.</summary>
+    /// <summary>Gets the upper bounds of the histogram buckets, in seconds.</summary>
     public static IReadOnlyList<double> Bounds { get; } = [.. NanosecondBounds.Select(bound => bound / NanosecondsInSecond)];
 
     public static DurationMetrics Of(LatencyHistogram histogram) =>
         new(histogram.Count, histogram.SumNanoseconds / NanosecondsInSecond, histogram.CountsUpTo(NanosecondBounds));
 
-    /// <summary>The quantile for a share of them, such as 0.99: the bound that they reach, or the highest one.</summary>
+    /// <summary>
+    /// Estimates a quantile, such as 0.99. Returns the upper bound of the bucket that contains the quantile, or the largest bound if it is
+    /// beyond all buckets.
+    /// </summary>
     public double Quantile(double share)
     {
         var wanted = share * Count;

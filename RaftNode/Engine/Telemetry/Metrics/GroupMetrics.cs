@@ -1,16 +1,16 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>A server as a member of a Raft group.</summary>
+/// <summary>Holds the Raft metrics of a node.</summary>
 internal sealed record GroupMetrics
 {
     public required bool IsLeader { get; init; }
 
-    /// <summary>Whether the leader is known.</summary>
+    /// <summary>Gets a value indicating whether this node knows the current leader.</summary>
     public required bool HasLeader { get; init; }
 
     public required long Term { get; init; }
 
-    /// <summary>The number of times that this server became the leader.</summary>
+    /// <summary>Gets the number of times that this node has become the leader.</summary>
     public required long LeaderChanges { get; init; }
 
     public required long CommitIndex { get; init; }
@@ -21,13 +21,15 @@ internal sealed record GroupMetrics
 
     public required long LogBytes { get; init; }
 
-    /// <summary>Rounds of replies that wait until the group has agreed.</summary>
+    /// <summary>Gets the number of reply batches that are waiting for a quorum.</summary>
     public required int HeldRounds { get; init; }
 
-    /// <summary>Rounds of replies that were thrown away, since this member lost the lead before the group had agreed.</summary>
+    /// <summary>
+    /// Gets the number of reply batches that were discarded because this node lost leadership before a quorum confirmed them.
+    /// </summary>
     public required long CancelledRounds { get; init; }
 
-    /// <summary>The times that rounds of replies waited until the group had agreed.</summary>
+    /// <summary>Gets a histogram of the time that reply batches waited for a quorum.</summary>
     public required DurationMetrics Agreements { get; init; }
 
     public required long CacheWaits { get; init; }
@@ -38,7 +40,7 @@ internal sealed record GroupMetrics
 
     public required long Syncs { get; init; }
 
-    /// <summary>The time for which the disk was waited for, in all.</summary>
+    /// <summary>Gets the total time spent syncing the Raft log to disk.</summary>
     public required TimeSpan SyncTime { get; init; }
 
     public required long SnapshotsTaken { get; init; }
@@ -47,16 +49,14 @@ internal sealed record GroupMetrics
 
     public required bool IsTakingSnapshot { get; init; }
 
-    /// <summary>The other members.</summary>
+    /// <summary>Gets the metrics for each of the other nodes.</summary>
     public required IReadOnlyList<PeerMetrics> Peers { get; init; }
 }
 
-/// <summary>Another member.</summary>
-/// <param name="Id">The member's id.</param>
-/// <param name="IsConnected">Whether messages can be sent to it.</param>
-/// <param name="Lag">The number of entries that it is behind, as the leader knows; null elsewhere.</param>
-/// <param name="RoundTrip">
-/// The time that it took to answer the latest heartbeat that it has answered, as the leader knows; null elsewhere.
-/// </param>
-/// <param name="WaitingBytes">The number of bytes that wait to be sent to it.</param>
+/// <summary>Holds the metrics for another node in the Raft group.</summary>
+/// <param name="Id">The node ID.</param>
+/// <param name="IsConnected">Whether messages can be sent to the node.</param>
+/// <param name="Lag">The number of entries by which the node lags behind, or null if this node isn't the leader.</param>
+/// <param name="RoundTrip">The round-trip time of the last acknowledged heartbeat, or null if this node isn't the leader.</param>
+/// <param name="WaitingBytes">The number of bytes queued to be sent to the node.</param>
 internal sealed record PeerMetrics(ulong Id, bool IsConnected, long? Lag, TimeSpan? RoundTrip, long WaitingBytes);

@@ -3,16 +3,16 @@ using System.Text.Json;
 
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>The answer of <c>/health</c>: whether the server serves, and if not why.</summary>
-/// <param name="Status"><c>ok</c>; <c>loading</c>, <c>busy</c> or <c>unwritable</c> when it does not serve.</param>
-/// <param name="Problem">The problem, or null.</param>
+/// <summary>Represents the response of the <c>/health</c> endpoint.</summary>
+/// <param name="Status"><c>ok</c> if the server is healthy. Otherwise, <c>loading</c>, <c>busy</c> or <c>unwritable</c>.</param>
+/// <param name="Problem">The reason why the server is unhealthy, or null if it is healthy.</param>
 internal sealed record HealthReport(string Status, string? Problem)
 {
     public bool IsHealthy => Problem is null;
 
-    /// <summary>The report on a server.</summary>
-    /// <param name="phase">The server's phase.</param>
-    /// <param name="metrics">Metrics that are not old; null when there are none, since it is busy.</param>
+    /// <summary>Creates the health report for a server.</summary>
+    /// <param name="phase">The server's startup phase.</param>
+    /// <param name="metrics">Recent metrics, or null if the server was too busy to collect them.</param>
     public static HealthReport Of(ServerPhase phase, ServerMetrics? metrics) => (phase, metrics) switch
     {
         (ServerPhase.Loading, _) => new HealthReport("loading", "the data is being loaded"),
@@ -22,7 +22,7 @@ internal sealed record HealthReport(string Status, string? Problem)
         _ => new HealthReport("ok", Problem: null),
     };
 
-    /// <summary><c>{"status":"ok","version":"0.1.0"}</c></summary>
+    /// <summary>Serializes the report as JSON, such as <c>{"status":"ok","version":"0.1.0"}</c>.</summary>
     public string ToJson()
     {
         using var buffer = new MemoryStream();

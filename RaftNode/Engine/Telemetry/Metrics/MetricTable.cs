@@ -1,6 +1,6 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>All that is measured: <c>/metrics</c> and the meter <c>RaftNode</c> are read off this table.</summary>
+/// <summary>Defines the server metrics that the <c>/metrics</c> endpoint and the <c>RaftNode</c> meter export.</summary>
 internal static class MetricTable
 {
     private static readonly MetricUnit ClientUnit = MetricUnit.Of("client");

@@ -1,14 +1,14 @@
 namespace RaftNode.Telemetry.Metrics;
 
 /// <summary>
-/// Holds the event loop's metrics for other threads. The loop collects them only on request, at the end of a round. An unobserved server
-/// therefore does no work, and no thread waits for a lock.
+/// Shares metrics from the event loop with other threads without locking. The event loop collects metrics only on request, at the end of an
+/// iteration, so there is no cost if they aren't scraped.
 /// </summary>
-/// <param name="time">The clock.</param>
-/// <param name="wake">Ends the wait of the thread that executes commands.</param>
+/// <param name="time">The time provider.</param>
+/// <param name="wake">A callback that wakes the event loop.</param>
 internal sealed class MetricsCache(TimeProvider time, Action wake)
 {
-    /// <summary>Requests within this time get the same metrics, so that scraping cannot keep the server busy.</summary>
+    /// <summary>How long collected metrics are reused, so that frequent scraping can't overload the server.</summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromMilliseconds(100);
 
     private volatile Action? _published;
@@ -18,35 +18,42 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
 
     private sealed record Dated(ServerMetrics Metrics, long Timestamp);
 
-    /// <summary>The phase of the server.</summary>
+    /// <summary>Gets or sets the startup phase of the server.</summary>
     public ServerPhase Phase
     {
         get => _phase;
         set => _phase = value;
     }
 
-    /// <summary>The metrics that were taken last, or null.</summary>
+    /// <summary>Gets the most recently collected metrics, or null if none have been collected.</summary>
     public ServerMetrics? Latest => _latest?.Metrics;
 
-    /// <summary>Whether a reader waits for metrics.</summary>
+    /// <summary>Gets a value indicating whether a reader is waiting for new metrics.</summary>
     public bool IsWanted => _isWanted;
 
-    /// <summary>The metrics of a moment that is not before another one, as far as freshness goes; null when there are none yet.</summary>
-    /// <param name="timestamp">The other moment, in ticks of the clock.</param>
+    /// <summary>
+    /// Returns the latest metrics if they were collected after, or shortly before, the specified time. Otherwise, returns null.
+    /// </summary>
+    /// <param name="timestamp">A timestamp from the time provider.</param>
     public ServerMetrics? Since(long timestamp) =>
         _latest is { } latest && time.GetElapsedTime(latest.Timestamp, timestamp) <= Freshness ? latest.Metrics : null;
 
-    /// <summary>Requests a collection of metrics as soon as possible.</summary>
+    /// <summary>Asks the event loop to collect metrics as soon as possible.</summary>
     public void Want()
     {
         _isWanted = true;
         wake();
     }
 
-    /// <summary>Registers a callback for new metrics, which runs on the event loop. To be called before the loop starts.</summary>
+    /// <summary>
+    /// Registers a callback that runs on the event loop when new metrics are published. This method must be called before the event loop
+    /// starts.
+    /// </summary>
     public void Follow(Action published) => _published += published;
 
-    /// <summary>Ends that. To be called when that thread has ended.</summary>
+    /// <summary>
+    /// Removes a callback registered with <see cref="Follow"/>. This method must be called after the event loop has stopped.
+    /// </summary>
     public void Unfollow(Action published) => _published -= published;
 
     /// <summary>Makes new metrics available to readers.</summary>
@@ -58,10 +65,10 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
     }
 }
 
-/// <summary>The phases of a server.</summary>
+/// <summary>Specifies whether a server is still loading its data or is serving clients.</summary>
 internal enum ServerPhase
 {
-    /// <summary>The server reads its data, and serves no client yet.</summary>
+    /// <summary>The server is loading its data and isn't serving clients yet.</summary>
     Loading,
 
     Serving,

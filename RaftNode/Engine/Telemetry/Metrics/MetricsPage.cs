@@ -1,15 +1,20 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>The answer of <c>/metrics</c>.</summary>
-/// <param name="cache">The metrics.</param>
-/// <param name="time">The clock.</param>
-/// <param name="lostLines">Returns the number of lines of the log that were lost.</param>
+/// <summary>Renders the response of the <c>/metrics</c> endpoint.</summary>
+/// <param name="cache">The metrics cache.</param>
+/// <param name="time">The time provider.</param>
+/// <param name="lostLines">A function that returns the number of dropped log lines.</param>
 internal sealed class MetricsPage(MetricsCache cache, TimeProvider time, Func<long> lostLines)
 {
-    /// <summary>In seconds of Unix time; what the process did before this was made is not worth asking the system.</summary>
+    /// <summary>
+    /// The process start time, in Unix seconds. The creation time of this object is close enough and avoids querying the operating system.
+    /// </summary>
     private readonly double _startedAt = time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
-    /// <summary>The text with some metrics, or with what is known without them while there are none.</summary>
+    /// <summary>
+    /// Renders metrics in the Prometheus text format. If <paramref name="metrics"/> is null, only the process, loading and logging metrics
+    /// are included.
+    /// </summary>
     public string Of(ServerMetrics? metrics)
     {
         var text = new PrometheusText();
@@ -27,7 +32,7 @@ internal sealed class MetricsPage(MetricsCache cache, TimeProvider time, Func<lo
         return text.ToString();
     }
 
-    /// <summary>Metrics of the process under the names that every Prometheus client has, so that existing dashboards work.</summary>
+    /// <summary>Adds the process metrics under the standard Prometheus client names, so that existing dashboards work.</summary>
     private void AddProcess(PrometheusText text)
     {
         text.Add("process_start_time_seconds", MetricKind.Gauge, "When the process started, in Unix time.", _startedAt);

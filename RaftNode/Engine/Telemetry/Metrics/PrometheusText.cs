@@ -3,7 +3,9 @@ using System.Text;
 
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>Metrics in the text format of Prometheus. https://prometheus.io/docs/instrumenting/exposition_formats/</summary>
+/// <summary>
+/// Formats metrics in the Prometheus text exposition format. See https://prometheus.io/docs/instrumenting/exposition_formats/.
+/// </summary>
 internal sealed class PrometheusText
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
@@ -12,7 +14,7 @@ internal sealed class PrometheusText
 
     public override string ToString() => _text.ToString();
 
-    /// <summary>Adds a metric with its values; one that has none is left out.</summary>
+    /// <summary>Adds a metric and all of its series. A metric that has no series is omitted.</summary>
     public void Add(Metric metric, ServerMetrics metrics)
     {
         if (metric is NumberMetric numbers)
@@ -25,7 +27,7 @@ internal sealed class PrometheusText
         }
     }
 
-    /// <summary>Adds a metric with one value.</summary>
+    /// <summary>Adds a metric that has a single value.</summary>
     public void Add(string name, MetricKind kind, string help, double value)
     {
         AddHead(name, kind, help);
@@ -107,7 +109,7 @@ internal sealed class PrometheusText
     private static string Escaped(string value) =>
         value.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", "\\n");
 
-    /// <summary>Formats a bound without an exponent, so that tools match it with the same bound of another program.</summary>
+    /// <summary>Formats a bucket bound without an exponent, so that its label matches the same bound from other services.</summary>
     private static string BoundText(double bound) => bound.ToString("0.##########", CultureInfo.InvariantCulture);
 
     private static string Text(double value) => value.ToString("R", CultureInfo.InvariantCulture);

@@ -1,9 +1,9 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>The metrics of a server at one moment. The thread that executes commands makes them, and any thread may read them.</summary>
+/// <summary>An immutable snapshot of a server's metrics. It is created on the event loop and can be read from any thread.</summary>
 internal sealed record ServerMetrics
 {
-    /// <summary>Why writes are refused, or null.</summary>
+    /// <summary>Gets the reason why writes are being rejected, or null if writes are accepted.</summary>
     public required string? WriteProblem { get; init; }
 
     public required ClientMetrics Clients { get; init; }
@@ -16,41 +16,41 @@ internal sealed record ServerMetrics
 
     public required AofStatus Log { get; init; }
 
-    /// <summary>The databases that have keys, and the first one.</summary>
+    /// <summary>Gets the metrics for database 0 and for every other database that contains keys.</summary>
     public required IReadOnlyList<DatabaseMetrics> Databases { get; init; }
 
-    /// <summary>The commands that were asked for since the start or CONFIG RESETSTAT.</summary>
+    /// <summary>Gets the metrics for each command that has been called since startup or the last CONFIG RESETSTAT.</summary>
     public required IReadOnlyList<CommandMetrics> Commands { get; init; }
 
-    /// <summary>The number of times that each error was answered, by its first word.</summary>
+    /// <summary>Gets the number of error replies for each error prefix.</summary>
     public required IReadOnlyList<(string Code, long Count)> Errors { get; init; }
 
-    /// <summary>The metrics of the server as a member of a Raft group; null for a single server.</summary>
+    /// <summary>Gets the Raft metrics, or null if the server isn't a node of a Raft group.</summary>
     public required GroupMetrics? Group { get; init; }
 
-    /// <summary>Null unless the server leads a group that has a backup.</summary>
+    /// <summary>Gets the backup metrics, or null unless the server is the leader of a Raft group with backups enabled.</summary>
     public BackupMetrics? Backup { get; init; }
 
-    /// <summary>The durations of the event loop's rounds, without the waits.</summary>
+    /// <summary>Gets a histogram of event loop iteration durations, excluding idle time.</summary>
     public required DurationMetrics Rounds { get; init; }
 }
 
-/// <summary>The clients that are connected.</summary>
-/// <param name="Connected">The number of clients that are connected.</param>
-/// <param name="Blocked">The number of these clients that wait for a key.</param>
-/// <param name="Most">The most clients that there may be.</param>
-/// <param name="Channels">The channels that have subscribers.</param>
-/// <param name="Patterns">The patterns of channels.</param>
+/// <summary>Holds the client connection and pub/sub metrics.</summary>
+/// <param name="Connected">The number of connected clients.</param>
+/// <param name="Blocked">The number of clients that are blocked on a key.</param>
+/// <param name="Most">The maximum number of clients.</param>
+/// <param name="Channels">The number of channels that have subscribers.</param>
+/// <param name="Patterns">The number of patterns that have subscribers.</param>
 internal sealed record ClientMetrics(int Connected, int Blocked, long Most, int Channels, int Patterns);
 
-/// <summary>Memory, in bytes.</summary>
-/// <param name="Data">The memory of keys and values.</param>
-/// <param name="Managed">The memory of everything else.</param>
-/// <param name="Peak">The most that both took together.</param>
-/// <param name="Limit">The limit for both (<c>maxmemory</c>); 0 for none.</param>
+/// <summary>Holds the memory usage metrics, in bytes.</summary>
+/// <param name="Data">The memory used by keys and values.</param>
+/// <param name="Managed">The managed memory used by everything else.</param>
+/// <param name="Peak">The peak total memory usage.</param>
+/// <param name="Limit">The limit on total memory usage (<c>maxmemory</c>), or 0 if there is no limit.</param>
 internal sealed record MemoryMetrics(long Data, long Managed, long Peak, long Limit);
 
-/// <summary>Traffic since the start or CONFIG RESETSTAT.</summary>
+/// <summary>Holds the traffic counters since startup or the last CONFIG RESETSTAT.</summary>
 internal sealed record TrafficMetrics
 {
     public required long Connections { get; init; }
@@ -67,32 +67,32 @@ internal sealed record TrafficMetrics
 
     public required long EvictedKeys { get; init; }
 
-    /// <summary>Keys that were to be read and are there.</summary>
+    /// <summary>Gets the number of key lookups that found the key.</summary>
     public required long Hits { get; init; }
 
-    /// <summary>Keys that were to be read and are not.</summary>
+    /// <summary>Gets the number of key lookups that didn't find the key.</summary>
     public required long Misses { get; init; }
 }
 
-/// <summary>The state of saving to a file.</summary>
-/// <param name="IsSaving">Whether a save is under way in the background.</param>
-/// <param name="HasSucceeded">Whether the last one did.</param>
-/// <param name="LastAt">The time at which the last one that succeeded ended, or the server started; in seconds of Unix time.</param>
-/// <param name="LastSeconds">The time that the last one took, in seconds; -1 when there was none.</param>
-/// <param name="Changes">The number of changes that the last one does not have.</param>
+/// <summary>Holds the RDB snapshot metrics.</summary>
+/// <param name="IsSaving">Whether a background save is in progress.</param>
+/// <param name="HasSucceeded">Whether the last save succeeded.</param>
+/// <param name="LastAt">The time of the last successful save, or of startup if there was none, in Unix seconds.</param>
+/// <param name="LastSeconds">The duration of the last save in seconds, or -1 if there was none.</param>
+/// <param name="Changes">The number of changes since the last save.</param>
 internal sealed record SaveMetrics(bool IsSaving, bool HasSucceeded, long LastAt, long LastSeconds, long Changes);
 
-/// <summary>A database.</summary>
-/// <param name="Number">The number by which SELECT knows it.</param>
+/// <summary>Holds the metrics for one database.</summary>
+/// <param name="Number">The database number.</param>
 /// <param name="Keys">The number of keys.</param>
-/// <param name="ExpiringKeys">The number of keys that have a time to live.</param>
+/// <param name="ExpiringKeys">The number of keys that have a TTL.</param>
 internal sealed record DatabaseMetrics(int Number, long Keys, long ExpiringKeys);
 
-/// <summary>A command, or a subcommand.</summary>
-/// <param name="Name">The name in INFO commandstats.</param>
+/// <summary>Holds the metrics for one command or subcommand.</summary>
+/// <param name="Name">The command name, as shown in INFO commandstats.</param>
 /// <param name="Calls">The number of calls.</param>
-/// <param name="Seconds">The time that all calls took together.</param>
-/// <param name="Rejected">The number of calls that were refused before they ran.</param>
-/// <param name="Failed">The number of calls that answered an error.</param>
-/// <param name="Durations">The times that the calls took; null while <c>latency-tracking</c> is off.</param>
+/// <param name="Seconds">The total execution time of all calls, in seconds.</param>
+/// <param name="Rejected">The number of calls that were rejected before execution.</param>
+/// <param name="Failed">The number of calls that returned an error.</param>
+/// <param name="Durations">The latency histogram, or null if <c>latency-tracking</c> is disabled.</param>
 internal sealed record CommandMetrics(string Name, long Calls, double Seconds, long Rejected, long Failed, DurationMetrics? Durations);

@@ -1,11 +1,14 @@
 namespace RaftNode.Telemetry.Metrics;
 
-/// <summary>The counts of INFO stats since the start or CONFIG RESETSTAT. Only the thread that executes commands writes them.</summary>
+/// <summary>
+/// Holds the counters reported by INFO stats, accumulated since startup or the last CONFIG RESETSTAT. Only the event loop thread updates
+/// them.
+/// </summary>
 internal sealed class ServerStatistics
 {
     public long Connections { get; set; }
 
-    /// <summary>The connections refused because of <c>maxclients</c>.</summary>
+    /// <summary>Gets or sets the number of connections rejected because of the <c>maxclients</c> limit.</summary>
     public long RejectedConnections { get; set; }
 
     public long Commands { get; set; }
@@ -14,44 +17,48 @@ internal sealed class ServerStatistics
 
     public long OutputBytes { get; set; }
 
-    /// <summary>The part of <see cref="OutputBytes"/> that went to replicas.</summary>
+    /// <summary>Gets or sets the number of bytes sent to replicas. These bytes are also included in <see cref="OutputBytes"/>.</summary>
     public long ReplicaOutputBytes { get; set; }
 
     public long FullSyncs { get; set; }
 
     public long PartialSyncs { get; set; }
 
-    /// <summary>The replicas that asked to continue, and needed a snapshot.</summary>
+    /// <summary>
+    /// Gets or sets the number of partial resynchronization requests that were rejected and required a full resynchronization.
+    /// </summary>
     public long RefusedPartialSyncs { get; set; }
 
     public long ExpiredKeys { get; set; }
 
-    /// <summary>Keys that made room for others.</summary>
+    /// <summary>Gets or sets the number of keys evicted because of the <c>maxmemory</c> limit.</summary>
     public long EvictedKeys { get; set; }
 
-    /// <summary>The time since which used memory is above the limit, in milliseconds of Unix time; null while it is not.</summary>
+    /// <summary>
+    /// Gets the time when memory usage exceeded the limit, in Unix milliseconds, or null if usage is currently within the limit.
+    /// </summary>
     public long? MemoryExceededSince { get; private set; }
 
-    /// <summary>The earlier time spent above the memory limit, in milliseconds.</summary>
+    /// <summary>Gets the total time spent above the memory limit, excluding the current period, in milliseconds.</summary>
     public long MemoryExceededMilliseconds { get; private set; }
 
-    /// <summary>The time that the search for expired keys has taken.</summary>
+    /// <summary>Gets or sets the total time spent in active expiration cycles.</summary>
     public TimeSpan ExpiryTime { get; set; }
 
-    /// <summary>The number of times that the search for expired keys ended with its time, though there was more to find.</summary>
+    /// <summary>Gets or sets the number of active expiration cycles that stopped early because they reached their time limit.</summary>
     public long ExpiryCuts { get; set; }
 
-    /// <summary>The number of times that something was received from a client.</summary>
+    /// <summary>Gets or sets the number of reads from client connections.</summary>
     public long Reads { get; set; }
 
-    /// <summary>The number of times that something was sent to a client.</summary>
+    /// <summary>Gets or sets the number of writes to client connections.</summary>
     public long Writes { get; set; }
 
     public long QueryBufferDisconnections { get; set; }
 
     public long OutputBufferDisconnections { get; set; }
 
-    /// <summary>Notes whether used memory exceeds the limit.</summary>
+    /// <summary>Records whether memory usage currently exceeds the limit.</summary>
     public void NoteMemory(bool isExceeded, long now)
     {
         if (isExceeded)

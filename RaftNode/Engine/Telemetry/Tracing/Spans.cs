@@ -3,25 +3,25 @@ using System.Diagnostics;
 namespace RaftNode.Telemetry.Tracing;
 
 /// <summary>
-/// Begins the spans of the server. None of them is the current one of its thread: the event loop has many open at a time, and ends them in
-/// another order.
+/// Starts the server's trace spans. A span is never left as <see cref="Activity.Current"/>, because the event loop has many spans open at
+/// once and ends them in any order.
 /// </summary>
 internal static class Spans
 {
-    /// <summary>The name by which listeners know them.</summary>
+    /// <summary>The name of the server's <see cref="ActivitySource"/>.</summary>
     public const string SourceName = "RaftNode";
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    /// <summary>Whether the source has a listener.</summary>
+    /// <summary>Gets a value indicating whether the activity source has any listeners.</summary>
     public static bool AreWanted => Source.HasListeners();
 
-    /// <summary>Begins a span.</summary>
-    /// <param name="name">The name of the work, the same for all that do it.</param>
-    /// <param name="kind">Whether the span serves a remote request or is internal.</param>
-    /// <param name="parent">The span above it, which may be another process's; default for none.</param>
-    /// <param name="start">The time at which the span began; default for now.</param>
-    /// <returns>The span, which the caller must end; null if no listener samples it.</returns>
+    /// <summary>Starts a span.</summary>
+    /// <param name="name">The operation name.</param>
+    /// <param name="kind">The span kind, which indicates whether the span serves a remote request or is internal.</param>
+    /// <param name="parent">The parent context, which can come from another process, or the default value for no parent.</param>
+    /// <param name="start">The start time, or the default value for the current time.</param>
+    /// <returns>The span, which the caller must stop, or null if no listener samples it.</returns>
     public static Activity? Begin(string name, ActivityKind kind, ActivityContext parent, DateTimeOffset start = default)
     {
         var span = Source.StartActivity(name, kind, parent, startTime: start);

@@ -3,12 +3,14 @@ using RedisLib.Resp;
 
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>Joins the <see cref="EntryChunk"/>s of a long request, for the entry that refers to parts of it.</summary>
+/// <summary>
+/// Reassembles the chunks (<see cref="EntryChunk"/>) of a large request, so that a later log entry can refer to ranges of the request.
+/// </summary>
 internal sealed class ChunkBuffer
 {
     /// <summary>
-    /// Spare bytes before and behind the request. An entry's words around a part go there, so the part is not copied. Only a long key needs
-    /// more.
+    /// The padding before and after the request, in bytes. The arguments that surround a range are written in place, which avoids copying
+    /// the range. Only a very long key exceeds the padding.
     /// </summary>
     private const int RoomBytes = 1024;
 
@@ -17,8 +19,8 @@ internal sealed class ChunkBuffer
     private int _total;
     private int _count;
 
-    /// <summary>Takes a chunk.</summary>
-    /// <exception cref="EntryException">The chunk does not follow the one before it.</exception>
+    /// <summary>Appends a chunk to the buffer.</summary>
+    /// <exception cref="EntryException">The chunk doesn't continue the previous chunk.</exception>
     public void Take(ReadOnlySpan<byte> payload)
     {
         var chunk = payload[EntryChunk.HeaderBytes..];
@@ -42,8 +44,11 @@ internal sealed class ChunkBuffer
         }
     }
 
-    /// <summary>Returns a part between an entry's own words. The result is valid until <see cref="Uncover"/>.</summary>
-    /// <exception cref="EntryException">The part was not sent.</exception>
+    /// <summary>
+    /// Returns a range of the buffered request with the specified prefix and suffix. The result is valid until <see cref="Uncover"/> is
+    /// called.
+    /// </summary>
+    /// <exception cref="EntryException">The range is outside the chunks received so far.</exception>
     public ArraySegment<byte> Join(ReadOnlySpan<byte> before, SentPart part, ReadOnlySpan<byte> behind)
     {
         if (part.Start < 0 || part.Length < 0 || part.Start > _count - part.Length)
@@ -63,7 +68,7 @@ internal sealed class ChunkBuffer
         return new ArraySegment<byte>(_bytes, start - before.Length, before.Length + part.Length + behind.Length);
     }
 
-    /// <summary>Restores the bytes of other parts that <see cref="Join"/> has overwritten.</summary>
+    /// <summary>Restores the buffered bytes that <see cref="Join"/> overwrote with a prefix or suffix.</summary>
     public void Uncover()
     {
         foreach (var (at, bytes) in _covered)

@@ -3,23 +3,28 @@ using System.Buffers.Binary;
 namespace RaftNode.Raft.Host.Entries;
 
 /// <summary>
-/// An entry that changes nothing. It carries a chunk of a long request, so that the entry with the request's changes is short.
+/// Encodes log entries that carry one chunk of a large request and don't change any data. Sending the chunks first keeps the entry with the
+/// request's changes small.
 /// </summary>
 /// <remarks>
-/// <c>version (1), time (8), total (4), start (4), bytes</c>, numbers little-endian. The first begins at 0, each of the others where the
-/// one before it ends. A total of 0 says that nothing of it is needed any more, as does the first entry of another term.
+/// The format is <c>version (1), time (8), total (4), start (4), bytes</c>, with little-endian numbers. The first chunk starts at offset 0,
+/// and each later chunk starts where the previous one ended. A total of 0, or the first entry of a new term, discards the buffered chunks.
 /// </remarks>
 internal static class EntryChunk
 {
-    /// <summary>The first byte of the payload. Older servers refuse it by name.</summary>
+    /// <summary>
+    /// The format version, stored in the first byte of the payload. Older servers reject it with an error that names the version.
+    /// </summary>
     public const byte Version = 3;
 
     public const int HeaderBytes = EntryWriter.HeaderBytes + (2 * sizeof(int));
 
-    /// <summary>Returns the entry that lets members drop the chunks.</summary>
+    /// <summary>Creates the payload that tells nodes to discard their buffered chunks.</summary>
     public static ReadOnlyMemory<byte> End(long time) => Create(time, total: 0, start: 0, length: 0);
 
-    /// <summary>Creates a chunk. The caller fills in its bytes behind <see cref="HeaderBytes"/>.</summary>
+    /// <summary>
+    /// Creates the payload of a chunk. The caller must fill in the data, which starts at offset <see cref="HeaderBytes"/>.
+    /// </summary>
     public static byte[] Create(long time, int total, int start, int length)
     {
         var payload = new byte[HeaderBytes + length];
@@ -32,10 +37,10 @@ internal static class EntryChunk
 
     public static bool Is(ReadOnlySpan<byte> payload) => payload.Length >= HeaderBytes && payload[0] == Version;
 
-    /// <summary>Returns the length of all chunks together.</summary>
+    /// <summary>Returns the total length of all chunks of the request, in bytes.</summary>
     public static int TotalOf(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadInt32LittleEndian(payload[EntryWriter.HeaderBytes..]);
 
-    /// <summary>Returns the position of this chunk among them.</summary>
+    /// <summary>Returns the byte offset of this chunk within the request.</summary>
     public static int StartOf(ReadOnlySpan<byte> payload) =>
         BinaryPrimitives.ReadInt32LittleEndian(payload[(EntryWriter.HeaderBytes + sizeof(int))..]);
 }

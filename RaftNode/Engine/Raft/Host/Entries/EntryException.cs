@@ -1,4 +1,7 @@
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>A committed entry cannot be read. A server that skipped it would have other data than the rest.</summary>
+/// <summary>
+/// Thrown when a committed log entry can't be decoded or applied. The error is fatal, because a node that skipped the entry would diverge
+/// from the others.
+/// </summary>
 internal sealed class EntryException(string message, Exception? cause = null) : Exception(message, cause);

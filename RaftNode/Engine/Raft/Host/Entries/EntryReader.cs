@@ -6,29 +6,31 @@ using RedisLib.Resp;
 
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>Reads the requests that <see cref="EntryWriter"/> has packed. Chunks are kept for the entries that refer to them.</summary>
+/// <summary>
+/// Decodes the requests in log entries written by <see cref="EntryWriter"/>. Chunks are buffered for the later entries that refer to them.
+/// </summary>
 internal sealed class EntryReader
 {
     private readonly RespLogReader _reader = new();
     private readonly ChunkBuffer _chunks = new();
 
-    /// <summary>The bytes of the payload after the run that is being read.</summary>
+    /// <summary>The part of the payload that follows the current run of requests.</summary>
     private ArraySegment<byte> _rest = ArraySegment<byte>.Empty;
 
-    /// <summary>The unread bytes of the run that is being read.</summary>
+    /// <summary>The unread bytes of the current run of requests.</summary>
     private ArraySegment<byte> _run = ArraySegment<byte>.Empty;
 
-    /// <summary>The leader's time when it made the entry, in milliseconds of Unix time.</summary>
+    /// <summary>Gets the leader's time when it created the entry, in Unix milliseconds.</summary>
     public long Time { get; private set; }
 
-    /// <summary>The database that the request of the last <see cref="TryRead"/> is for.</summary>
+    /// <summary>Gets the database number of the request most recently returned by <see cref="TryRead"/>.</summary>
     public int Database { get; private set; }
 
-    /// <summary>Returns the <see cref="Time"/> of an entry; 0 for Raft's own entries, which have none.</summary>
+    /// <summary>Returns the timestamp of an entry, or 0 for internal Raft entries, which have no timestamp.</summary>
     public static long TimeOf(LogEntry entry) =>
         entry.Kind == EntryKind.Data ? BinaryPrimitives.ReadInt64LittleEndian(entry.Payload.Span[1..]) : 0;
 
-    /// <summary>Whether a payload begins with a request that names what was sent ahead in chunks.</summary>
+    /// <summary>Determines whether the first request in a payload refers to data that was sent earlier in chunks.</summary>
     public static bool NamesChunks(ReadOnlySpan<byte> payload)
     {
         var start = EntryTraces.AreIn(payload) ? EntryTraces.EndOf(payload)!.Value : EntryWriter.HeaderBytes;
@@ -37,8 +39,8 @@ internal sealed class EntryReader
             && BinaryPrimitives.ReadInt32LittleEndian(payload[(start + sizeof(int))..]) == EntryWriter.NamedRun;
     }
 
-    /// <summary>Begins a payload.</summary>
-    /// <exception cref="EntryException">The payload has an unknown version, or is cut off.</exception>
+    /// <summary>Starts reading a payload.</summary>
+    /// <exception cref="EntryException">The payload is truncated or has an unknown version.</exception>
     public void Begin(ReadOnlyMemory<byte> payload)
     {
         if (payload.Length < EntryWriter.HeaderBytes)
@@ -63,9 +65,9 @@ internal sealed class EntryReader
         _rest = array[start..];
     }
 
-    /// <summary>Reads a request, which is valid until the next one is read.</summary>
-    /// <returns>False at the end of the payload.</returns>
-    /// <exception cref="EntryException">The payload has other bytes than requests.</exception>
+    /// <summary>Reads the next request. The request is valid until the next call.</summary>
+    /// <returns>True if a request was read, or false at the end of the payload.</returns>
+    /// <exception cref="EntryException">The payload is malformed.</exception>
     public bool TryRead(out RespRequest request)
     {
         if (_run.Count == 0 && !TryBeginRun())
@@ -91,7 +93,7 @@ internal sealed class EntryReader
         }
     }
 
-    /// <summary>Drops the chunks that were kept.</summary>
+    /// <summary>Discards the buffered chunks.</summary>
     public void Clear() => _chunks.Clear();
 
     private int TakeChunk(ReadOnlyMemory<byte> payload)

@@ -4,13 +4,18 @@ using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>The spans for a member's work on an entry, in the traces of the clients that asked for its changes.</summary>
+/// <summary>
+/// Creates spans for a node's work on a log entry. The spans belong to the traces of the client requests that produced the entry.
+/// </summary>
 internal static class EntrySpans
 {
-    /// <summary>Older entries get no spans: a member that was away would stretch their traces by its whole absence.</summary>
+    /// <summary>
+    /// The maximum age of an entry that gets spans. Without this limit, a node that catches up after an outage would stretch old traces by
+    /// the length of the outage.
+    /// </summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
 
-    /// <summary>Begins a span for each trace of an entry; none if tracing is off.</summary>
+    /// <summary>Starts a span for each trace in an entry. Returns an empty list if tracing is disabled or the entry is too old.</summary>
     public static IReadOnlyList<Activity> Begin(string name, LogEntry entry, TimeProvider time)
     {
         if (!Spans.AreWanted || entry.Kind != EntryKind.Data || !EntryTraces.AreIn(entry.Payload.Span)

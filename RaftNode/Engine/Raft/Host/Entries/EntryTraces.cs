@@ -3,14 +3,19 @@ using System.Diagnostics;
 
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>The traces of an entry's changes, to which each member adds its spans. Execution skips them.</summary>
+/// <summary>
+/// Encodes the trace contexts stored in a log entry, which let each node add spans to the originating traces. Trace contexts are ignored
+/// when the entry is applied.
+/// </summary>
 /// <remarks>
-/// An entry with traces has a version of its own, and they stand before all requests: <c>version (1), time (8), length (4), then for each
-/// trace its id (16) and that of the leader's span (8), then runs of requests</c>. Most entries have none.
+/// Most entries have no traces. An entry with traces has its own format version: <c>version (1), time (8), length (4), then for each trace
+/// the trace ID (16) and the leader's span ID (8), then runs of requests</c>.
 /// </remarks>
 internal static class EntryTraces
 {
-    /// <summary>The first byte of a payload with traces: a server that does not know them says that it is too old.</summary>
+    /// <summary>
+    /// The format version of a payload that contains traces. Older servers reject it and report that they need to be upgraded.
+    /// </summary>
     public const byte Version = 2;
 
     private const int TraceIdBytes = 16;
@@ -19,7 +24,9 @@ internal static class EntryTraces
     public static bool AreIn(ReadOnlySpan<byte> payload) =>
         payload.Length > EntryWriter.HeaderBytes && payload[0] == Version && EndOf(payload) is not null;
 
-    /// <summary>Returns the position at which the requests of an entry of this version begin; null when it is cut off before.</summary>
+    /// <summary>
+    /// Returns the offset at which the requests start in a payload that contains traces, or null if the payload is truncated.
+    /// </summary>
     public static int? EndOf(ReadOnlySpan<byte> payload)
     {
         var rest = payload[EntryWriter.HeaderBytes..];
@@ -43,7 +50,7 @@ internal static class EntryTraces
         return traces;
     }
 
-    /// <summary>Returns a payload with at least one trace inserted before its requests.</summary>
+    /// <summary>Returns a copy of a payload with one or more trace contexts inserted before the requests.</summary>
     public static byte[] Insert(ReadOnlySpan<byte> payload, IReadOnlyList<ActivityContext> traces)
     {
         var length = traces.Count * TraceBytes;

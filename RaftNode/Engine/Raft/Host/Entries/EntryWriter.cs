@@ -4,31 +4,33 @@ using RaftNode.Commands;
 
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>Packs the changes of a round into as few log entries as possible.</summary>
+/// <summary>Packs the changes made during one event loop iteration into as few log entries as possible.</summary>
 /// <remarks>
-/// A payload is <c>version (1), time (8), then runs of requests for one database: database (4), length (4), requests in RESP</c>, numbers
-/// little-endian. The changes of a command or transaction are in one entry. One that belongs to traces has them as well
-/// (<see cref="EntryTraces"/>). Where a long string was sent ahead (<see cref="EntryChunk"/>), a run is a single request that names it:
-/// <c>database (4), -1 (4), where its part begins (4) and how long it is (4), how many bytes come before it (4) and behind it (4), these
-/// bytes</c>.
+/// A payload is <c>version (1), time (8)</c> followed by runs of requests. Each run targets one database and is <c>database (4), length
+/// (4), RESP requests</c>. Numbers are little-endian. The changes of one command or transaction are never split across entries. An entry
+/// can also contain trace contexts (see <see cref="EntryTraces"/>). If a large string was sent earlier in chunks (see
+/// <see cref="EntryChunk"/>), the run is a single request that refers to the string: <c>database (4), -1 (4), range start (4), range length
+/// (4), prefix length (4), suffix length (4), prefix, suffix</c>.
 /// </remarks>
 internal sealed class EntryWriter
 {
-    /// <summary>The first byte of a payload. A server refuses a version that it does not know.</summary>
+    /// <summary>The format version, stored in the first byte of a payload. Servers reject versions that they don't recognize.</summary>
     public const byte Version = 1;
 
-    /// <summary>Version and time.</summary>
+    /// <summary>The size of the payload header, which contains the version and the timestamp.</summary>
     public const int HeaderBytes = 1 + sizeof(long);
 
-    /// <summary>Database and length of a run.</summary>
+    /// <summary>The size of a run header, which contains the database number and the length of the run.</summary>
     public const int RunHeaderBytes = 2 * sizeof(int);
 
-    /// <summary>The marker in place of the length of a run whose request names strings that were sent ahead.</summary>
+    /// <summary>The value stored in the length field of a run whose request refers to data sent earlier in chunks.</summary>
     public const int NamedRun = -1;
 
     public const int NamedRunHeaderBytes = 6 * sizeof(int);
 
-    /// <summary>An entry of this size is closed: arrays beyond 85 KB are costly to the garbage collector.</summary>
+    /// <summary>
+    /// The size at which a new entry is started, in bytes. This keeps payloads below 85 KB, the threshold of the large object heap.
+    /// </summary>
     private const int FullBytes = 48 * 1024;
 
     private const int FirstBytes = 512;
@@ -40,13 +42,13 @@ internal sealed class EntryWriter
     private int _run = -1;
     private int _database = -1;
 
-    /// <summary>Whether nothing was added since the last <see cref="Seal"/>.</summary>
+    /// <summary>Gets a value indicating whether the writer has no buffered changes or payloads.</summary>
     public bool IsEmpty => _count == HeaderBytes && _payloads.Count == 0;
 
-    /// <summary>The number of bytes that were added since the last <see cref="Clear"/>.</summary>
+    /// <summary>Gets the number of bytes added since the last call to <see cref="Clear"/>.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Returns the payload of an entry that changes nothing.</summary>
+    /// <summary>Returns the payload of a no-op entry.</summary>
     public static ReadOnlyMemory<byte> Empty(long time)
     {
         var writer = new EntryWriter();
@@ -54,7 +56,7 @@ internal sealed class EntryWriter
         return writer._payloads[0];
     }
 
-    /// <summary>Adds changes that must stay in one entry. Times are milliseconds of Unix time.</summary>
+    /// <summary>Adds a set of changes that must stay together in one entry. The time is in Unix milliseconds.</summary>
     public void Add(Effects effects, long time)
     {
         if (_count >= FullBytes)
@@ -81,7 +83,9 @@ internal sealed class EntryWriter
         }
     }
 
-    /// <summary>Returns the payloads in order. The caller owns them, but the list is reused.</summary>
+    /// <summary>
+    /// Completes the current entry and returns all payloads in order. The caller owns the payloads, but the list is reused.
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Seal(long time)
     {
         if (_count > HeaderBytes)
@@ -145,7 +149,7 @@ internal sealed class EntryWriter
         _run = -1;
         if (isLong)
         {
-            // The entry has it now.
+            // The payload may still refer to the large buffer, so allocate a new one.
             _buffer = new byte[FirstBytes];
         }
     }

@@ -2,7 +2,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>Reads requests in chunks: the strings of one after the other, as RESP has them, <c>$3 SET $1 k $1 v</c>.</summary>
+/// <summary>
+/// Serializes requests incrementally, so that they can be split into chunks. The output is the arguments of each request as consecutive
+/// RESP bulk strings, such as <c>$3 SET $1 k $1 v</c>.
+/// </summary>
 internal sealed class RequestStream
 {
     private int _request;
@@ -11,7 +14,10 @@ internal sealed class RequestStream
 
     private static ReadOnlySpan<byte> LineEnd => "\r\n"u8;
 
-    /// <summary>Returns the bytes that the strings from <paramref name="first"/> to before <paramref name="end"/> take.</summary>
+    /// <summary>
+    /// Returns the serialized length, in bytes, of the arguments from <paramref name="first"/> (inclusive) to <paramref name="end"/>
+    /// (exclusive).
+    /// </summary>
     public static long LengthOf(in RespRequest request, int first, int end)
     {
         var length = 0L;
@@ -23,8 +29,8 @@ internal sealed class RequestStream
         return length;
     }
 
-    /// <summary>Reads the next bytes. Each call gets the same requests.</summary>
-    /// <returns>The number of bytes; fewer than there is room for only at the end.</returns>
+    /// <summary>Copies the next bytes to the target. Every call must pass the same requests.</summary>
+    /// <returns>The number of bytes copied, which is less than the length of the target only at the end of the stream.</returns>
     public int Read(IReadOnlyList<RespRequest> requests, Span<byte> target)
     {
         Span<byte> scratch = stackalloc byte[RespHeader.MaxLength];
@@ -51,7 +57,10 @@ internal sealed class RequestStream
         return count;
     }
 
-    /// <summary>Copies what is next of a piece that begins at a place of its string.</summary>
+    /// <summary>
+    /// Copies the unread bytes of one segment (header, data or line ending) of the current bulk string. The segment begins at offset
+    /// <paramref name="start"/>.
+    /// </summary>
     private int Copy(ReadOnlySpan<byte> piece, int start, Span<byte> target)
     {
         var at = _offset - start;

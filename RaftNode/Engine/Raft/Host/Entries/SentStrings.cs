@@ -5,14 +5,17 @@ using RedisLib.Resp;
 
 namespace RaftNode.Raft.Host.Entries;
 
-/// <summary>Finds what a command changes among the requests that were sent ahead as a <see cref="RequestStream"/>.</summary>
-/// <param name="requests">The requests, in the order of execution. Their strings are recognised by their place in memory.</param>
+/// <summary>
+/// Locates a command's arguments within the requests that were already replicated in chunks, so that the log entry can refer to the
+/// arguments instead of repeating them.
+/// </summary>
+/// <param name="requests">The requests, in execution order. Arguments are matched by memory address.</param>
 internal sealed class SentStrings(IReadOnlyList<RespRequest> requests) : ISentAhead
 {
-    /// <summary>The position of each request's longest string. A request can refer to only one part.</summary>
+    /// <summary>The index of the longest argument of each request. A logged request can refer to only one range.</summary>
     private readonly int[] _longest = [.. requests.Select(LongestOf)];
 
-    /// <summary>The lengths of these strings, which rule out most other strings quickly.</summary>
+    /// <summary>The lengths of the longest arguments, used to rule out most other strings quickly.</summary>
     private readonly HashSet<int> _lengths = [.. requests.Select(request => request[LongestOf(request)].Length)];
 
     private int _next;
@@ -94,7 +97,7 @@ internal sealed class SentStrings(IReadOnlyList<RespRequest> requests) : ISentAh
     private static bool AreSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
         one.Length == other.Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(one), ref MemoryMarshal.GetReference(other));
 
-    /// <summary>Skips to a request. Earlier ones have been executed.</summary>
+    /// <summary>Advances to the specified request. Earlier requests have already been executed.</summary>
     private void MoveTo(int request)
     {
         for (; _next < request; _next++)

@@ -3,7 +3,10 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Raft.Host.Joining;
 
-/// <summary>Brings a server into a group, given client addresses of its members. Each attempt calls back with null or an error.</summary>
+/// <summary>
+/// Joins this server to a Raft group, given the client addresses of the group's nodes. Each attempt invokes its callback with an error
+/// reply, or with null on success.
+/// </summary>
 internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundWork requests, GroupContext context)
 {
     private const string Replaced = "ERR a later RAFT.CLUSTER JOIN has taken the place of this one. "
@@ -15,7 +18,9 @@ internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundWork requ
 
     private TimeSpan Limit => TimeSpan.FromMilliseconds(context.Settings.JoinMilliseconds);
 
-    /// <summary>Asks to become a member. An earlier attempt ends, since its addresses may have been wrong.</summary>
+    /// <summary>
+    /// Sends a request to join the Raft group. Any earlier attempt is canceled, because its addresses may have been wrong.
+    /// </summary>
     public void Join(IReadOnlyList<HostAndPort> addresses, Action<string?> done)
     {
         var own = lifecycle.Endpoints;
@@ -37,7 +42,10 @@ internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundWork requ
         });
     }
 
-    /// <summary>Finds the group again after all members have moved: this one announces its address, and is connected to.</summary>
+    /// <summary>
+    /// Reconnects to the Raft group after all node addresses have changed. This node announces its address so that the other nodes can
+    /// connect to it.
+    /// </summary>
     public void Rejoin(IReadOnlyList<HostAndPort> addresses, Action<string?> done) => lifecycle.Address.Announce(
         addresses, lifecycle.Endpoints, Limit, outcome => done(outcome.Answer is null ? ErrorOf(outcome.Problem) : null));
 

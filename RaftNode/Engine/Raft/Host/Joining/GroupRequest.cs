@@ -7,13 +7,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Raft.Host.Joining;
 
-/// <summary>The answer of a group to a server that asked to become a member.</summary>
-/// <param name="Id">The id of the server from now on.</param>
-/// <param name="ClusterId">The id of the group.</param>
-/// <param name="Members">The members, itself included.</param>
+/// <summary>Represents a Raft group's reply to a successful join request.</summary>
+/// <param name="Id">The node ID assigned to the joining server.</param>
+/// <param name="ClusterId">The ID of the Raft group.</param>
+/// <param name="Members">The membership, including the joining server.</param>
 internal sealed record Joined(ulong Id, UInt128 ClusterId, MemberSet Members)
 {
-    /// <summary>Reads the reply to <c>RAFT.NODE ADD</c>; null for any other reply.</summary>
+    /// <summary>Parses the reply to <c>RAFT.NODE ADD</c>. Returns null if the reply has an unexpected format.</summary>
     public static Joined? Read(RespValue reply) => reply.Type == RespType.Array && reply.AsArray() is [var id, var cluster, var members]
         ? new Joined(
             (ulong)id.AsInt64(),
@@ -22,36 +22,42 @@ internal sealed record Joined(ulong Id, UInt128 ClusterId, MemberSet Members)
         : null;
 }
 
-/// <summary>The answer of a group, or else the last address that was tried and its problem.</summary>
+/// <summary>The result of a request to a Raft group: either the reply, or an error that includes the last address tried.</summary>
 internal readonly record struct GroupAnswer<T>(T? Answer, string? Problem)
     where T : class;
 
-/// <summary>Sends a command to a group over its members' client ports, and follows redirections.</summary>
+/// <summary>Sends a command to a Raft group through the client ports of its nodes, following MOVED redirections.</summary>
 internal sealed class GroupRequest<T>(Credentials credentials, string[] command, Func<RespValue, T?> read)
     where T : class
 {
-    /// <summary>The pause between attempts, in which an election can end.</summary>
+    /// <summary>The delay between attempts, which gives an election time to complete.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The wait for one member. It is at most half the request's limit, so that the final error has a reason.</summary>
+    /// <summary>
+    /// The timeout for a reply from one node. It is capped at half the overall timeout, so that at least one attempt fails with a specific
+    /// error.
+    /// </summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A longer chain of redirections is a circle.</summary>
+    /// <summary>The maximum number of consecutive redirections. A longer chain is assumed to be a loop.</summary>
     private const int MaxRedirections = 16;
 
     /// <summary>
-    /// The time to connect. It begins short, since a redirection may name an address that a member has just left, and doubles with each
-    /// failure, for slow networks.
+    /// Gets the connection timeout. It starts short, because a redirection can point to a node's old address, and it doubles after each
+    /// failure to allow for slow networks.
     /// </summary>
     public TimeSpan ConnectTimeout { get; private set; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Whether a group without a password refuses a server that has one. HELLO accepts any password then; AUTH does not.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the request fails if this server has a password and the Raft group doesn't. The check uses AUTH,
+    /// because HELLO accepts any password in that case.
+    /// </summary>
     public bool RequiresSamePassword { get; init; }
 
-    /// <summary>The certificates of the connections; null for clear text.</summary>
+    /// <summary>Gets the TLS configuration for connections, or null to use plaintext.</summary>
     public TlsContext? Tls { get; init; }
 
-    /// <summary>Tries the addresses in turn until one answers, all refuse for good, or the time is over.</summary>
+    /// <summary>Tries each address in turn until one succeeds, all of them return permanent errors, or the timeout expires.</summary>
     public async Task<GroupAnswer<T>> AskAsync(
         IReadOnlyList<HostAndPort> addresses, TimeSpan limit, Action<string, string> failed, CancellationToken cancellation)
     {
@@ -61,7 +67,7 @@ internal sealed class GroupRequest<T>(Credentials credentials, string[] command,
         string? last = null;
         try
         {
-            // One of several addresses may be that of another server.
+            // Give up only when every address returns a permanent error, because a single address may belong to an unrelated server.
             for (int i = 0, refusals = 0; refusals < addresses.Count; i++)
             {
                 var address = addresses[i % addresses.Count];
@@ -89,7 +95,7 @@ internal sealed class GroupRequest<T>(Credentials credentials, string[] command,
         }
         catch (OperationCanceledException)
         {
-            // The last problem is the outcome.
+            // The request timed out or was canceled. Return the last error.
         }
 
         return new(null, last);
@@ -152,7 +158,7 @@ internal sealed class GroupRequest<T>(Credentials credentials, string[] command,
         }
     }
 
-    /// <summary>Returns the address to which an error redirects its reader: <c>MOVED slot host:port</c>.</summary>
+    /// <summary>Parses the target address from a <c>MOVED slot host:port</c> error. Returns null for any other error.</summary>
     private static HostAndPort? ElsewhereOf(string error) =>
         error.Split(' ') is ["MOVED", _, var address] ? HostAndPort.Parse(address) : null;
 }

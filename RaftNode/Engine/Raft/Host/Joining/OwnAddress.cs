@@ -5,18 +5,20 @@ using RaftNode.Telemetry.Logging;
 namespace RaftNode.Raft.Host.Joining;
 
 /// <summary>
-/// Keeps this member's address in the log up to date. RAFT.CLUSTER CREATE may have named another address than the settings do, so only a
-/// change of the settings is announced.
+/// Keeps this node's addresses in the Raft membership up to date. An address is announced only when the settings change, because
+/// RAFT.CLUSTER CREATE may have specified a different address than the settings do.
 /// </summary>
 internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundWork requests, GroupContext context)
 {
-    /// <summary>The interval between checks: a member that has moved is missed for about as long as an election takes.</summary>
+    /// <summary>
+    /// The interval between address checks. A node whose address has changed is unreachable for about as long as an election takes.
+    /// </summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time for which one leader is tried. Another member may lead by then.</summary>
+    /// <summary>The timeout for announcing the address to one leader. After this time, a different node may be the leader.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The endpoints of the settings at the last announcement; null if none is recorded.</summary>
+    /// <summary>The configured endpoints at the time of the last announcement, or null if no announcement is recorded.</summary>
     private string? _announced;
     private bool _isRead;
     private TimeSpan _nextAt;
@@ -24,7 +26,7 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundWork reques
     private bool _isAnnouncing;
     private string? _loggedProblem;
 
-    /// <summary>Records that the present settings need no announcement.</summary>
+    /// <summary>Records on disk that the currently configured endpoints don't need to be announced.</summary>
     public void NoteAnnounced()
     {
         (_announced, _isRead) = (lifecycle.Endpoints.Text, true);
@@ -34,12 +36,15 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundWork reques
         }
         catch (IOException problem)
         {
-            // The next start announces the address once more, which does no harm.
+            // The only consequence is that the address is announced again after a restart, which is harmless.
             context.Logger.AddressNotNoted(problem.Message);
         }
     }
 
-    /// <summary>If this machine has a new address, looks there too for the members that shared the old one.</summary>
+    /// <summary>
+    /// Adds this node's new host as an alternate address for the nodes that shared its previous host. Does nothing if the host hasn't
+    /// changed.
+    /// </summary>
     public void SeekNeighbours(GroupNode node)
     {
         var host = lifecycle.Endpoints.Peer.Host;
@@ -52,7 +57,10 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundWork reques
         }
     }
 
-    /// <summary>Checks the address at intervals, and after each election: followers redirect to the leader's address in the log.</summary>
+    /// <summary>
+    /// Checks whether this node's address needs to be announced. The check runs periodically and after each election, because followers
+    /// redirect clients to the leader's recorded address.
+    /// </summary>
     public void Step(GroupNode node)
     {
         var (core, now) = (node.Core, context.Now);
@@ -91,7 +99,9 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundWork reques
         }
     }
 
-    /// <summary>Sends this member's endpoints to client addresses in turn, until a member of its group has taken them.</summary>
+    /// <summary>
+    /// Sends this node's endpoints to each of the specified client addresses in turn, until a node in its Raft group accepts them.
+    /// </summary>
     public void Announce(IReadOnlyList<HostAndPort> addresses, MemberEndpoints own, TimeSpan limit, Action<GroupAnswer<string>> done)
     {
         _isAnnouncing = true;

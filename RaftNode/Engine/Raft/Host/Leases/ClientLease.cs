@@ -1,12 +1,12 @@
 namespace RaftNode.Raft.Host.Leases;
 
-/// <summary>The leader's record of one near cache.</summary>
+/// <summary>Tracks the lease and the invalidations of one near cache on the leader.</summary>
 internal sealed class ClientLease(LeasePenalty penalty)
 {
-    /// <summary>Slow acknowledgements count as a missed lease once they add up to this many times the slow threshold.</summary>
+    /// <summary>The total delay of slow acknowledgments that counts as one missed lease, as a multiple of the slow threshold.</summary>
     private const int SlowDelaysPerMiss = 4;
 
-    /// <summary>The share of time that a cache may spend on slow acknowledgements without a penalty.</summary>
+    /// <summary>The fraction of time that a near cache can spend on slow acknowledgments without being penalized.</summary>
     private const double ForgivenShare = 0.1;
 
     private TimeSpan? _waitingSince;
@@ -15,13 +15,16 @@ internal sealed class ClientLease(LeasePenalty penalty)
 
     public LeasePenalty Penalty => penalty;
 
-    /// <summary>The time from which the client certainly reads nothing from its cache, by the leader's clock.</summary>
+    /// <summary>
+    /// Gets or sets the time when the lease expires, by the leader's clock. The client is guaranteed not to read from its near cache after
+    /// this time.
+    /// </summary>
     public TimeSpan End { get; set; }
 
-    /// <summary>The number of invalidations that the client was sent.</summary>
+    /// <summary>Gets the number of invalidations sent to the client.</summary>
     public long Sent { get; private set; }
 
-    /// <summary>The number of invalidations that the client has applied.</summary>
+    /// <summary>Gets the number of invalidations that the client has acknowledged.</summary>
     public long Acknowledged { get; private set; }
 
     public void NoteSent(TimeSpan now)
@@ -31,9 +34,9 @@ internal sealed class ClientLease(LeasePenalty penalty)
     }
 
     /// <summary>Records that the client has applied the first <paramref name="count"/> invalidations.</summary>
-    /// <param name="count">The number of invalidations.</param>
+    /// <param name="count">The total number of invalidations applied.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="slow">The delay above which an acknowledgement counts as slow.</param>
+    /// <param name="slow">The delay above which an acknowledgment counts as slow.</param>
     public void Acknowledge(long count, TimeSpan now, TimeSpan slow)
     {
         if (count <= Acknowledged)
@@ -57,7 +60,7 @@ internal sealed class ClientLease(LeasePenalty penalty)
         }
     }
 
-    /// <summary>Records that the group had to wait too long for this cache.</summary>
+    /// <summary>Records that this near cache delayed writes for too long.</summary>
     public void NoteMiss(TimeSpan now)
     {
         (_waitingSince, _slowTime) = (null, TimeSpan.Zero);

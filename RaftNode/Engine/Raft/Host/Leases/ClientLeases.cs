@@ -3,26 +3,31 @@ using RaftNode.Raft.Core;
 namespace RaftNode.Raft.Host.Leases;
 
 /// <summary>
-/// The leases of near caches in one term. A change is not committed until each cache of its keys has acknowledged the invalidation, or its
-/// lease has ended. Replies, messages, followers and snapshots all wait for the commit, so none of them reveals the change earlier.
+/// Manages the near cache leases for one leader term. A change isn't committed until every near cache that holds an affected key has
+/// acknowledged the invalidation or its lease has expired.
 /// </summary>
+/// <remarks>
+/// Replies, pub/sub messages, followers and snapshots all wait for the commit, so none of them can expose the change earlier.
+/// </remarks>
 internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStatistics statistics)
 {
-    /// <summary>The awaited invalidations, oldest first. None stays for longer than a lease.</summary>
+    /// <summary>The pending invalidations, oldest first. An invalidation stays in the queue for at most one lease duration.</summary>
     private readonly Queue<Wait> _waits = new();
     private TimeSpan _countedUntil;
 
-    /// <summary>The number of invalidations that were sent to caches with a lease.</summary>
+    /// <summary>Gets the total number of invalidations sent to near caches that held a lease.</summary>
     public long Awaited { get; private set; }
 
-    /// <summary>The number of those, from the first on, whose wait is over.</summary>
+    /// <summary>Gets the number of invalidations that have completed, in order, by being acknowledged or by timing out.</summary>
     public long Settled => Awaited - _waits.Count;
 
-    /// <summary>The latest time at which <see cref="Settle"/> is to be called; null while nothing waits.</summary>
+    /// <summary>Gets the time by which <see cref="Settle"/> must be called, or null if no invalidation is pending.</summary>
     public TimeSpan? Deadline => _waits.TryPeek(out var first) ? first.Lease.End : null;
 
-    /// <summary>Renews a lease.</summary>
-    /// <returns>The time for which the client may read its cache, from when it sent the request; zero if it gets no lease.</returns>
+    /// <summary>Renews a near cache lease.</summary>
+    /// <returns>
+    /// How long the client can read from its cache, measured from when it sent the request, or zero if no lease is granted.
+    /// </returns>
     public TimeSpan Renew(ClientLease lease, TimeSpan longest, TimeSpan now)
     {
         var isSuspended = lease.Penalty.IsSuspended(now);
@@ -32,7 +37,7 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
         return rules.ShareOfClient(promise);
     }
 
-    /// <summary>Counts an invalidation, before its change is proposed.</summary>
+    /// <summary>Records that an invalidation was sent. This method must be called before the corresponding change is proposed.</summary>
     public void NoteInvalidation(ClientLease lease, TimeSpan now)
     {
         lease.NoteSent(now);
@@ -52,7 +57,10 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
         statistics.Waits++;
     }
 
-    /// <summary>Ends the waits that are over, and lets the core commit the entries before the next one.</summary>
+    /// <summary>
+    /// Removes the invalidations that were acknowledged or have timed out, and allows the entries before the next pending invalidation to
+    /// be committed.
+    /// </summary>
     public void Settle(TimeSpan now)
     {
         if (_waits.Count == 0)
@@ -66,7 +74,7 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
         {
             _waits.Dequeue();
 
-            // A lease counts once, at the first invalidation that it has missed.
+            // Count a timeout only once per lease, at the first unacknowledged invalidation.
             if (wait.Number == wait.Lease.Acknowledged + 1)
             {
                 statistics.Timeouts++;
@@ -77,6 +85,6 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
         core.LimitCommit(_waits.TryPeek(out var next) ? next.LastIndex : long.MaxValue);
     }
 
-    /// <summary>An invalidation, by its number among those of its cache, and the last entry that was proposed before it.</summary>
+    /// <summary>A pending invalidation, with its per-cache sequence number and the index of the last entry proposed before it.</summary>
     private readonly record struct Wait(ClientLease Lease, long Number, long LastIndex);
 }

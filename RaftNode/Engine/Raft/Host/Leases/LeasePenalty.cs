@@ -1,11 +1,16 @@
 namespace RaftNode.Raft.Host.Leases;
 
-/// <summary>Suspends the leases of a cache that keeps delaying writes. The first miss is free; further ones double the pause.</summary>
-/// <param name="firstPause">The pause after the second miss.</param>
-/// <param name="user">The allowance of the cache's user, which a client can't reset by reconnecting.</param>
+/// <summary>
+/// Suspends leases for a near cache that repeatedly delays writes. The first missed lease isn't penalized, and each further miss doubles
+/// the suspension.
+/// </summary>
+/// <param name="firstPause">The length of the suspension after the second miss.</param>
+/// <param name="user">The miss allowance of the cache's ACL user, which a client can't reset by reconnecting.</param>
 internal sealed class LeasePenalty(TimeSpan firstPause, MissAllowance user)
 {
-    /// <summary>The longest pause, as a multiple of the first. A cache that goes this long without a miss starts over.</summary>
+    /// <summary>
+    /// The longest suspension, as a multiple of the first. The penalty resets after a cache goes this long without a miss.
+    /// </summary>
     private const int MaxFactor = 16;
 
     private TimeSpan? _pausedUntil;

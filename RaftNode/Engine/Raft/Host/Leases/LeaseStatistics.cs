@@ -1,17 +1,22 @@
 namespace RaftNode.Raft.Host.Leases;
 
-/// <summary>The waits that near caches have caused, in all terms of a member.</summary>
+/// <summary>Holds statistics on the delays caused by near caches, accumulated over all terms of a node.</summary>
 internal sealed class LeaseStatistics
 {
-    /// <summary>The number of invalidations that the group had to wait for.</summary>
+    /// <summary>Gets or sets the number of invalidations that the leader had to wait for.</summary>
     public long Waits { get; set; }
 
-    /// <summary>The time in which any of them was open. The members replicate meanwhile, so clients notice less.</summary>
+    /// <summary>
+    /// Gets or sets the total time during which at least one invalidation was pending. Replication continues during that time, so the added
+    /// client latency is lower.
+    /// </summary>
     public TimeSpan WaitTime { get; set; }
 
-    /// <summary>The number of leases that were waited for to their end.</summary>
+    /// <summary>Gets or sets the number of times that a lease expired before the near cache acknowledged an invalidation.</summary>
     public long Timeouts { get; set; }
 
-    /// <summary>The number of lease requests that were refused because the cache or its user had delayed writes.</summary>
+    /// <summary>
+    /// Gets or sets the number of lease requests that were rejected because the near cache or its user had delayed writes.
+    /// </summary>
     public long Refusals { get; set; }
 }

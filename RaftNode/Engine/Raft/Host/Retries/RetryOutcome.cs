@@ -1,21 +1,21 @@
 namespace RaftNode.Raft.Host.Retries;
 
-/// <summary>The known outcome of a numbered request.</summary>
+/// <summary>Specifies the result of looking up a request's sequence number in the deduplication table.</summary>
 internal enum RetryOutcome
 {
-    /// <summary>The request hasn't run, and may run now.</summary>
+    /// <summary>The request hasn't been executed and can run now.</summary>
     New,
 
-    /// <summary>The request has run, and its reply is recorded.</summary>
+    /// <summary>The request was already executed, and its reply is stored.</summary>
     Executed,
 
     /// <summary>The client has already acknowledged the reply.</summary>
     Acknowledged,
 
-    /// <summary>The request may have run, but its session was evicted.</summary>
+    /// <summary>The request may have been executed, but its session was evicted.</summary>
     Evicted,
 
-    /// <summary>The session has too many bytes of unacknowledged replies.</summary>
+    /// <summary>The session has exceeded the size limit for unacknowledged replies.</summary>
     TooManyBytes,
 
     /// <summary>The user has opened too many sessions within the retry window.</summary>

@@ -1,38 +1,41 @@
 namespace RaftNode.Raft.Host.Retries;
 
-/// <summary>A client that numbers its requests.</summary>
+/// <summary>Holds the deduplication state of one client, which assigns sequence numbers to its requests.</summary>
 internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 0)
 {
-    /// <summary>The memory that a reply takes beside its own bytes, in bytes: so that many short replies count too.</summary>
+    /// <summary>
+    /// The estimated memory overhead of each stored reply, in bytes. Including it ensures that many small replies also count toward the
+    /// limit.
+    /// </summary>
     private const int OverheadBytes = 100;
 
-    /// <summary>The memory of a session without replies.</summary>
+    /// <summary>The estimated size of a session that has no stored replies, in bytes.</summary>
     private const int SessionBytes = 250;
 
     private readonly SortedDictionary<long, byte[]> _replies = [];
 
     public ulong Id => id;
 
-    /// <summary>The number up to which the client has acknowledged its replies.</summary>
+    /// <summary>Gets the sequence number up to which the client has acknowledged its replies.</summary>
     public long Acknowledged { get; private set; } = acknowledged;
 
-    /// <summary>The time of the last request, in milliseconds of the log's time.</summary>
+    /// <summary>Gets the log timestamp of the last request, in milliseconds.</summary>
     public long Time { get; private set; } = time;
 
-    /// <summary>The replies that are not acknowledged, by the numbers of their requests.</summary>
+    /// <summary>Gets the unacknowledged replies, keyed by request sequence number.</summary>
     public IReadOnlyDictionary<long, byte[]> Replies => _replies;
 
-    /// <summary>The highest sequence number that has run.</summary>
+    /// <summary>Gets the highest sequence number that has been executed.</summary>
     public long LastSequence { get; private set; } = acknowledged;
 
-    /// <summary>The approximate memory of the session and its replies.</summary>
+    /// <summary>Gets the approximate memory usage of the session and its replies, in bytes.</summary>
     public long Bytes { get; private set; } = SessionBytes;
 
-    /// <summary>Returns the memory of the replies to requests above a number, in bytes.</summary>
+    /// <summary>Returns the approximate size of the replies with a sequence number greater than the specified one, in bytes.</summary>
     public long BytesAbove(long sequence) =>
         _replies.Where(reply => reply.Key > sequence).Sum(reply => (long)reply.Value.Length + OverheadBytes);
 
-    /// <summary>Keeps a reply, and drops the acknowledged ones.</summary>
+    /// <summary>Stores a reply and removes the replies that the client has acknowledged.</summary>
     public void Record(long sequence, long acknowledged, long time, byte[] reply)
     {
         Time = time;

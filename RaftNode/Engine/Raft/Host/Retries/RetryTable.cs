@@ -1,21 +1,23 @@
 namespace RaftNode.Raft.Host.Retries;
 
 /// <summary>
-/// The replies to numbered requests, kept until clients acknowledge them. A client can resend a request whose outcome it doesn't know,
-/// and the request still takes effect only once (Raft thesis 6.3).
+/// Deduplicates client requests by storing their replies until the client acknowledges them. A client can resend a request whose outcome is
+/// unknown, and the request still takes effect only once (Raft dissertation, section 6.3).
 /// </summary>
 /// <remarks>
-/// The table is replicated through the log. Writes that changed nothing are recorded too, because a delayed copy may find something to
-/// change. Nodes with different memory limits may evict different sessions, which is safe because eviction leaves a tombstone.
+/// The table is replicated through the log. Writes that changed nothing are also recorded, because a delayed duplicate could change
+/// something later. Nodes with different memory limits can evict different sessions, which is safe because eviction leaves a tombstone.
 /// </remarks>
-/// <param name="limits">The limits per user.</param>
-/// <param name="maxBytes">Returns the current limit on the memory of all users' sessions.</param>
+/// <param name="limits">The per-user limits.</param>
+/// <param name="maxBytes">A function that returns the current memory limit for the sessions of all users.</param>
 internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
 {
-    /// <summary>The owner of sessions that were recorded while the group had nodes older than protocol version 4.</summary>
+    /// <summary>
+    /// The placeholder user name for sessions that were recorded while the Raft group had nodes older than protocol version 4.
+    /// </summary>
     public const string AnyUser = "";
 
-    /// <summary>The interval for expiring the sessions of users that no longer write, in milliseconds.</summary>
+    /// <summary>The interval between sweeps that expire the sessions of inactive users, in milliseconds.</summary>
     private const long SweepInterval = 60_000;
 
     private readonly Dictionary<string, UserRetries> _users = new(StringComparer.Ordinal);
@@ -23,10 +25,10 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
 
     public IReadOnlyDictionary<string, UserRetries> Users => _users;
 
-    /// <summary>The approximate memory of all sessions.</summary>
+    /// <summary>Gets the approximate memory usage of all sessions, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Looks up a request, and returns its reply if it has run.</summary>
+    /// <summary>Looks up a request, and returns its stored reply if it was already executed.</summary>
     public RetryOutcome Find(string user, ulong session, long sequence, long acknowledged, long time, out byte[]? reply)
     {
         if (user != AnyUser && _users.TryGetValue(AnyUser, out var shared)
@@ -40,7 +42,7 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
         return _users.GetValueOrDefault(user)?.Find(session, sequence, acknowledged, time, out reply) ?? RetryOutcome.New;
     }
 
-    /// <summary>Records a RESP reply, and drops the session's acknowledged replies.</summary>
+    /// <summary>Stores a RESP reply and removes the session's acknowledged replies.</summary>
     public void Record(string user, ulong session, long sequence, long acknowledged, long time, byte[] reply)
     {
         var writer = Of(user);
@@ -52,7 +54,7 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
             Sweep(time);
         }
 
-        // Evict from the user that uses the most memory, so one user can't evict the others. Never evict the current session.
+        // Evict from the user with the highest memory usage, so that one user can't push out the others. Never evict the current session.
         while (Bytes > maxBytes() && _users.Values.MaxBy(static one => one.Bytes) is { } largest
             && (largest != writer || writer.Sessions.Count > 1))
         {
@@ -62,14 +64,14 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
         }
     }
 
-    /// <summary>Adds a session from a snapshot, as its user's most recently used one.</summary>
+    /// <summary>Restores a session from a snapshot as its user's most recently used session.</summary>
     public void Restore(string user, RetrySession session)
     {
         Of(user).Restore(session);
         Bytes += session.Bytes;
     }
 
-    /// <summary>Adds a tombstone from a snapshot.</summary>
+    /// <summary>Restores a tombstone from a snapshot.</summary>
     public void Restore(string user, ulong session, Tombstone tombstone) => Of(user).AddTombstone(session, tombstone);
 
     public void Clear()

@@ -1,10 +1,11 @@
 namespace RaftNode.Raft.Host.Retries;
 
-/// <summary>Converts a <see cref="RetryTable"/> to and from two Base64 fields of a snapshot.</summary>
+/// <summary>Serializes a <see cref="RetryTable"/> to and from two Base64 fields in a snapshot.</summary>
 /// <remarks>
-/// Every release reads the shared field: <c>version (1), sessions</c> of <see cref="RetryTable.AnyUser"/>. Older releases ignore the users
-/// field: <c>version (1), users (4), then each: name, sessions, tombstones (4), then each: id, sequence, time (8 each)</c>. Sessions are
-/// <c>count (4), then each: id, acknowledged, time (8 each), replies (4), then each: sequence (8), length (4), bytes</c>.
+/// All releases read the shared field, which holds the sessions of <see cref="RetryTable.AnyUser"/>: <c>version (1), sessions</c>. Older
+/// releases ignore the users field: <c>version (1), users (4), then each: name, sessions, tombstones (4), then each: id, sequence, time (8
+/// each)</c>. Sessions are encoded as <c>count (4), then each: id, acknowledged, time (8 each), replies (4), then each: sequence (8),
+/// length (4), bytes</c>.
 /// </remarks>
 internal static class RetryTableCodec
 {
@@ -30,8 +31,10 @@ internal static class RetryTableCodec
         }
     });
 
-    /// <summary>Fills an empty table. <paramref name="users"/> is null for a snapshot of an older release.</summary>
-    /// <exception cref="FormatException">A field is damaged or has an unknown version.</exception>
+    /// <summary>
+    /// Populates an empty table from the snapshot fields. <paramref name="users"/> is null if an older release wrote the snapshot.
+    /// </summary>
+    /// <exception cref="FormatException">A field is corrupt or has an unknown version.</exception>
     public static void Decode(string shared, string? users, RetryTable table)
     {
         Decode(shared, reader => ReadSessions(reader, RetryTable.AnyUser, table));

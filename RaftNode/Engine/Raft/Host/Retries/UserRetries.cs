@@ -1,24 +1,28 @@
 namespace RaftNode.Raft.Host.Retries;
 
-/// <summary>The record of an evicted session: its highest sequence number and the time of its last write.</summary>
+/// <summary>Records the highest sequence number and the last write time of an evicted session.</summary>
 internal readonly record struct Tombstone(long Sequence, long Time);
 
-/// <summary>The retry sessions of one user. An evicted session leaves a tombstone, so that a late retry can't run twice.</summary>
+/// <summary>
+/// Holds the deduplication sessions of one ACL user. An evicted session leaves a tombstone, so that a late retry isn't executed twice.
+/// </summary>
 internal sealed class UserRetries(RetryLimits limits)
 {
     private readonly Dictionary<ulong, LinkedListNode<RetrySession>> _sessions = [];
     private readonly LinkedList<RetrySession> _byUse = new();
     private readonly Dictionary<ulong, Tombstone> _tombstones = [];
 
-    /// <summary>One item per tombstone, oldest first. An item's time is outdated if its session was evicted again since.</summary>
+    /// <summary>
+    /// The session IDs of the tombstones, oldest first. An item's priority is stale if its session was evicted again later.
+    /// </summary>
     private readonly PriorityQueue<ulong, long> _tombstonesByAge = new();
 
-    /// <summary>The sessions, least recently used first.</summary>
+    /// <summary>Gets the sessions, least recently used first.</summary>
     public IReadOnlyCollection<RetrySession> Sessions => _byUse;
 
     public IReadOnlyDictionary<ulong, Tombstone> Tombstones => _tombstones;
 
-    /// <summary>The approximate memory of <see cref="Sessions"/>.</summary>
+    /// <summary>Gets the approximate memory usage of <see cref="Sessions"/>, in bytes.</summary>
     public long Bytes { get; private set; }
 
     public RetryOutcome Find(ulong id, long sequence, long acknowledged, long time, out byte[]? reply)
@@ -56,7 +60,7 @@ internal sealed class UserRetries(RetryLimits limits)
         Expire(time);
     }
 
-    /// <summary>Adds a session from a snapshot, as the most recently used one.</summary>
+    /// <summary>Restores a session from a snapshot as the most recently used session.</summary>
     public void Restore(RetrySession session)
     {
         _sessions.Add(session.Id, _byUse.AddLast(session));
@@ -108,7 +112,9 @@ internal sealed class UserRetries(RetryLimits limits)
         }
     }
 
-    /// <summary>Whether one more session can be remembered without dropping a tombstone within the retry window.</summary>
+    /// <summary>
+    /// Determines whether another session can be added without discarding a tombstone that is still within the retry window.
+    /// </summary>
     private bool HasRoom(long time) =>
         _tombstones.Count < limits.TombstonesPerUser
         || (_tombstonesByAge.TryPeek(out _, out var usedAt) && usedAt + RetryLimits.RetryWindow < time);

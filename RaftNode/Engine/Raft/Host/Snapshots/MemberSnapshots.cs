@@ -8,14 +8,17 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Raft.Host.Snapshots;
 
-/// <summary>Takes snapshots when the log gets long, sends them to members that lag, and installs those of the leader.</summary>
+/// <summary>
+/// Manages a node's Raft snapshots. It takes a snapshot when the log grows too large, sends snapshots to lagging followers, and installs
+/// snapshots received from the leader.
+/// </summary>
 internal sealed class MemberSnapshots(
     RaftMember core, Execution execution, IGroupLog log, SnapshotStore store, BackgroundWork background, GroupContext context) : IDisposable
 {
-    /// <summary>The error of RAFT.SNAPSHOT while the disk fails.</summary>
+    /// <summary>The error reply to RAFT.SNAPSHOT while the disk can't be written to.</summary>
     public const string Away = "ERR no snapshot can be taken: the disk of this member takes nothing";
 
-    /// <summary>The pause after a failed snapshot. A full disk is no emptier at once.</summary>
+    /// <summary>The delay before retrying a failed snapshot. An immediate retry would fail again if the disk is full.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly SnapshotParts _parts = new(store, background);
@@ -27,11 +30,12 @@ internal sealed class MemberSnapshots(
     private TimeSpan _triesAt;
     private long _lastBytes;
 
-    /// <summary>The position of a snapshot that could not be sent, because its file is damaged or unreadable.</summary>
+    /// <summary>The position of a snapshot that couldn't be sent because its file is corrupt or unreadable.</summary>
     private LogPosition? _damaged;
 
     /// <summary>
-    /// Whether the log has to grow before a damaged snapshot is replaced. A follower would mix the parts of two files of one position.
+    /// Gets a value indicating whether a new entry must be appended before a corrupt snapshot can be replaced. Otherwise, a follower could
+    /// mix chunks from two different files that have the same log position.
     /// </summary>
     public bool NeedsNewEntry => _damaged == execution.Position;
 
@@ -39,17 +43,17 @@ internal sealed class MemberSnapshots(
 
     public bool IsTaking => _taking is not null;
 
-    /// <summary>Whether the running snapshot waits for its entries to be committed.</summary>
+    /// <summary>Gets a value indicating whether the snapshot in progress is waiting for its entries to be committed.</summary>
     public bool IsUndecided => _taking is { IsApproved: false };
 
     public long Taken { get; private set; }
 
     public long Received { get; private set; }
 
-    /// <summary>Requests a snapshot. The callback gets null or the error.</summary>
+    /// <summary>Requests a snapshot. The callback receives an error reply, or null on success.</summary>
     public void Request(Action<string?> done) => _waiting += done;
 
-    /// <summary>Reads the parts that the core wants to send, and stores those that it has received.</summary>
+    /// <summary>Handles the snapshot effects of the Raft core by reading the chunks to send and storing the chunks received.</summary>
     public void CarryOut(RaftEffects effects)
     {
         foreach (var wanted in effects.SnapshotPartsWanted)
@@ -70,7 +74,9 @@ internal sealed class MemberSnapshots(
 
     public bool IsDue(TimeSpan now) => now >= _triesAt && !execution.IsWithinChunks && IsWanted;
 
-    /// <summary>Whether a snapshot is about to begin, so that no long request should.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a snapshot is about to start. Replication of a large request shouldn't begin while this is true.
+    /// </summary>
     public bool IsAwaited { get; private set; }
 
     public void Step(TimeSpan now)
@@ -89,7 +95,9 @@ internal sealed class MemberSnapshots(
         IsAwaited = !IsTaking && now >= _triesAt && IsWanted;
     }
 
-    /// <summary>Falls back to the earlier data after a snapshot has failed to load.</summary>
+    /// <summary>
+    /// Handles a failed snapshot load by falling back to the previous snapshot. Throws if there is nothing to fall back to.
+    /// </summary>
     public void LoadFailed(Exception problem)
     {
         var position = _installing ?? core.Snapshot.Position;
@@ -107,7 +115,7 @@ internal sealed class MemberSnapshots(
         execution.Rebuild();
     }
 
-    /// <summary>Cancels the running snapshot, since the data is about to be replaced.</summary>
+    /// <summary>Cancels the snapshot in progress because the data is about to be replaced.</summary>
     public void GiveUp() => context.Data.StopSnapshot();
 
     public void Dispose()
@@ -122,7 +130,7 @@ internal sealed class MemberSnapshots(
 
     private void Send(SnapshotPartWanted wanted, SnapshotPart? read)
     {
-        // A damaged snapshot is not sent again while its replacement is being written.
+        // Don't resend a corrupt snapshot while its replacement is being written.
         if (read is { } part && !(IsTaking && part.Position == _damaged))
         {
             core.SendSnapshotPart(part);
@@ -209,7 +217,7 @@ internal sealed class MemberSnapshots(
         waiting?.Invoke(problem);
     }
 
-    /// <summary>Shortens the log up to the previous snapshot, so that damage to the latest loses nothing.</summary>
+    /// <summary>Compacts the log only up to the previous snapshot, so that no data is lost if the latest snapshot is corrupt.</summary>
     private void Compact()
     {
         _parts.CloseAllBut(core.Snapshot.Position);

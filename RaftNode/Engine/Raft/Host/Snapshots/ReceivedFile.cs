@@ -3,12 +3,16 @@ using RaftNode.Raft.Wal.Snapshots;
 
 namespace RaftNode.Raft.Host.Snapshots;
 
-/// <summary>Stores the snapshot that arrives from the leader. The core hands out no other one until the outcome is reported.</summary>
+/// <summary>
+/// Writes a snapshot received from the leader to disk. The Raft core doesn't deliver another snapshot until the result has been reported.
+/// </summary>
 internal sealed class ReceivedFile(SnapshotStore store, BackgroundWork background) : IDisposable
 {
     private SnapshotDraft? _draft;
 
-    /// <summary>Takes a part. The callback gets the failure, or null once the whole snapshot is on the disk.</summary>
+    /// <summary>
+    /// Writes a chunk. The callback receives the exception if a write fails, or null once the entire snapshot is on disk.
+    /// </summary>
     public void Take(SnapshotPartReceived part, Action<IOException?> ended)
     {
         try
@@ -19,7 +23,7 @@ internal sealed class ReceivedFile(SnapshotStore store, BackgroundWork backgroun
                 _draft = store.Begin(part.Content, isReceived: true);
             }
 
-            // Parts that follow a failure have no draft.
+            // After a failure there is no temporary file, so the remaining chunks are ignored.
             _draft?.Stream.Write(part.Data.Span);
         }
         catch (IOException problem)
@@ -35,7 +39,7 @@ internal sealed class ReceivedFile(SnapshotStore store, BackgroundWork backgroun
         }
     }
 
-    /// <summary>Drops an incomplete snapshot.</summary>
+    /// <summary>Discards the partially received snapshot, if any.</summary>
     public void Dispose()
     {
         _draft?.Dispose();

@@ -6,8 +6,8 @@ using RaftNode.Raft.Wal.Snapshots;
 namespace RaftNode.Raft.Host.Snapshots;
 
 /// <summary>
-/// The file of a running snapshot. A leader's data is ahead of the commit index, so the writing thread waits until all entries in the
-/// snapshot are committed.
+/// Represents the file of a snapshot in progress. A leader's data can be ahead of the commit index, so the writer thread waits until all
+/// entries in the snapshot are committed before it completes the file.
 /// </summary>
 internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content) : ISnapshotTarget
 {
@@ -20,7 +20,7 @@ internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content)
 
     public Stream Stream => _draft.Value.Stream;
 
-    /// <summary>Reports from the event loop that the snapshot's entries are committed.</summary>
+    /// <summary>Signals that the snapshot's entries have been committed. Called on the event loop.</summary>
     public void Approve() => _approved.Set();
 
     public void Complete() => _draft.Value.Complete();

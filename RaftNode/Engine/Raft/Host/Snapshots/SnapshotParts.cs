@@ -4,18 +4,18 @@ using RaftNode.Raft.Wal.Snapshots;
 
 namespace RaftNode.Raft.Host.Snapshots;
 
-/// <summary>Reads parts of snapshots for other members. A file stays open while it is being sent.</summary>
+/// <summary>Reads snapshot chunks to send to other nodes. A snapshot file stays open while it is being sent.</summary>
 internal sealed class SnapshotParts(SnapshotStore store, BackgroundWork background) : IDisposable
 {
     private readonly Dictionary<LogPosition, Stream> _files = [];
 
-    /// <summary>Reads a part. The callback gets null if the file is gone, unreadable or damaged.</summary>
+    /// <summary>Reads a chunk. The callback receives null if the file is missing, unreadable or corrupt.</summary>
     public void Read(SnapshotPartWanted wanted, Action<SnapshotPart?> done)
     {
         var part = ReadFile(wanted);
         if (part is { } read && read.Offset + read.Data.Length == read.Total)
         {
-            // The receiver replaces its data when the last part arrives, so that part waits for the file's checksum.
+            // Verify the file's checksum before sending the last chunk, because the receiver replaces its data when that chunk arrives.
             background.Begin(() => store.IsIntact(wanted.Position) ? part : null, done);
         }
         else

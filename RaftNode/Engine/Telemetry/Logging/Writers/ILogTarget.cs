@@ -1,9 +1,9 @@
 namespace RaftNode.Telemetry.Logging.Writers;
 
-/// <summary>The target of the lines of the log.</summary>
+/// <summary>Represents a destination for log output.</summary>
 internal interface ILogTarget
 {
-    /// <summary>Writes whole lines.</summary>
-    /// <exception cref="IOException">The target does not accept the lines.</exception>
+    /// <summary>Writes one or more complete lines.</summary>
+    /// <exception cref="IOException">The lines can't be written.</exception>
     void Write(ReadOnlySpan<byte> lines);
 }

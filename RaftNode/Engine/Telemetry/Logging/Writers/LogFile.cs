@@ -1,11 +1,14 @@
 namespace RaftNode.Telemetry.Logging.Writers;
 
 /// <summary>
-/// A log file. It is reopened for each batch of lines, so a moved or removed file is recreated without a signal. A file that gets too long
-/// becomes <c>name.1</c>, the previous one <c>name.2</c>, and the oldest is removed.
+/// Writes log output to a file with size-based rotation. The file is reopened for each batch, so it is recreated without a signal if it was
+/// moved or deleted.
 /// </summary>
-/// <param name="path">The file.</param>
-/// <param name="settings">The settings for the length of a file, and for the number of files that are kept.</param>
+/// <remarks>
+/// On rotation, the current file becomes <c>name.1</c>, the previous <c>name.1</c> becomes <c>name.2</c>, and the oldest file is deleted.
+/// </remarks>
+/// <param name="path">The path of the log file.</param>
+/// <param name="settings">The settings that specify the maximum file size and the number of rotated files to keep.</param>
 internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
 {
     public void Write(ReadOnlySpan<byte> lines)
@@ -20,8 +23,8 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
         }
     }
 
-    /// <summary>Makes the file, where there is none.</summary>
-    /// <exception cref="IOException">The log file cannot be written.</exception>
+    /// <summary>Verifies that the log file is writable, creating it if necessary.</summary>
+    /// <exception cref="IOException">The log file can't be written.</exception>
     public void Check() => Write([]);
 
     private void Append(ReadOnlySpan<byte> lines)
@@ -44,7 +47,7 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
         }
     }
 
-    /// <summary>Other processes may read, move or remove the open file.</summary>
+    /// <summary>Opens the file for appending, while allowing other processes to read, move or delete it.</summary>
     private FileStream Open() => new(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
     private void PutAside()

@@ -6,26 +6,30 @@ using Microsoft.Extensions.Logging;
 namespace RaftNode.Telemetry.Logging.Writers;
 
 /// <summary>
-/// A line of the log: <c>{"time":"2026-01-01T00:00:00.000Z","level":"notice","event":"Loaded","message":"...","data":{"loaded":10}}</c>.
+/// Formats a log entry as one line of JSON, such as
+/// <c>{"time":"2026-01-01T00:00:00.000Z","level":"notice","event":"Loaded","message":"...","data":{"loaded":10}}</c>.
 /// </summary>
 internal static class LogLine
 {
-    /// <summary>The most characters of a text in a line, enough to recognize it. A client's name may be as long as a request.</summary>
+    /// <summary>
+    /// The maximum length of a string in a log entry. Longer strings are truncated, because a value such as a client name can be as long as
+    /// a request.
+    /// </summary>
     private const int MaxTextCharacters = 1024;
 
-    /// <summary>The name of the message template among the values, as the framework has it.</summary>
+    /// <summary>The key under which Microsoft.Extensions.Logging stores the message template in the log state.</summary>
     private const string TemplateName = "{OriginalFormat}";
 
     private static readonly JsonWriterOptions Options =
         new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The line in UTF-8, with its end.</summary>
+    /// <summary>Formats a log entry as UTF-8 JSON, followed by a newline.</summary>
     /// <param name="time">The time of the event.</param>
-    /// <param name="verbosity">The level of the event, which says how much it matters.</param>
-    /// <param name="id">The event.</param>
-    /// <param name="message">The event in words for people.</param>
-    /// <param name="values">The values in the message, by name; null when there are none.</param>
-    /// <param name="problem">The exception that goes with it, or null.</param>
+    /// <param name="verbosity">The log level.</param>
+    /// <param name="id">The event ID.</param>
+    /// <param name="message">The formatted message.</param>
+    /// <param name="values">The named values in the message, or null if there are none.</param>
+    /// <param name="problem">The related exception, or null.</param>
     public static byte[] Format(
         DateTimeOffset time,
         LogVerbosity verbosity,
@@ -110,7 +114,7 @@ internal static class LogLine
         }
     }
 
-    /// <summary>Never cuts a surrogate pair in half, which would give invalid text.</summary>
+    /// <summary>Truncates a string to the maximum length without splitting a surrogate pair.</summary>
     private static string Shortened(string text)
     {
         if (text.Length <= MaxTextCharacters)

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Telemetry.Logging.Writers;
 
-/// <summary>The levels of redis.conf, from all lines to the fewest.</summary>
+/// <summary>Specifies the Redis log levels, from most to least verbose.</summary>
 internal enum LogVerbosity
 {
     Debug,
@@ -10,14 +10,14 @@ internal enum LogVerbosity
     Notice,
     Warning,
 
-    /// <summary>No line is logged.</summary>
+    /// <summary>Logging is disabled.</summary>
     Nothing,
 }
 
-/// <summary>The names of the log levels, and their counterparts among the framework's levels.</summary>
+/// <summary>Maps Redis log levels to their names and converts <see cref="LogLevel"/> values to Redis log levels.</summary>
 internal static class LogVerbosities
 {
-    /// <summary>The words for the levels, as <c>loglevel</c> and the lines have them.</summary>
+    /// <summary>Gets the names of the log levels, as used in the <c>loglevel</c> setting and in log output.</summary>
     public static IReadOnlyList<(string Word, LogVerbosity Value)> Words { get; } =
     [
         ("debug", LogVerbosity.Debug),
@@ -27,7 +27,9 @@ internal static class LogVerbosities
         ("nothing", LogVerbosity.Nothing),
     ];
 
-    /// <summary>The framework has two levels above a warning, which Redis has not.</summary>
+    /// <summary>
+    /// Converts a .NET log level to a Redis log level. Error and Critical map to warning, which is the highest level in Redis.
+    /// </summary>
     public static LogVerbosity Of(LogLevel level) => level switch
     {
         LogLevel.Trace => LogVerbosity.Debug,

@@ -4,20 +4,26 @@ using System.Collections.Concurrent;
 namespace RaftNode.Telemetry.Logging.Writers;
 
 /// <summary>
-/// Queues lines for a writer thread, so a full disk or an unread pipe never blocks the caller. Lines that do not fit are counted, and the
-/// count is logged once there is room.
+/// Queues log lines for a background writer thread, so that a full disk or a blocked pipe never blocks the caller. Lines that don't fit in
+/// the queue are dropped, and the number of dropped lines is logged later.
 /// </summary>
 internal sealed class LogWriter : IDisposable
 {
-    /// <summary>Lines that wait. A line has some hundred bytes and a few thousand at most, so they take little memory even then.</summary>
+    /// <summary>
+    /// The maximum number of queued lines. A line is usually a few hundred bytes and at most a few thousand, so a full queue uses little
+    /// memory.
+    /// </summary>
     private const int MaxWaitingLines = 4096;
 
     /// <summary>
-    /// The least size of a write to the target, in bytes, once so much waits. A call for each line would be slower than they come.
+    /// The target size of a batch, in bytes. Lines are batched because writing them one at a time can't keep up with heavy logging.
     /// </summary>
     private const int BatchBytes = 64 * 1024;
 
-    /// <summary>A target that does not take the last lines does not keep the process from ending.</summary>
+    /// <summary>
+    /// The maximum time to wait for queued lines to be written on shutdown, so that a blocked target doesn't prevent the process from
+    /// exiting.
+    /// </summary>
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
 
     private readonly BlockingCollection<byte[]> _lines = new(MaxWaitingLines);
@@ -28,14 +34,14 @@ internal sealed class LogWriter : IDisposable
     private long _lost;
     private long _lostTold;
 
-    /// <summary>Takes lines from now on, which wait for <see cref="Start"/>.</summary>
-    /// <param name="lineOfLost">Makes the line that reports the number of lost lines.</param>
+    /// <summary>Initializes a writer that queues lines until <see cref="Start"/> is called.</summary>
+    /// <param name="lineOfLost">A function that formats the line that reports the number of dropped lines.</param>
     public LogWriter(Func<long, byte[]> lineOfLost) => _lineOfLost = lineOfLost;
 
-    /// <summary>The number of lines that were lost since the start.</summary>
+    /// <summary>Gets the number of lines dropped since startup.</summary>
     public long LostLines => Interlocked.Read(ref _lost);
 
-    /// <summary>Takes a line; any thread may call it, and it never waits.</summary>
+    /// <summary>Queues a line. This method is thread-safe and never blocks.</summary>
     public void Add(byte[] line)
     {
         if (_lines.IsAddingCompleted || !_lines.TryAdd(line))
@@ -44,14 +50,14 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Begins to write. The lines of before have waited for it.</summary>
+    /// <summary>Starts the writer thread, which first writes any lines that are already queued.</summary>
     public void Start(ILogTarget target)
     {
         _thread = new Thread(() => Run(target)) { IsBackground = true, Name = "log" };
         _thread.UnsafeStart();
     }
 
-    /// <summary>Writes the queued lines, as far as the target accepts them in time.</summary>
+    /// <summary>Flushes the queued lines, waiting for a limited time.</summary>
     public void Dispose()
     {
         _lines.CompleteAdding();
@@ -82,7 +88,7 @@ internal sealed class LogWriter : IDisposable
     }
 
     /// <summary>
-    /// Writes the batch to the target. Lines that it does not take are lost, and counted: it may be back for the next lines.
+    /// Writes the current batch to the target. If the write fails, the lines are counted as dropped, and the next batch is still attempted.
     /// </summary>
     private void Write(ILogTarget target)
     {

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace RaftNode.Telemetry.Logging.Writers;
 
 /// <summary>
-/// The log of the server: a JSON object a line, to a file or the standard output, and to OpenTelemetry where that is wanted too.
+/// The server's logger, which writes one JSON object per line to a file or to standard output. It can also forward entries to another
+/// logger, such as OpenTelemetry.
 /// </summary>
 internal sealed class ServerLogger : ILogger, IDisposable
 {
@@ -18,15 +19,15 @@ internal sealed class ServerLogger : ILogger, IDisposable
         _writer = new LogWriter(LineOfLost);
     }
 
-    /// <summary>The logger that gets the same messages, or null.</summary>
+    /// <summary>Gets or sets an additional logger that receives the same messages, or null.</summary>
     public ILogger? Also { get; set; }
 
-    /// <summary>The number of lines that the target did not accept.</summary>
+    /// <summary>Gets the number of log lines that were dropped.</summary>
     public long LostLines => _writer.LostLines;
 
-    /// <summary>Begins to write, where the settings say.</summary>
-    /// <param name="folder">The base folder for a relative path.</param>
-    /// <exception cref="IOException">The file cannot be written.</exception>
+    /// <summary>Starts writing to the configured log file or to standard output.</summary>
+    /// <param name="folder">The base directory for a relative log file path.</param>
+    /// <exception cref="IOException">The log file can't be written.</exception>
     public void Start(string folder)
     {
         if (_settings.File.Length == 0)
@@ -67,7 +68,7 @@ internal sealed class ServerLogger : ILogger, IDisposable
         Also?.Log(logLevel, eventId, state, exception, formatter);
     }
 
-    /// <summary>Logs an unhandled exception and waits until it is written, since the process is about to end.</summary>
+    /// <summary>Logs an unhandled exception and flushes the log, because the process is about to exit.</summary>
     public void CrashedBy(Exception? problem)
     {
         this.Crashed(problem);

@@ -1,6 +1,6 @@
 namespace RaftNode.Telemetry.Logging.Writers;
 
-/// <summary>Writes lines to the standard output.</summary>
+/// <summary>Writes log lines to standard output.</summary>
 internal sealed class StandardOutput : ILogTarget
 {
     private readonly Stream _stream = Console.OpenStandardOutput();
