@@ -42,7 +42,7 @@ internal sealed class AzureStore : IObjectStore
         {
             _container = Parse(
                 () => new BlobContainerClient(connectionString, container, options),
-                $"{StoreVariables.ConnectionString} is not the connection string of a storage account");
+                $"{StoreVariables.ConnectionString} is not a valid storage account connection string");
             return;
         }
 
@@ -51,7 +51,7 @@ internal sealed class AzureStore : IObjectStore
         {
             var sharedKey = Parse(
                 () => new StorageSharedKeyCredential(variables.Require(Account), key),
-                $"{StoreVariables.AccountKey} is not the key of a storage account");
+                $"{StoreVariables.AccountKey} is not a valid storage account key");
             _container = new BlobContainerClient(url, sharedKey, options);
         }
         else if (variables.Find(StoreVariables.SasToken) is { } signature)
@@ -141,7 +141,7 @@ internal sealed class AzureStore : IObjectStore
         {
             null => throw new IOException($"Set the environment variable {StoreVariables.ConnectionString}, {Account} or {Endpoint}"),
             var account when account.All(char.IsAsciiLetterOrDigit) => $"https://{account}.blob.core.windows.net",
-            _ => throw new IOException($"{Account} must be the name of a storage account. Put a URL in {Endpoint}"),
+            _ => throw new IOException($"{Account} must be a storage account name. To specify a URL, set {Endpoint}"),
         };
         return new Uri($"{service.TrimEnd('/')}/{container}");
     }

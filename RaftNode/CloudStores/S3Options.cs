@@ -27,7 +27,7 @@ internal sealed class S3Options
         _region = variables.Find("AWS_REGION") ?? variables.Find("AWS_DEFAULT_REGION")
             ?? FallbackRegionFactory.GetRegionEndpoint(mayUseInstanceMetadata && _endpoint is null)?.SystemName
             ?? (_endpoint is null ? null : DefaultRegion)
-            ?? throw new IOException("Set the environment variable AWS_REGION, or AWS_ENDPOINT_URL for a compatible store");
+            ?? throw new IOException("Set the environment variable AWS_REGION, or AWS_ENDPOINT_URL for an S3-compatible store");
         ForcePathStyle = variables.FindBoolean("AWS_S3_FORCE_PATH_STYLE");
         SendsCrc = variables.Find("AWS_REQUEST_CHECKSUM_CALCULATION")?.ToUpperInvariant() is "WHEN_SUPPORTED";
         KmsKeyId = variables.Find("AWS_S3_SSE_KMS_KEY_ID");

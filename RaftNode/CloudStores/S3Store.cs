@@ -59,7 +59,7 @@ internal sealed class S3Store : IObjectStore
     /// Uploads an object in a single request with a checksum. Object Lock requires the checksum, and many providers don't support chunked
     /// encoding.
     /// </summary>
-    [SuppressMessage("Security", "CA5351", Justification = "Content-MD5 detects transmission errors, and the protocol defines it.")]
+    [SuppressMessage("Security", "CA5351", Justification = "The S3 protocol uses Content-MD5 to detect transmission errors.")]
     public Task PutAsync(string name, ArraySegment<byte> bytes, CancellationToken token) => SendAsync(client => client.PutObjectAsync(
         new PutObjectRequest
         {
@@ -153,7 +153,7 @@ internal sealed class S3Store : IObjectStore
         {
             { IsTruncated: not true } => null,
             { NextMarker: [_, ..] next } when next != marker => () => ListV1Async(folder, next, token),
-            _ => throw new IOException("The store truncates the listing, but supports neither continuation tokens nor markers"),
+            _ => throw new IOException("The store returned a truncated listing without a continuation token or marker"),
         });
     }
 

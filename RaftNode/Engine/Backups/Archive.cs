@@ -23,13 +23,13 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
     private readonly IObjectStore _store = Open(location, variables, cloudStores);
 
     /// <inheritdoc cref="IObjectStore.AuthenticateAsync"/>
-    public Task AuthenticateAsync() => CallAsync("accessed", CallTimeout, limit => _store.AuthenticateAsync(limit.Token));
+    public Task AuthenticateAsync() => CallAsync("access", CallTimeout, limit => _store.AuthenticateAsync(limit.Token));
 
     /// <summary>
     /// Invokes a callback for each object of a Raft group, or of all groups if <paramref name="group"/> is null. The listing isn't buffered
     /// in memory.
     /// </summary>
-    public Task ListAsync(string? group, Action<StoredObject> found) => CallAsync("listed", CallTimeout, async limit =>
+    public Task ListAsync(string? group, Action<StoredObject> found) => CallAsync("list", CallTimeout, async limit =>
     {
         await foreach (var one in _store.ListAsync(group is null ? location.Prefix : $"{location.Prefix}{group}/", limit.Token))
         {
@@ -40,7 +40,7 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
 
     /// <summary>Appends a checksum to the content and uploads the object.</summary>
     public Task WriteAsync(string name, MemoryStream content) => CallAsync(
-        "written",
+        "write to",
         CallTimeout * Math.Max(1, content.Length / BackupObject.FullBytes),
         limit => _store.PutAsync(location.Prefix + name, ObjectCodec.Seal(name, content), limit.Token));
 
@@ -60,7 +60,7 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
         ObjectCodec.Decode(range, await ReadAsync(range.NameIn(group), buffer));
 
     public Task DeleteAsync(string name) =>
-        CallAsync($"pruned at {name}", CallTimeout, limit => _store.DeleteAsync(location.Prefix + name, limit.Token));
+        CallAsync($"delete {name} from", CallTimeout, limit => _store.DeleteAsync(location.Prefix + name, limit.Token));
 
     public void Dispose() => _store.Dispose();
 
@@ -72,19 +72,19 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
         }
         catch (Exception problem)
         {
-            throw new BackupException($"The backup at {location} cannot be opened: {StoreErrors.Describe(problem, variables)}");
+            throw new BackupException($"Failed to open the backup at {location}: {StoreErrors.Describe(problem, variables)}");
         }
     }
 
     private async Task<long> CopyAsync(string name, Stream content)
     {
         (bool Exists, long? Length) result = default;
-        await CallAsync($"read at {name}", ReadTimeout, async limit =>
+        await CallAsync($"read {name} from", ReadTimeout, async limit =>
         {
             await using var source = await _store.OpenReadAsync(location.Prefix + name, limit.Token);
             result = source is null ? default : (true, await ObjectCodec.OpenAsync(name, source, content, limit.Token));
         });
-        var damage = result.Exists ? "is damaged or was renamed: its checksum does not match" : "is missing";
+        var damage = result.Exists ? "is corrupt or was renamed (checksum mismatch)" : "is missing";
         return result.Length ?? throw new BackupException($"The object {name} {damage}") { IsDamage = true };
     }
 
@@ -101,7 +101,7 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables, 
             var reason = limit.IsCancellationRequested
                 ? $"No response within {timeout.TotalSeconds} s"
                 : StoreErrors.Describe(problem, variables, _store);
-            throw new BackupException($"The backup at {location} cannot be {operation}: {reason}");
+            throw new BackupException($"Failed to {operation} the backup at {location}: {reason}");
         }
     }
 }

@@ -12,7 +12,7 @@ namespace RaftNode.Embedding;
 
 /// <summary>Runs a server once on a dedicated thread inside a host process. This class is thread-safe.</summary>
 /// <remarks>This class replaces Program.cs. Signal handling, console output and telemetry export are left to the host process.</remarks>
-[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and callers may use it after the run.")]
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer and can be used after the server stops.")]
 internal sealed class EmbeddedServer
 {
     /// <summary>

@@ -56,7 +56,7 @@ internal sealed class BackupTerm : IDisposable
     public string? Obstacle => new[] { _log.Job, _snapshots.Job }.FirstOrDefault(job => job.IsPausing)?.Problem ?? _integrity.Obstacle;
 
     public string? Problem => _log.Job.Problem ?? _snapshots.Job.Problem ?? _integrity.Problem
-        ?? (_isLate ? $"The store is slow or unresponsive: the log is over {Tolerance / 1000} s overdue" : null)
+        ?? (_isLate ? $"The store is slow or unresponsive: the log upload is more than {Tolerance / 1000} s overdue" : null)
         ?? _verifier.Job.Problem ?? _retention.Job.Problem;
 
     /// <summary>

@@ -109,7 +109,7 @@ internal sealed class Integrity(CopyContext context)
         }
         else if (previous.Base is { Index: var index } && index > (catalog.Base?.Index ?? 0))
         {
-            Report($"The snapshot of entry {index}, or a piece of it, is missing from the store", index, logIndex: 0);
+            Report($"All or part of the snapshot at index {index} is missing from the store", index, logIndex: 0);
         }
     }
 

@@ -140,8 +140,8 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         if (listing.LastIndex > _core.Last.Index || (listing.LastEntry is { } last && !FitsLog(last)))
         {
             Job.Fail(
-                $"The backup of group {context.Group} has entries that this leader lacks. If the group was restored from disk copies, "
-                + "or an earlier group had the same id, set raft.backup to another location",
+                $"The backup of group {context.Group} has entries that are not in this leader's log. If the group was restored from "
+                + "disk copies or an earlier group had the same ID, set raft.backup to a different location",
                 now);
             return;
         }
@@ -222,7 +222,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     {
         if (_core.Read(first, BackupObject.FullBytes) is not { } read)
         {
-            Job.Fail($"Entry {first} cannot be read from this member's disk. Hand over with RAFT.TRANSFER_LEADER", now);
+            Job.Fail($"Failed to read entry {first} from this node's disk. Run RAFT.TRANSFER_LEADER to choose another leader", now);
             return;
         }
 

@@ -59,7 +59,7 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
                 _isTaking = false;
                 if (problem is not null)
                 {
-                    Job.Fail($"The backup needs a snapshot: {problem}", now);
+                    Job.Fail($"Failed to take a snapshot for the backup: {problem}", now);
                 }
             });
         }
@@ -86,7 +86,7 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
                 else if (position == context.Node.Core.Snapshot.Position)
                 {
                     _damagedIndex = position.Index;
-                    Job.Fail($"This member's snapshot of entry {position.Index} is damaged, so a new one is taken", now);
+                    Job.Fail($"This node's snapshot at index {position.Index} is corrupt. Taking a new snapshot", now);
                 }
             });
         });

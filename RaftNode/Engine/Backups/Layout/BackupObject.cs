@@ -28,7 +28,8 @@ internal abstract record BackupObject
     {
         [_, Version, var file] => ParseFile(file.Split('-')) is { } found && found.FileName == file ? found : null,
         [var group, ['v', >= '0' and <= '9', ..] and not Version and var version, _, ..] when version[1..].All(char.IsAsciiDigit) =>
-            throw new BackupException($"The backup of group {group} has layout {version}, and this server knows {Version}: update it"),
+            throw new BackupException(
+                $"The backup of group {group} uses layout {version}, but this server supports only {Version}. Upgrade the server"),
         _ => null,
     };
 

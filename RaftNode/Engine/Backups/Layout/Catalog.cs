@@ -180,10 +180,10 @@ internal sealed class Catalog
     /// <summary>Describes the restorable time ranges and any missing data.</summary>
     public override string ToString() => string.Join("; ", (IEnumerable<string>)
     [
-        Windows is [_, ..] windows ? $"it covers {string.Join(" and ", windows)}" : "it covers no moment",
+        Windows is [_, ..] windows ? $"it covers {string.Join(" and ", windows)}" : "it has no restorable point in time",
         .. _runs.Zip(_runs.Skip(1), (run, next) => $"entries {run.Last + 1} to {next.First - 1} are missing"),
-        .. _runs.Where(run => !BasesOf(run).Any()).Select(run => $"entries {run.First} to {run.Last} follow no complete snapshot"),
-        .. _pieces.Select(piece => piece.Snapshot).Except(_snapshots).Select(some => $"the snapshot of entry {some.Index} lacks pieces"),
+        .. _runs.Where(run => !BasesOf(run).Any()).Select(run => $"entries {run.First} to {run.Last} have no complete base snapshot"),
+        .. _pieces.Select(piece => piece.Snapshot).Except(_snapshots).Select(some => $"the snapshot at index {some.Index} is incomplete"),
     ]);
 
     private IEnumerable<BackupSnapshot> BasesOf(LogRange run) => _snapshots.Where(snapshot => run.Continues(snapshot.Index));

@@ -82,7 +82,7 @@ internal static class ObjectCodec
 
         return content.IsEmpty && entries.Count == range.Last - range.First + 1
             ? entries
-            : throw new BackupException($"The object of entries {range.First} to {range.Last} is damaged: it does not hold them")
+            : throw new BackupException($"The log object for entries {range.First} to {range.Last} is corrupt and can't be decoded")
             {
                 IsDamage = true,
             };

@@ -28,12 +28,12 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
             }
             catch (BackupException problem) when (i + 1 < snapshots.Count)
             {
-                output.WriteLine($"{problem.Message}. An earlier snapshot leads to the same data, and is used instead.");
+                output.WriteLine($"{problem.Message}. Falling back to an earlier snapshot, which restores the same data.");
             }
             catch (BackupException problem) when (problem.IsDamage)
             {
                 catalog.Exclude(catalog.Objects.OfType<SnapshotPiece>().Where(piece => snapshots.Contains(piece.Snapshot)).ToList());
-                throw new BackupException($"{problem.Message}. As for the rest of the backup, {catalog}");
+                throw new BackupException($"{problem.Message}. Status of the remaining backup: {catalog}");
             }
         }
     }
@@ -77,7 +77,7 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
         if (damaged.Find(one => one.Range.Last > index).Problem is { } problem)
         {
             catalog.Exclude(damaged.Select(one => one.Range));
-            throw new BackupException($"{problem}. As for the rest of the backup, {catalog}");
+            throw new BackupException($"{problem}. Status of the remaining backup: {catalog}");
         }
     }
 

@@ -20,9 +20,9 @@ internal sealed record RestoreOptions(StoreLocation Location, string? Group, lon
     {
         var rest = arguments.ToList();
         var location = StoreLocation.Parse(Take(rest, RestoreOption) ?? "")
-            ?? throw new BackupException($"{RestoreOption} takes a folder, {StoreLocation.Forms}");
+            ?? throw new BackupException($"{RestoreOption} requires a directory, {StoreLocation.Forms}");
         long? until = Take(rest, UntilOption) is not { } time ? null : Moment.Parse(time) ?? throw new BackupException(
-            $"{UntilOption} takes a time with its zone, such as 2026-12-21T10:00:00Z or 2026-12-21T11:00:00.250+01:00");
+            $"{UntilOption} requires a time with a time zone, such as 2026-12-21T10:00:00Z or 2026-12-21T11:00:00.250+01:00");
         var (lists, text) = (rest.RemoveAll(word => word.Equals(ListOption, StringComparison.OrdinalIgnoreCase)) > 0, location.ToString());
         var group = Path.GetFileName(text).ToLowerInvariant();
         return BackupObject.IsGroup(group) && StoreLocation.Parse(text[..^group.Length]) is { } above
@@ -48,6 +48,6 @@ internal sealed record RestoreOptions(StoreLocation Location, string? Group, lon
         var count = 1 + arguments.Skip(at + 1).TakeWhile(argument => argument is not ['-', '-', ..]).Count();
         var value = string.Join(' ', arguments.GetRange(at, count))[option.Length..].TrimStart('=', ' ');
         arguments.RemoveRange(at, count);
-        return arguments.Exists(argument => Is(argument, option)) ? throw new BackupException($"{option} is given twice") : value;
+        return arguments.Exists(argument => Is(argument, option)) ? throw new BackupException($"{option} was specified twice") : value;
     }
 }

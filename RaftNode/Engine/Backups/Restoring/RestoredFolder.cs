@@ -49,7 +49,8 @@ internal sealed class RestoredFolder : IDisposable
     {
         if (Directory.Exists(DraftOf(folder)))
         {
-            throw new BackupException($"A restore has not finished. Run --restore again, or remove {DraftOf(folder)} to start without it");
+            throw new BackupException(
+                $"A previous restore did not finish. Run --restore again, or delete {DraftOf(folder)} to discard the restore");
         }
     }
 
@@ -90,7 +91,8 @@ internal sealed class RestoredFolder : IDisposable
 
         if (Directory.EnumerateFileSystemEntries(_folder).Any(path => Path.GetFileName(path) != FolderDisk.LockName))
         {
-            throw new BackupException($"{_folder} is not empty, and a restore replaces no data. Give another --dir, or move it away");
+            throw new BackupException(
+                $"{_folder} is not empty, and a restore never overwrites data. Specify a different --dir, or move the directory");
         }
 
         // Try to acquire the directory lock, which a running server holds even before it has joined a group.

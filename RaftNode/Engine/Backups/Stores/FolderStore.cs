@@ -97,7 +97,7 @@ internal sealed class FolderStore(string root) : IObjectStore
     {
         if (Directory.GetParent(root) is { Exists: false } parent)
         {
-            throw new IOException($"The folder {parent.FullName} does not exist");
+            throw new IOException($"The directory {parent.FullName} does not exist");
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     /// <summary>Advances the applied position past an entry that the leader executed before proposing it.</summary>
     public void NoteProposed(LogPosition position, ReadOnlyMemory<byte> payload)
     {
-        Invariant.Holds(position.Index == Position.Index + 1, "a leader proposes what follows the last that it has executed");
+        Invariant.Holds(position.Index == Position.Index + 1, "a proposed entry directly follows the last applied entry");
         Position = position;
         BytesSinceSnapshot += payload.Length;
         NoteChunk(payload.Span);
@@ -122,7 +122,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     {
         Rewind();
         _loading = snapshot;
-        _load = data.BeginLoad(store.OpenRead(snapshot) ?? throw new IOException($"The snapshot up to {snapshot} is gone"));
+        _load = data.BeginLoad(store.OpenRead(snapshot) ?? throw new IOException($"The snapshot at {snapshot} is missing"));
     }
 
     /// <summary>Reloads the data from the latest snapshot to discard changes that were never committed.</summary>
@@ -175,7 +175,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     private void ExecuteSome()
     {
         var entries = core.Read(Position.Index + 1, ReadBytes)
-            ?? throw new IOException($"The entries of the log after {Position} cannot be read from the disk");
+            ?? throw new IOException($"Failed to read the Raft log entries after {Position} from disk");
         foreach (var entry in entries)
         {
             if (entry.Index > Limit)

@@ -141,7 +141,7 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
         catch (Exception problem) when (problem is IOException or LogException)
         {
             context.Logger.MemberNotOpened(problem.Message);
-            return $"ERR this server cannot be a member: {problem.Message}";
+            return $"ERR failed to start this server as a Raft node: {problem.Message}";
         }
     }
 

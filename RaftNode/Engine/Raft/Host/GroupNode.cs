@@ -20,7 +20,7 @@ internal sealed class GroupNode : IDisposable
         + "diverged. Remove it with RAFT.NODE REMOVE, delete its raft.folder and join it again";
 
     private const string RepairProblem =
-        "its disk was damaged or restored from an older copy. It won't vote until a leader has resent them";
+        "its disk was damaged or restored from an older copy. It won't vote until a leader resends them";
 
     private readonly GroupContext _context;
     private readonly BackgroundWork _snapshotFiles;

@@ -94,7 +94,7 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     public void Propose(ReadOnlyMemory<byte> payload)
     {
         var proposal = core.Propose(payload);
-        Invariant.Holds(proposal.IsAccepted, "a leader can propose what it has executed");
+        Invariant.Holds(proposal.IsAccepted, "the core accepts the changes that the leader has already executed");
         execution.NoteProposed(proposal.Position, payload);
         _inFlightBytes += payload.Length;
     }

@@ -23,13 +23,14 @@ internal static partial class ReplicaLog
     [LoggerMessage(864, LogLevel.Information, "MASTER <-> REPLICA sync: Finished with success, loaded in {Seconds:F3} seconds")]
     public static partial void LoadedFromMaster(this ILogger log, double seconds);
 
-    [LoggerMessage(865, LogLevel.Warning, "The link to master {Master} is down and will be tried again: {Problem}")]
+    [LoggerMessage(865, LogLevel.Warning, "The link to master {Master} is down and will be retried: {Problem}")]
     public static partial void MasterLinkDown(this ILogger log, string master, string problem);
 
-    [LoggerMessage(866, LogLevel.Error, "The link to master {Master} has stopped: {Problem}. Remove the cause, and send REPLICAOF again")]
+    [LoggerMessage(
+        866, LogLevel.Error, "Replication from master {Master} has stopped: {Problem}. Fix the cause, and then run REPLICAOF again")]
     public static partial void MasterLinkStopped(this ILogger log, string master, string problem);
 
-    [LoggerMessage(868, LogLevel.Error, "The snapshot of master {Master} was rejected, and the link has stopped: {Problem}")]
+    [LoggerMessage(868, LogLevel.Error, "Rejected the snapshot from master {Master} and stopped replication: {Problem}")]
     public static partial void MasterSnapshotRejected(this ILogger log, string master, string problem);
 
     [LoggerMessage(867, LogLevel.Information, "MASTER MODE enabled")]

@@ -20,7 +20,7 @@ internal static partial class SnapshotLog
     [LoggerMessage(154, LogLevel.Warning, "Background saving error: {Problem}")]
     public static partial void BackgroundSaveFailed(this ILogger log, string problem);
 
-    [LoggerMessage(155, LogLevel.Warning, "Background saving was given up")]
+    [LoggerMessage(155, LogLevel.Warning, "Background saving was aborted")]
     public static partial void BackgroundSaveAborted(this ILogger log);
 
     [LoggerMessage(156, LogLevel.Information, "{Changes} changes in {Seconds} seconds. Saving...")]
@@ -42,7 +42,7 @@ internal static partial class SnapshotLog
     [LoggerMessage(168, LogLevel.Warning, "{Name}: {Adaptation}")]
     public static partial void DataAdapted(this ILogger log, string name, string adaptation);
 
-    [LoggerMessage(159, LogLevel.Information, "The file {Name} of a save that did not end was removed")]
+    [LoggerMessage(159, LogLevel.Information, "Deleted the temporary file {Name}, which was left by an incomplete save")]
     public static partial void TemporaryFileRemoved(this ILogger log, string name);
 
     [LoggerMessage(160, LogLevel.Warning, "User requested shutdown...")]

@@ -5,10 +5,10 @@ internal sealed record BackupMetrics(bool IsFailing, double LagSeconds, long Fai
 {
     public static IEnumerable<Metric> Rows =>
     [
-        Row("failing", MetricKind.Gauge, MetricUnit.Truth, "Whether the backup's store fails or is late.", one => one.IsFailing ? 1 : 0),
-        Row("lag", MetricKind.Gauge, MetricUnit.Seconds, "The age of the latest moment that can be restored.", one => one.LagSeconds),
-        Row("failures", MetricKind.Counter, MetricUnit.Of("failure"), "Failed attempts of the backup.", one => one.Failures),
-        Row("gaps", MetricKind.Gauge, MetricUnit.Of("gap"), "Places at which the backup lacks entries.", one => one.Gaps),
+        Row("failing", MetricKind.Gauge, MetricUnit.Truth, "Whether the backup is failing or overdue.", one => one.IsFailing ? 1 : 0),
+        Row("lag", MetricKind.Gauge, MetricUnit.Seconds, "Age of the latest restorable point in time.", one => one.LagSeconds),
+        Row("failures", MetricKind.Counter, MetricUnit.Of("failure"), "Number of failed backup operations.", one => one.Failures),
+        Row("gaps", MetricKind.Gauge, MetricUnit.Of("gap"), "Number of gaps in the backed-up log.", one => one.Gaps),
     ];
 
     private static NumberMetric Row(string name, MetricKind kind, MetricUnit unit, string help, Func<BackupMetrics, double> read) =>

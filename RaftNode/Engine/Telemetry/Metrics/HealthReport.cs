@@ -15,9 +15,9 @@ internal sealed record HealthReport(string Status, string? Problem)
     /// <param name="metrics">Recent metrics, or null if the server was too busy to collect them.</param>
     public static HealthReport Of(ServerPhase phase, ServerMetrics? metrics) => (phase, metrics) switch
     {
-        (ServerPhase.Loading, _) => new HealthReport("loading", "the data is being loaded"),
+        (ServerPhase.Loading, _) => new HealthReport("loading", "the server is loading its data"),
         (_, null) =>
-            new HealthReport("busy", "the thread that executes commands has not answered: a command takes long, or the disk is slow"),
+            new HealthReport("busy", "the event loop is not responding because of a long-running command or a slow disk"),
         (_, { WriteProblem: { } problem }) => new HealthReport("unwritable", problem),
         _ => new HealthReport("ok", Problem: null),
     };

@@ -11,128 +11,128 @@ internal static class MetricTable
 
     public static IReadOnlyList<Metric> All { get; } =
     [
-        Gauge("clients.connected", ClientUnit, "Clients that are connected.", metrics => metrics.Clients.Connected),
-        Gauge("clients.blocked", ClientUnit, "Clients that wait for a key.", metrics => metrics.Clients.Blocked),
-        Gauge("clients.max", ClientUnit, "How many clients there may be.", metrics => metrics.Clients.Most),
+        Gauge("clients.connected", ClientUnit, "Number of connected clients.", metrics => metrics.Clients.Connected),
+        Gauge("clients.blocked", ClientUnit, "Number of clients blocked on a key.", metrics => metrics.Clients.Blocked),
+        Gauge("clients.max", ClientUnit, "Maximum number of clients.", metrics => metrics.Clients.Most),
         Gauge(
-            "pubsub.channels", MetricUnit.Of("channel"), "Channels that have subscribers.", metrics => metrics.Clients.Channels),
+            "pubsub.channels", MetricUnit.Of("channel"), "Number of channels with subscribers.", metrics => metrics.Clients.Channels),
         Gauge(
-            "pubsub.patterns", MetricUnit.Of("pattern"), "Patterns of channels that have subscribers.",
+            "pubsub.patterns", MetricUnit.Of("pattern"), "Number of patterns with subscribers.",
             metrics => metrics.Clients.Patterns),
-        Counter("connections", MetricUnit.Of("connection"), "Connections that were made.", metrics => metrics.Traffic.Connections),
+        Counter("connections", MetricUnit.Of("connection"), "Connections accepted.", metrics => metrics.Traffic.Connections),
         Counter(
-            "connections.rejected", MetricUnit.Of("connection"), "Connections that were refused.",
+            "connections.rejected", MetricUnit.Of("connection"), "Connections rejected.",
             metrics => metrics.Traffic.RejectedConnections),
         Counter("network.input", MetricUnit.Bytes, "Bytes received from clients.", metrics => metrics.Traffic.InputBytes),
         Counter("network.output", MetricUnit.Bytes, "Bytes sent to clients.", metrics => metrics.Traffic.OutputBytes),
 
-        Counter("commands.processed", CommandUnit, "Commands that were executed.", metrics => metrics.Traffic.Commands),
-        OfCommands("commands", CommandUnit, "Commands that were executed, by command.", command => command.Calls),
-        OfCommands("commands.rejected", CommandUnit, "Commands that were refused before they ran.", command => command.Rejected),
-        OfCommands("commands.failed", CommandUnit, "Commands that answered an error.", command => command.Failed),
-        OfCommands("commands.time", MetricUnit.Seconds, "How long commands ran.", command => command.Seconds),
-        new DurationMetric("command.duration", "How long each command took.", Durations) { Label = "command" },
-        new NumberMetric("errors", MetricKind.Counter, MetricUnit.Of("error"), "Errors that were answered, by their first word.", Errors)
+        Counter("commands.processed", CommandUnit, "Commands processed.", metrics => metrics.Traffic.Commands),
+        OfCommands("commands", CommandUnit, "Number of calls, by command.", command => command.Calls),
+        OfCommands("commands.rejected", CommandUnit, "Commands rejected before execution.", command => command.Rejected),
+        OfCommands("commands.failed", CommandUnit, "Commands that returned an error.", command => command.Failed),
+        OfCommands("commands.time", MetricUnit.Seconds, "Total command execution time.", command => command.Seconds),
+        new DurationMetric("command.duration", "Command execution latency.", Durations) { Label = "command" },
+        new NumberMetric("errors", MetricKind.Counter, MetricUnit.Of("error"), "Error replies, by error prefix.", Errors)
         {
             Label = "code",
         },
-        new DurationMetric("event_loop.duration", "How long each round of the event loop took.", metrics => [(null, metrics.Rounds)]),
+        new DurationMetric("event_loop.duration", "Duration of event loop iterations.", metrics => [(null, metrics.Rounds)]),
 
-        OfDatabases("db.keys", "Keys of a database.", database => database.Keys),
-        OfDatabases("db.expiring_keys", "Keys of a database that have a time to live.", database => database.ExpiringKeys),
-        Counter("keys.expired", KeyUnit, "Keys that were removed when their time was over.", metrics => metrics.Traffic.ExpiredKeys),
-        Counter("keys.evicted", KeyUnit, "Keys that were removed to make room for others.", metrics => metrics.Traffic.EvictedKeys),
-        Counter("keys.hits", KeyUnit, "Keys that were to be read and are there.", metrics => metrics.Traffic.Hits),
-        Counter("keys.misses", KeyUnit, "Keys that were to be read and are not.", metrics => metrics.Traffic.Misses),
-        Gauge("memory.data", MetricUnit.Bytes, "Memory of keys and values.", metrics => metrics.Memory.Data),
+        OfDatabases("db.keys", "Number of keys in a database.", database => database.Keys),
+        OfDatabases("db.expiring_keys", "Number of keys with a TTL in a database.", database => database.ExpiringKeys),
+        Counter("keys.expired", KeyUnit, "Keys deleted because their TTL expired.", metrics => metrics.Traffic.ExpiredKeys),
+        Counter("keys.evicted", KeyUnit, "Keys evicted because of the maxmemory limit.", metrics => metrics.Traffic.EvictedKeys),
+        Counter("keys.hits", KeyUnit, "Successful key lookups.", metrics => metrics.Traffic.Hits),
+        Counter("keys.misses", KeyUnit, "Lookups of keys that don't exist.", metrics => metrics.Traffic.Misses),
+        Gauge("memory.data", MetricUnit.Bytes, "Memory used by keys and values.", metrics => metrics.Memory.Data),
         Gauge(
-            "memory.managed", MetricUnit.Bytes, "Memory of everything else, which the runtime manages.", metrics => metrics.Memory.Managed),
-        Gauge("memory.peak", MetricUnit.Bytes, "The most memory that was in use.", metrics => metrics.Memory.Peak),
+            "memory.managed", MetricUnit.Bytes, "Managed memory, excluding keys and values.", metrics => metrics.Memory.Managed),
+        Gauge("memory.peak", MetricUnit.Bytes, "Peak memory usage.", metrics => metrics.Memory.Peak),
         Gauge(
-            "memory.limit", MetricUnit.Bytes, "How much memory may be in use (maxmemory); 0 for no limit.",
+            "memory.limit", MetricUnit.Bytes, "Memory limit (maxmemory), or 0 if there is no limit.",
             metrics => metrics.Memory.Limit),
 
         Truth(
-            "persistence.writable", "Whether writes are accepted: 0 while what is written could not be kept.",
+            "persistence.writable", "Whether writes are accepted. The value is 0 while writes can't be persisted.",
             metrics => metrics.WriteProblem is null),
-        Truth("rdb.saving", "Whether a snapshot is being saved.", metrics => metrics.Saves.IsSaving),
-        Truth("rdb.last_save.succeeded", "Whether the last snapshot was saved.", metrics => metrics.Saves.HasSucceeded),
+        Truth("rdb.saving", "Whether an RDB save is in progress.", metrics => metrics.Saves.IsSaving),
+        Truth("rdb.last_save.succeeded", "Whether the last RDB save succeeded.", metrics => metrics.Saves.HasSucceeded),
         Gauge(
-            "rdb.last_save.timestamp", MetricUnit.Seconds, "When the last snapshot was saved, in Unix time.",
+            "rdb.last_save.timestamp", MetricUnit.Seconds, "Unix time of the last successful RDB save.",
             metrics => metrics.Saves.LastAt),
         Gauge(
-            "rdb.last_save.duration", MetricUnit.Seconds, "How long the last snapshot took; -1 when there was none.",
+            "rdb.last_save.duration", MetricUnit.Seconds, "Duration of the last RDB save, or -1 if there was none.",
             metrics => metrics.Saves.LastSeconds),
-        Gauge("rdb.changes", MetricUnit.Of("change"), "Changes that the last snapshot does not have.", metrics => metrics.Saves.Changes),
-        Truth("aof.enabled", "Whether there is an append-only log.", metrics => metrics.Log.IsEnabled),
-        Truth("aof.rewriting", "Whether the append-only log is being rewritten.", metrics => metrics.Log.IsRewriting),
+        Gauge("rdb.changes", MetricUnit.Of("change"), "Changes since the last RDB save.", metrics => metrics.Saves.Changes),
+        Truth("aof.enabled", "Whether the AOF is enabled.", metrics => metrics.Log.IsEnabled),
+        Truth("aof.rewriting", "Whether an AOF rewrite is in progress.", metrics => metrics.Log.IsRewriting),
         Truth(
-            "aof.last_rewrite.succeeded", "Whether the append-only log was rewritten when that was tried last.",
+            "aof.last_rewrite.succeeded", "Whether the last AOF rewrite succeeded.",
             metrics => metrics.Log.IsLastRewriteOk),
         Truth(
-            "aof.last_write.succeeded", "Whether the append-only log was written when that was tried last.",
+            "aof.last_write.succeeded", "Whether the last AOF write succeeded.",
             metrics => metrics.Log.IsLastWriteOk),
-        Gauge("aof.size", MetricUnit.Bytes, "How long the append-only log is.", metrics => metrics.Log.CurrentBytes),
-        Gauge("aof.pending", MetricUnit.Bytes, "Bytes not yet written to the append-only log.", metrics => metrics.Log.PendingBytes),
+        Gauge("aof.size", MetricUnit.Bytes, "Current size of the AOF.", metrics => metrics.Log.CurrentBytes),
+        Gauge("aof.pending", MetricUnit.Bytes, "Bytes not yet written to the AOF.", metrics => metrics.Log.PendingBytes),
         Counter(
-            "aof.delayed_syncs", MetricUnit.Of("sync"), "How often the append-only log had to wait for the disk.",
+            "aof.delayed_syncs", MetricUnit.Of("sync"), "Number of AOF writes delayed by a slow fsync.",
             metrics => metrics.Log.DelayedSyncs),
 
         OfGroup(
-            "raft.is_leader", MetricKind.Gauge, MetricUnit.Truth, "Whether this member leads its group.", group => group.IsLeader ? 1 : 0),
+            "raft.is_leader", MetricKind.Gauge, MetricUnit.Truth, "Whether this node is the Raft leader.", group => group.IsLeader ? 1 : 0),
         OfGroup(
-            "raft.has_leader", MetricKind.Gauge, MetricUnit.Truth, "Whether this member knows the leader.",
+            "raft.has_leader", MetricKind.Gauge, MetricUnit.Truth, "Whether this node knows the current leader.",
             group => group.HasLeader ? 1 : 0),
-        OfGroup("raft.term", MetricKind.Gauge, MetricUnit.Of("term"), "The term of the group.", group => group.Term),
+        OfGroup("raft.term", MetricKind.Gauge, MetricUnit.Of("term"), "Current Raft term.", group => group.Term),
         OfGroup(
-            "raft.leader_changes", MetricKind.Counter, MetricUnit.Of("change"), "How often this member became the leader.",
+            "raft.leader_changes", MetricKind.Counter, MetricUnit.Of("change"), "Number of times this node became the leader.",
             group => group.LeaderChanges),
-        OfGroup("raft.commit_index", MetricKind.Gauge, EntryUnit, "Up to which entry the group has agreed.", group => group.CommitIndex),
+        OfGroup("raft.commit_index", MetricKind.Gauge, EntryUnit, "Index of the last committed entry.", group => group.CommitIndex),
         OfGroup(
-            "raft.applied_index", MetricKind.Gauge, EntryUnit, "Up to which entry that is agreed upon the data goes.",
+            "raft.applied_index", MetricKind.Gauge, EntryUnit, "Index of the last committed entry applied to the data.",
             group => group.AppliedIndex),
         OfGroup(
-            "raft.log.entries", MetricKind.Gauge, EntryUnit, "Entries of the log that no snapshot stands for.", group => group.LogEntries),
-        OfGroup("raft.log.size", MetricKind.Gauge, MetricUnit.Bytes, "How long the log is.", group => group.LogBytes),
+            "raft.log.entries", MetricKind.Gauge, EntryUnit, "Number of entries in the Raft log.", group => group.LogEntries),
+        OfGroup("raft.log.size", MetricKind.Gauge, MetricUnit.Bytes, "Size of the Raft log.", group => group.LogBytes),
         OfGroup(
-            "raft.proposals.pending", MetricKind.Gauge, MetricUnit.Of("round"), "Rounds of replies that wait until the group has agreed.",
+            "raft.proposals.pending", MetricKind.Gauge, MetricUnit.Of("round"), "Reply batches waiting for a quorum.",
             group => group.HeldRounds),
         OfGroup(
             "raft.proposals.failed", MetricKind.Counter, MetricUnit.Of("round"),
-            "Rounds of replies that were thrown away, since the lead was lost before the group had agreed.",
+            "Reply batches discarded because leadership was lost before a quorum confirmed them.",
             group => group.CancelledRounds),
         new DurationMetric(
-            "raft.agreement.duration", "How long each round of replies waited until the group had agreed.",
+            "raft.agreement.duration", "Time that reply batches waited for a quorum.",
             metrics => metrics.Group is { } group ? [(null, group.Agreements)] : []),
         OfGroup(
-            "raft.cache.waits", MetricKind.Counter, MetricUnit.Of("invalidation"), "Invalidations of near caches that were waited for.",
+            "raft.cache.waits", MetricKind.Counter, MetricUnit.Of("invalidation"), "Near cache invalidations that the leader waited for.",
             group => group.CacheWaits),
         OfGroup(
-            "raft.cache.waits.time", MetricKind.Counter, MetricUnit.Seconds, "How long the group waited for near caches.",
+            "raft.cache.waits.time", MetricKind.Counter, MetricUnit.Seconds, "Total time spent waiting for near caches.",
             group => group.CacheWaitTime.TotalSeconds),
         OfGroup(
-            "raft.cache.timeouts", MetricKind.Counter, MetricUnit.Of("lease"), "Leases of near caches that were waited for to their end.",
+            "raft.cache.timeouts", MetricKind.Counter, MetricUnit.Of("lease"), "Near cache leases that expired during an invalidation.",
             group => group.CacheTimeouts),
         OfGroup(
-            "raft.syncs", MetricKind.Counter, MetricUnit.Of("sync"), "How often the log was brought to the disk.", group => group.Syncs),
+            "raft.syncs", MetricKind.Counter, MetricUnit.Of("sync"), "Number of Raft log fsyncs.", group => group.Syncs),
         OfGroup(
-            "raft.syncs.time", MetricKind.Counter, MetricUnit.Seconds, "How long the disk was waited for.",
+            "raft.syncs.time", MetricKind.Counter, MetricUnit.Seconds, "Total time spent syncing the Raft log to disk.",
             group => group.SyncTime.TotalSeconds),
         OfGroup(
-            "raft.snapshots.created", MetricKind.Counter, SnapshotUnit, "Snapshots that this member has taken.",
+            "raft.snapshots.created", MetricKind.Counter, SnapshotUnit, "Snapshots created by this node.",
             group => group.SnapshotsTaken),
         OfGroup(
-            "raft.snapshots.received", MetricKind.Counter, SnapshotUnit, "Snapshots that this member was sent.",
+            "raft.snapshots.received", MetricKind.Counter, SnapshotUnit, "Snapshots received from a leader.",
             group => group.SnapshotsReceived),
         OfGroup(
-            "raft.snapshots.in_progress", MetricKind.Gauge, MetricUnit.Truth, "Whether a snapshot is being taken.",
+            "raft.snapshots.in_progress", MetricKind.Gauge, MetricUnit.Truth, "Whether a snapshot is in progress.",
             group => group.IsTakingSnapshot ? 1 : 0),
-        OfPeers("raft.peer.connected", MetricUnit.Truth, "Whether messages can be sent to a member.", peer => peer.IsConnected ? 1 : 0),
-        OfPeers("raft.peer.lag", EntryUnit, "How many entries a member is behind, as the leader knows.", peer => peer.Lag),
+        OfPeers("raft.peer.connected", MetricUnit.Truth, "Whether this node is connected to a peer.", peer => peer.IsConnected ? 1 : 0),
+        OfPeers("raft.peer.lag", EntryUnit, "Replication lag of a peer in entries (leader only).", peer => peer.Lag),
         OfPeers(
-            "raft.peer.round_trip", MetricUnit.Seconds, "How long a member took to answer the leader's latest heartbeat.",
+            "raft.peer.round_trip", MetricUnit.Seconds, "Round-trip time of the last heartbeat that a peer acknowledged (leader only).",
             peer => peer.RoundTrip?.TotalSeconds),
-        OfPeers("raft.peer.waiting", MetricUnit.Bytes, "Bytes that wait to be sent to a member.", peer => peer.WaitingBytes),
+        OfPeers("raft.peer.waiting", MetricUnit.Bytes, "Bytes queued to be sent to a peer.", peer => peer.WaitingBytes),
         .. BackupMetrics.Rows,
     ];
 

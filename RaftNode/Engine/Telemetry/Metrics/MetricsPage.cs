@@ -19,8 +19,8 @@ internal sealed class MetricsPage(MetricsCache cache, TimeProvider time, Func<lo
     {
         var text = new PrometheusText();
         AddProcess(text);
-        text.Add("raftnode_loading", MetricKind.Gauge, "Whether the data is being loaded.", cache.Phase == ServerPhase.Loading ? 1 : 0);
-        text.Add("raftnode_log_lines_lost_total", MetricKind.Counter, "Lines of the log that could not be written.", lostLines());
+        text.Add("raftnode_loading", MetricKind.Gauge, "Whether the server is loading data.", cache.Phase == ServerPhase.Loading ? 1 : 0);
+        text.Add("raftnode_log_lines_lost_total", MetricKind.Counter, "Number of dropped log lines.", lostLines());
         if (metrics is not null)
         {
             foreach (var metric in MetricTable.All)
@@ -35,13 +35,13 @@ internal sealed class MetricsPage(MetricsCache cache, TimeProvider time, Func<lo
     /// <summary>Adds the process metrics under the standard Prometheus client names, so that existing dashboards work.</summary>
     private void AddProcess(PrometheusText text)
     {
-        text.Add("process_start_time_seconds", MetricKind.Gauge, "When the process started, in Unix time.", _startedAt);
+        text.Add("process_start_time_seconds", MetricKind.Gauge, "Start time of the process, in Unix time.", _startedAt);
         text.Add(
-            "process_resident_memory_bytes", MetricKind.Gauge, "Memory of the machine that the process holds.", Environment.WorkingSet);
+            "process_resident_memory_bytes", MetricKind.Gauge, "Resident memory size in bytes.", Environment.WorkingSet);
         if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows() || OperatingSystem.IsMacOS())
         {
             text.Add(
-                "process_cpu_seconds_total", MetricKind.Counter, "Time of the processors that the process has used.",
+                "process_cpu_seconds_total", MetricKind.Counter, "Total user and system CPU time spent in seconds.",
                 Environment.CpuUsage.TotalTime.TotalSeconds);
         }
     }

@@ -34,7 +34,7 @@ internal sealed class ChunkBuffer
 
         if (start != _count || EntryChunk.TotalOf(payload) != _total || chunk.Length > _total - _count)
         {
-            throw new EntryException($"A chunk of {chunk.Length} bytes at {start} does not follow the {_count} of {_total} before it");
+            throw new EntryException($"Unexpected chunk of {chunk.Length} bytes at offset {start}, after {_count} of {_total} bytes");
         }
 
         if (chunk.Length > 0)
@@ -53,7 +53,8 @@ internal sealed class ChunkBuffer
     {
         if (part.Start < 0 || part.Length < 0 || part.Start > _count - part.Length)
         {
-            throw new EntryException($"An entry of the log names {part.Length} bytes at {part.Start}, and {_count} were sent before it");
+            throw new EntryException(
+                $"A log entry refers to {part.Length} bytes at offset {part.Start}, but the preceding chunks contain {_count} bytes");
         }
 
         if (before.Length > RoomBytes || behind.Length > RoomBytes)

@@ -45,7 +45,7 @@ internal sealed class EntryReader
     {
         if (payload.Length < EntryWriter.HeaderBytes)
         {
-            throw new EntryException("An entry of the log ends within its header");
+            throw new EntryException("A log entry has a truncated header");
         }
 
         Time = BinaryPrimitives.ReadInt64LittleEndian(payload.Span[1..]);
@@ -54,11 +54,11 @@ internal sealed class EntryReader
         {
             EntryWriter.Version => EntryWriter.HeaderBytes,
             EntryTraces.Version =>
-                EntryTraces.EndOf(payload.Span) ?? throw new EntryException("An entry of the log ends within its traces"),
+                EntryTraces.EndOf(payload.Span) ?? throw new EntryException("A log entry has truncated trace data"),
             EntryChunk.Version => TakeChunk(payload),
             var version => throw new EntryException(
-                $"An entry of the log has version {version}, and this server reads versions up to {EntryChunk.Version}: "
-                + "a newer server wrote it, so update this one"),
+                $"A log entry has format version {version}, but this server supports versions up to {EntryChunk.Version}. "
+                + "The entry was written by a newer version, so upgrade this server"),
         };
 
         var array = MemoryMarshal.TryGetArray(payload, out var segment) ? segment : new ArraySegment<byte>(payload.ToArray());
@@ -81,7 +81,7 @@ internal sealed class EntryReader
             var end = _run.Offset + _run.Count;
             if (!_reader.TryRead(_run.Array!, _run.Offset, end, out request, out var next))
             {
-                throw new EntryException("A request in an entry of the log is not complete");
+                throw new EntryException("A log entry contains an incomplete request");
             }
 
             _run = new ArraySegment<byte>(_run.Array!, next, end - next);
@@ -89,7 +89,7 @@ internal sealed class EntryReader
         }
         catch (RespProtocolException problem)
         {
-            throw new EntryException($"A request in an entry of the log cannot be read: {problem.Problem}", problem);
+            throw new EntryException($"A log entry contains a malformed request: {problem.Problem}", problem);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class EntryReader
     {
         if (!EntryChunk.Is(payload.Span))
         {
-            throw new EntryException("An entry of the log ends within the header of a chunk");
+            throw new EntryException("A log entry has a truncated chunk header");
         }
 
         _chunks.Take(payload.Span);
@@ -133,7 +133,7 @@ internal sealed class EntryReader
     {
         if (_rest.Count < sizeof(int))
         {
-            throw new EntryException("An entry of the log ends within the header of its requests");
+            throw new EntryException("A log entry has a truncated request header");
         }
 
         var number = BinaryPrimitives.ReadInt32LittleEndian(_rest);
@@ -145,7 +145,7 @@ internal sealed class EntryReader
     {
         if (length <= 0 || length > _rest.Count)
         {
-            throw new EntryException($"An entry of the log has requests of {length} bytes where {_rest.Count} are left");
+            throw new EntryException($"A log entry has an invalid request length of {length} bytes, with {_rest.Count} bytes remaining");
         }
 
         var taken = _rest[..length];

@@ -9,8 +9,8 @@ namespace RaftNode.Raft.Host.Joining;
 /// </summary>
 internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundWork requests, GroupContext context)
 {
-    private const string Replaced = "ERR a later RAFT.CLUSTER JOIN has taken the place of this one. "
-        + "Should it name another group, RAFT.NODE REMOVE takes this server off the list of the first";
+    private const string Replaced = "ERR this request was superseded by a later RAFT.CLUSTER JOIN. "
+        + "If the later request is for a different group, use RAFT.NODE REMOVE to remove this server from the first group";
 
     private CancellationTokenSource? _attempt;
 

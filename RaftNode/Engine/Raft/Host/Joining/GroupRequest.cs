@@ -115,8 +115,8 @@ internal sealed class GroupRequest<T>(Credentials credentials, string[] command,
             {
                 if (await client.SendAsync(step, deadline.Token).ConfigureAwait(false) is { IsError: true } error)
                 {
-                    var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the user of raft.user and raft.password";
-                    return (null, null, $"{error.AsString()} ({setting} has to be the same on all members)");
+                    var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the ACL user set by raft.user";
+                    return (null, null, $"{error.AsString()} ({setting} must be the same on all nodes)");
                 }
             }
 
@@ -124,17 +124,17 @@ internal sealed class GroupRequest<T>(Credentials credentials, string[] command,
             var reply = await client.SendAsync(command, deadline.Token).ConfigureAwait(false);
             return reply.IsError
                 ? (null, ElsewhereOf(reply.AsString()), reply.AsString())
-                : (read(reply), null, "it gave another answer than a member gives");
+                : (read(reply), null, "the server sent an unexpected reply and may not be a Raft node");
         }
         catch (Exception problem) when (problem is EndOfStreamException or RespProtocolException)
         {
-            return (null, null, "no Redis server answers there: name the port for clients, which is not raft.port. "
-                + "A tls-port needs tls-cluster yes here, and a certificate that the member trusts");
+            return (null, null, "the address did not respond like a Redis server. Specify the node's client port, not raft.port. "
+                + "To connect to a tls-port, set tls-cluster yes on this server and use a certificate that the node trusts");
         }
         catch (AuthenticationException failure)
         {
             ConnectTimeout = timeout;
-            return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a member's tls-port)");
+            return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a node's tls-port)");
         }
         catch (Exception problem) when (problem is SocketException or IOException or OperationCanceledException or ArgumentException
             or FormatException or InvalidCastException or OverflowException)

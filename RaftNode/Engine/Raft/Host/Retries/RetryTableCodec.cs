@@ -67,7 +67,7 @@ internal static class RetryTableCodec
         }
         catch (Exception problem) when (problem is EndOfStreamException or ArgumentException)
         {
-            throw new FormatException("The snapshot's retry sessions are damaged", problem);
+            throw new FormatException("The snapshot's retry sessions are corrupt", problem);
         }
     }
 

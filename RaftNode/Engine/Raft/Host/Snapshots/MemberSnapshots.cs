@@ -16,7 +16,7 @@ internal sealed class MemberSnapshots(
     RaftMember core, Execution execution, IGroupLog log, SnapshotStore store, BackgroundWork background, GroupContext context) : IDisposable
 {
     /// <summary>The error reply to RAFT.SNAPSHOT while the disk can't be written to.</summary>
-    public const string Away = "ERR no snapshot can be taken: the disk of this member takes nothing";
+    public const string Away = "ERR cannot take a snapshot because this node's disk is not writable";
 
     /// <summary>The delay before retrying a failed snapshot. An immediate retry would fail again if the disk is full.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
@@ -105,8 +105,8 @@ internal sealed class MemberSnapshots(
         if (_installing is null)
         {
             throw new RdbException(
-                $"The snapshot up to entry {position.Index} can not be loaded, and the data before it is gone: {problem.Message}. "
-                    + "Start the server again",
+                $"Failed to load the snapshot at index {position.Index}, and the previous data was already discarded: {problem.Message}. "
+                    + "Restart the server",
                 offset: 0);
         }
 
@@ -141,7 +141,7 @@ internal sealed class MemberSnapshots(
         if (wanted.Position == core.Snapshot.Position && !IsTaking && _waiting is null)
         {
             _damaged = wanted.Position;
-            context.Logger.SnapshotUnusable(wanted.Position.Index, "its file is damaged or unreadable, so a new one is taken");
+            context.Logger.SnapshotUnusable(wanted.Position.Index, "the file is corrupt or unreadable. Taking a new snapshot");
             Request(static _ => { });
         }
     }
@@ -204,9 +204,9 @@ internal sealed class MemberSnapshots(
         }
         else
         {
-            var problem = result.Problem?.Message ?? "it was given up";
+            var problem = result.Problem?.Message ?? "the snapshot was canceled";
             context.Logger.SnapshotNotTaken(file.Position.Index, problem);
-            answered?.Invoke($"ERR the snapshot was not taken: {problem}");
+            answered?.Invoke($"ERR failed to take a snapshot: {problem}");
         }
     }
 

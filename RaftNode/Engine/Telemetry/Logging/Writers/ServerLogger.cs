@@ -81,7 +81,7 @@ internal sealed class ServerLogger : ILogger, IDisposable
         _time.GetUtcNow(),
         LogVerbosity.Warning,
         new EventId(0, "LinesLost"),
-        $"{count} lines of the log were lost: they came faster than they could be written, or it could not be written",
+        $"Dropped {count} log lines because the log output was too slow or could not be written",
         [new("Count", count)],
         problem: null);
 }
