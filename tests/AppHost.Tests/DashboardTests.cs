@@ -122,7 +122,7 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await OpenAsync($"/metrics/resource/{RaftNode}");
         await dashboard.Instrument("raftnode.commands").ClickAsync();
 
-        await Assertions.Expect(dashboard.Page.GetByText("Commands that were executed, by command.").First).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("Number of calls, by command.").First).ToBeVisibleAsync();
         await Assertions.Expect(dashboard.Page.Locator(".js-plotly-plot .scatterlayer path").First).ToBeAttachedAsync();
         await dashboard.ScreenshotAsync("raftnode-metrics");
     }

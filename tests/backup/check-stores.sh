@@ -103,7 +103,7 @@ check() {
   start "$old" --raft.backup "$location" --raft.backup-interval 1s --raft.backup-snapshot-interval 2s --raft.backup-retention 1s
   eventually answers backup_status:ok INFO backup
   eventually differs "$first" INFO backup
-  if grep 'backup is damaged' "$work/member.log"; then fail 'an intact backup was reported as damaged'; fi
+  if grep 'backup is corrupt' "$work/member.log"; then fail 'an intact backup was reported as damaged'; fi
   stop
 
   refused "$1://no-such-place"

@@ -82,7 +82,7 @@ public sealed class BackupTests : IDisposable
         restored.Do("SET key new", BackUp);
         using var namesake = await StartAsync();
 
-        Assert.Contains("an earlier group had the same id", namesake.Ask(BackUp));
+        Assert.Contains("an earlier group had the same ID", namesake.Ask(BackUp));
         Assert.Equal(before, Objects("*"));
         Assert.Contains($"{Store}/{Id}: it covers", Refusal());
         using var again = await SoleMember.RestoreAsync(NewFolder(), $"{Store}/{Id}/", until: null);
@@ -104,7 +104,7 @@ public sealed class BackupTests : IDisposable
         Assert.Equal("failing", old.Info("backup_status"));
         old.Server.Metrics.Want();
         await Eventually.Is(() => old.Server.Metrics.Latest?.Backup is { IsFailing: true, Failures: > 0 });
-        Assert.Contains(old.Logs.Entries, line => line.Text.Contains("The backup has a problem"));
+        Assert.Contains(old.Logs.Entries, line => line.Text.Contains("The backup is failing"));
 
         Directory.Move($"{Mount}.away", Mount);
         await Eventually.Is(() => Moment.Parse(old.Ask(BackUp)) is not null);
@@ -141,9 +141,9 @@ public sealed class BackupTests : IDisposable
         await File.AppendAllTextAsync(broken, "x");
         var folder = NewFolder();
 
-        Assert.Contains($"{Path.GetFileName(broken)} is damaged", Refusal("--dir", folder));
+        Assert.Contains($"{Path.GetFileName(broken)} is corrupt", Refusal("--dir", folder));
         var start = await Assert.ThrowsAsync<BackupException>(() => SoleMember.StartAsync(folder, []));
-        Assert.Contains("A restore has not finished", start.Message);
+        Assert.Contains("A previous restore did not finish", start.Message);
         File.Delete(broken);
         Assert.Contains("are missing", Refusal());
         Assert.Contains("are missing", Refusal("--until", moments[2]));
@@ -174,12 +174,12 @@ public sealed class BackupTests : IDisposable
 
         Assert.Contains("to 2001-01-01T00:00:00.000Z: it covers 20", Refusal("--until=2001-01-01T01:00+01:00"));
         Assert.Contains("it covers 20", Refusal("--until", "2999-01-01T00:00:00Z"));
-        Assert.Contains("with its zone", Refusal("--until", "2026-12-21T10:00:00"));
-        Assert.Contains("with its zone", Refusal("--until", ""));
+        Assert.Contains("with a time zone", Refusal("--until", "2026-12-21T10:00:00"));
+        Assert.Contains("with a time zone", Refusal("--until", ""));
         Assert.Contains("--untill", Refusal("--untill", "2026-12-21T10:00:00Z"));
         Assert.Contains("has the data of a server", Refusal("--dir", await ReleasedAsync("rdb")));
         Directory.Move(Path.Combine(Store, Id, "v1"), Path.Combine(Store, Id, "v2"));
-        Assert.Contains("has layout v2", Refusal());
+        Assert.Contains("uses layout v2", Refusal());
     }
 
     [Fact]

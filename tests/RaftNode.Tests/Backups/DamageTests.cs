@@ -150,7 +150,7 @@ public sealed class DamageTests : IDisposable
     {
         await Eventually.Is(() => leader.Info("backup_status") == "ok");
         Assert.NotEqual("0", leader.Info("backup_failures"));
-        Assert.Contains(leader.Logs.Entries, line => line.Text.Contains("The backup is damaged"));
+        Assert.Contains(leader.Logs.Entries, line => line.Text.Contains("The backup is corrupt"));
     }
 
     private string WriteOld(BackupSnapshot snapshot)

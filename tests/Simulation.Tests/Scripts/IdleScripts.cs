@@ -51,7 +51,7 @@ public sealed class IdleScripts
         script.Ask(script.Leader, "SET", "a", new string('a', 1000));
         script.Life.RunUntil(() => full.Core is null, "a member that is away");
 
-        Assert.StartsWith("-ERR no snapshot can be taken", script.Ask(full, "RAFT.SNAPSHOT"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR cannot take a snapshot", script.Ask(full, "RAFT.SNAPSHOT"), StringComparison.Ordinal);
 
         Assert.StartsWith("-CLUSTERDOWN No raft leader: this node's disk is full", script.Ask(full, "GET", "a"), StringComparison.Ordinal);
         Assert.Contains("raft_problem:this node's disk is full", script.Ask(full, "RAFT.INFO"), StringComparison.Ordinal);
@@ -59,12 +59,12 @@ public sealed class IdleScripts
         // Enough to start again, and not for what others have written meanwhile.
         full.Disk.Room = 500;
         script.Run(milliseconds: 3000);
-        Assert.DoesNotContain("The log can be written again", script.Story, StringComparison.Ordinal);
+        Assert.DoesNotContain("The Raft log is writable again", script.Story, StringComparison.Ordinal);
 
         DiskNemesis.Empty(full);
         script.Life.RunUntil(() => full.Core is not null, "a member that is back");
         script.Settle();
-        Assert.Contains("The log can be written again", script.Story, StringComparison.Ordinal);
+        Assert.Contains("The Raft log is writable again", script.Story, StringComparison.Ordinal);
         Assert.Equal("+OK", script.Ask(full, "RAFT.SNAPSHOT"));
     }
 }

@@ -80,7 +80,7 @@ public sealed class CredentialTests : IAsyncLifetime
 
         await using var node = await _cloud.StartLeaderAsync("s3", "--logfile", log);
 
-        await Eventually.Is(() => File.ReadAllText(log).Contains("found no usable credentials"));
+        await Eventually.Is(() => File.ReadAllText(log).Contains("No usable credentials were found"));
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class CredentialTests : IAsyncLifetime
     [InlineData("s3", "AWS_S3_FORCE_PATH_STYLE=maybe", "must be true or false")]
     [InlineData("azure", "AZURE_STORAGE_SERVICE_ENDPOINT=", "Set the environment variable AZURE_STORAGE_CONNECTION_STRING")]
     [InlineData("azure", "AZURE_STORAGE_SERVICE_ENDPOINT=http://127.0.0.1/account", "must be an https:// address")]
-    [InlineData("azure", "AZURE_STORAGE_CONNECTION_STRING=hunter2", "is not the connection string")]
+    [InlineData("azure", "AZURE_STORAGE_CONNECTION_STRING=hunter2", "is not a valid storage account connection string")]
     public async Task An_incomplete_configuration_fails_without_trying_another_identity(string scheme, string variable, string cause)
     {
         _cloud.Set(variable);

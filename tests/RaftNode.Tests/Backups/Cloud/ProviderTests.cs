@@ -106,7 +106,7 @@ public sealed class ProviderTests : IAsyncLifetime
         Store.Corrupts = "snapshot-";
         Array.ForEach([.. Store.Objects.Keys], Store.Corrupt);
         await RaftGroupServers.AskAsync(leader, "RAFT.BACKUP");
-        Assert.Matches("(?s)backup_status:failing.*backup_problem:The object .* is damaged", await InfoAsync(leader));
+        Assert.Matches("(?s)backup_status:failing.*backup_problem:The object .* is corrupt", await InfoAsync(leader));
 
         Store.Corrupts = null;
         await Eventually.Is(async () => await IsHealthyAfterBackupAsync(leader), TimeSpan.FromSeconds(60));

@@ -65,7 +65,7 @@ public sealed class EntryTests
         var whole = writer.Seal(Time)[0].ToArray();
         var traced = EntryTraces.Insert(whole, [Trace]);
 
-        Assert.Contains("version 4, and this server reads versions up to 3", Assert.Throws<EntryException>(() => Read(new byte[] { 4, 0, 0, 0, 0, 0, 0, 0, 0 }, out _)).Message, StringComparison.Ordinal);
+        Assert.Contains("version 4, but this server supports versions up to 3", Assert.Throws<EntryException>(() => Read(new byte[] { 4, 0, 0, 0, 0, 0, 0, 0, 0 }, out _)).Message, StringComparison.Ordinal);
         for (var length = 0; length < whole.Length; length++)
         {
             if (length != EntryWriter.HeaderBytes)

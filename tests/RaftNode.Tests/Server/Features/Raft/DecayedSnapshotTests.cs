@@ -35,7 +35,7 @@ public sealed class DecayedSnapshotTests
         await Eventually.Is(async () => await AskTextAsync(away, "GET", "a") == "precious");
 
         // Each further line would be an attempt that came to nothing.
-        string[] Attempts() => [.. File.ReadLines(Path.Combine(leader.Folder, "log")).Where(line => line.Contains("is damaged"))];
+        string[] Attempts() => [.. File.ReadLines(Path.Combine(leader.Folder, "log")).Where(line => line.Contains("is corrupt"))];
         await Eventually.Is(() => Attempts().Length > 0);
         Assert.Single(Attempts());
     }

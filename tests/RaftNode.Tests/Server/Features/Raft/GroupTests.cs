@@ -415,7 +415,7 @@ public sealed class GroupTests
         await using var group = await InProcess.StartMembersAsync(0);
         var server = await group.AddServerAsync("--raft.port", $"{port}");
 
-        Assert.StartsWith("ERR this server cannot be a member", await AskTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR failed to start this server as a Raft node", await AskTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
         Assert.Equal(NoGroup, await AskTextAsync(server, "GET", "a"));
         taken.Stop();
 

@@ -54,7 +54,7 @@ public sealed class JoinTests
 
         var answer = $"{connection.Ask($"RAFT.CLUSTER JOIN {group.Servers[0].Endpoint}")}";
 
-        Assert.EndsWith("(requirepass has to be the same on all members)", answer, StringComparison.Ordinal);
+        Assert.EndsWith("(requirepass must be the same on all nodes)", answer, StringComparison.Ordinal);
         Assert.DoesNotContain("its-own", answer, StringComparison.Ordinal);
         Assert.Equal("1", await RaftGroupServers.InfoAsync(group.Servers[0], "raft_num_nodes"));
     }
@@ -107,7 +107,7 @@ public sealed class JoinTests
         await Eventually.Is(async () => await RaftGroupServers.InfoAsync(newcomer, "raft_state") == "joining");
 
         Assert.Equal("OK", await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"{first.Endpoint}"));
-        Assert.StartsWith("ERR a later RAFT.CLUSTER JOIN has taken the place of this one", await wrong, StringComparison.Ordinal);
+        Assert.StartsWith("ERR this request was superseded by a later RAFT.CLUSTER JOIN", await wrong, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -140,9 +140,9 @@ public sealed class JoinTests
         await AskTextAsync(first, "RAFT.CLUSTER", "INIT");
 
         Assert.Equal(
-            $"ERR failed to connect to cluster for join: 127.0.0.1:{port}: no Redis server answers there: "
-                + "name the port for clients, which is not raft.port. "
-                + "A tls-port needs tls-cluster yes here, and a certificate that the member trusts",
+            $"ERR failed to connect to cluster for join: 127.0.0.1:{port}: the address did not respond like a Redis server. "
+                + "Specify the node's client port, not raft.port. "
+                + "To connect to a tls-port, set tls-cluster yes on this server and use a certificate that the node trusts",
             await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"127.0.0.1:{port}"));
     }
 
