@@ -11,8 +11,6 @@ internal static unsafe partial class LinuxCalls
 {
     public const int EventIn = 0x001;
     public const int EventOut = 0x004;
-    public const int EventError = 0x008;
-    public const int EventHangUp = 0x010;
 
     public const int ControlAdd = 1;
     public const int ControlDelete = 2;

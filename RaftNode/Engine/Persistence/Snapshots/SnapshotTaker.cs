@@ -41,12 +41,6 @@ internal sealed class SnapshotTaker(
     /// <summary>Gets the memory, in bytes, of deleted data that the current snapshot still needs, such as a flushed database.</summary>
     public long KeptBytes => _snapshot?.KeptBytes ?? 0;
 
-    /// <summary>
-    /// Gets a value indicating whether the current snapshot has been aborted or fully serialized and is only waiting for the writer thread
-    /// to finish.
-    /// </summary>
-    public bool IsEnding => IsRunning && _snapshot is null;
-
     /// <summary>Starts a snapshot of the current data.</summary>
     /// <param name="open">
     /// A callback that opens the snapshot target. It runs on the writer thread and may throw an <see cref="IOException"/>.

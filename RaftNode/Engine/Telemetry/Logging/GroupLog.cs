@@ -35,9 +35,6 @@ internal static partial class GroupLog
     [LoggerMessage(408, LogLevel.Error, "The snapshot at index {Index} is unusable: {Problem}")]
     public static partial void SnapshotUnusable(this ILogger log, long index, string problem);
 
-    [LoggerMessage(409, LogLevel.Warning, "Failed to delete an old snapshot: {Problem}")]
-    public static partial void OldSnapshotStays(this ILogger log, string problem);
-
     [LoggerMessage(410, LogLevel.Error, "Failed to write to the Raft log: {Problem}")]
     public static partial void LogFailed(this ILogger log, string problem);
 
