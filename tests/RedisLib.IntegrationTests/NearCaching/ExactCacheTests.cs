@@ -8,34 +8,22 @@ namespace RedisLib.IntegrationTests.NearCaching;
 public sealed class ExactCacheTests
 {
     [Fact]
-    public async Task No_read_is_stale_after_a_write_a_hung_link_a_handover_or_the_loss_of_the_leader()
-    {
-        await using var group = await RaftGroup.CreateAsync(options => options.Patiently());
-        var links = new HangingLinks();
-        await using var reader = (RaftGroup.OptionsFor(group.Servers) with { TimeProvider = links }).ConnectCaching();
-        string? value = null;
+    public Task No_read_is_stale_after_a_write() => AssertFreshReadAfterAsync((_, _) => Task.CompletedTask);
 
-        await WriteAndReadAfterAsync(() => Task.CompletedTask);
-        await WriteAndReadAfterAsync(() => Task.Run(links.Hang));
-        await WriteAndReadAfterAsync(() => AskLeaderAsync("CLIENT", "KILL", "TYPE", "NORMAL"));
-        await WriteAndReadAfterAsync(() => AskLeaderAsync("RAFT.TRANSFER_LEADER"));
-        await WriteAndReadAfterAsync(async () => (await group.Servers.LeaderAsync()).Pause());
-        await reader.CachesAsync("key", value);
-        Assert.True(reader.NearCacheStatistics!.IsExact);
+    [Fact]
+    public Task No_read_is_stale_after_the_invalidation_connection_hangs() => AssertFreshReadAfterAsync((_, links) => Task.Run(links.Hang));
 
-        Task AskLeaderAsync(params string[] words) =>
-            Eventually.Is(async () => !(await RaftGroupServers.AskAsync(await group.Servers.LeaderAsync(), words)).IsError);
+    [Fact]
+    public Task No_read_is_stale_after_the_leader_closes_client_connections() =>
+        AssertFreshReadAfterAsync((group, _) => SendToLeaderAsync(group, "CLIENT", "KILL", "TYPE", "NORMAL"));
 
-        async Task WriteAndReadAfterAsync(Func<Task> fault)
-        {
-            await reader.CachesAsync("key", value);
-            await fault();
-            await group.WriteAsync("key", value += "+");
-            var reading = reader.ReadAsync("key");
-            links.Resume();
-            Assert.Equal(value, (await reading).Text);
-        }
-    }
+    [Fact]
+    public Task No_read_is_stale_after_a_leadership_transfer() =>
+        AssertFreshReadAfterAsync((group, _) => SendToLeaderAsync(group, "RAFT.TRANSFER_LEADER"));
+
+    [Fact]
+    public Task No_read_is_stale_after_the_leader_stops_responding() =>
+        AssertFreshReadAfterAsync(async (group, _) => (await group.Servers.LeaderAsync()).Pause());
 
     [Fact]
     public async Task A_user_without_HPTTL_reads_only_hashes_from_the_server_until_the_right_is_given()
@@ -68,6 +56,30 @@ public sealed class ExactCacheTests
         async Task SetUserAsync(params string[] rules) =>
             Assert.Equal("OK", (await RaftGroupServers.AskAsync(group.Servers.Servers[0], ["ACL", "SETUSER", "app", .. rules])).AsString());
     }
+
+    /// <summary>Caches a key, injects a fault and overwrites the key. The next read must return the new value.</summary>
+    private static async Task AssertFreshReadAfterAsync(Func<RaftGroup, HangingLinks, Task> injectFault)
+    {
+        await using var group = await RaftGroup.CreateAsync(options => options.Patiently());
+        var links = new HangingLinks();
+        await using var reader = (RaftGroup.OptionsFor(group.Servers) with { TimeProvider = links }).ConnectCaching();
+        await reader.CachesAsync("key", null);
+        await group.WriteAsync("key", "old");
+        Assert.Equal("old", (await reader.ReadAsync("key")).Text);
+        await reader.CachesAsync("key", "old");
+
+        await injectFault(group, links);
+        await group.WriteAsync("key", "new");
+        var reading = reader.ReadAsync("key");
+        links.Resume();
+
+        Assert.Equal("new", (await reading).Text);
+        await reader.CachesAsync("key", "new");
+        Assert.True(reader.NearCacheStatistics!.IsExact);
+    }
+
+    private static Task SendToLeaderAsync(RaftGroup group, params string[] command) =>
+        Eventually.Is(async () => !(await RaftGroupServers.AskAsync(await group.Servers.LeaderAsync(), command)).IsError);
 
     /// <summary>The machine's clock, which can skip a pause.</summary>
     private sealed class LeapingClock : TimeProvider
