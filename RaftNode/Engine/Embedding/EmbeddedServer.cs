@@ -159,7 +159,7 @@ internal sealed class EmbeddedServer
             }
         }
 
-        server.Context.Storage.Stop();
+        server.Context.Services.Storage.Stop();
     }
 
     private sealed class Pause

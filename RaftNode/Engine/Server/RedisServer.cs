@@ -38,13 +38,13 @@ internal sealed class RedisServer : IDisposable
     public ServerContext Context => _server;
 
     /// <summary>All commands that the server knows.</summary>
-    public CommandTable Commands => _server.Commands;
+    public CommandTable Commands => _server.Services.Commands;
 
     /// <summary>The server's metrics, for other threads.</summary>
     public MetricsCache Metrics { get; }
 
     /// <summary>The server's part in a group.</summary>
-    public GroupLifecycle Group => _server.Group.Lifecycle;
+    public GroupLifecycle Group => _server.Services.Group.Lifecycle;
 
     /// <summary>The time for which there is nothing to do but what comes from outside, in milliseconds.</summary>
     public int MillisecondsToWait => _loop.MillisecondsToWait();
@@ -95,7 +95,7 @@ internal sealed class RedisServer : IDisposable
     public void Abandon()
     {
         _server.Context.ClearAll();
-        _server.Storage.Dispose();
+        _server.Services.Storage.Dispose();
         _server.Poller.Dispose();
     }
 
@@ -110,11 +110,11 @@ internal sealed class RedisServer : IDisposable
         catch
         {
             // Answered writes that wait for the disk are kept after any failure. A finally block would not run for an uncaught exception.
-            _server.Storage.TryStop();
+            _server.Services.Storage.TryStop();
             throw;
         }
 
-        _server.Storage.Stop();
+        _server.Services.Storage.Stop();
     }
 
     /// <summary>Ends <see cref="Run"/>; any thread may call it.</summary>
@@ -126,11 +126,11 @@ internal sealed class RedisServer : IDisposable
         _acceptor.Dispose();
         foreach (var session in _server.Sessions.All.Where(session => !session.IsClosed))
         {
-            _server.Sockets.Close(session);
+            _server.Services.Sockets.Close(session);
         }
 
         _server.Snapshots.Stop();
-        _server.Storage.TryStop();
+        _server.Services.Storage.TryStop();
         CloseParts();
         _server.State.StringAhead.Clear();
         _server.Context.Aside?.Free();
@@ -153,8 +153,8 @@ internal sealed class RedisServer : IDisposable
             feature.Close?.Invoke();
         }
 
-        _server.Group.Dispose();
-        _server.Storage.Dispose();
+        _server.Services.Group.Dispose();
+        _server.Services.Storage.Dispose();
         _server.Poller.Dispose();
     }
 }

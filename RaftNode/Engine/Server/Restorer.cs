@@ -74,11 +74,12 @@ internal static class Restorer
         RequireNoOtherData(setup.Configuration);
         using var server = RedisServer.Create(setup, TimeProvider.System, NullLogger.Instance);
         var (context, data, reached) = (server.Context, server.Group.Data, until ?? catalog.LastRun!.Time);
-        (context.State.Now, context.State.IsReplaying) = (reached, true);
+        context.State.Now = reached;
+        context.State.Role = context.State.Role with { IsApplyingLog = true };
         using var folder = new RestoredFolder(server.Group.Folder, (ulong)Math.Max(1, setup.Configuration.Group.Id));
         var replay = new BackupReplay(archive, group, catalog, data, output);
         replay.Execute(replay.Load(snapshots, folder.TemporaryPath), until);
-        if (context.GroupFields.Exists(field => field.IsDataPartial))
+        if (context.Services.GroupFields.Any(field => field.IsDataPartial))
         {
             throw new BackupException(
                 $"At {Moment.Text(reached)} the group had only a part of its master's snapshot. Give --until another moment");

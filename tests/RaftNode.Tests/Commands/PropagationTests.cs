@@ -251,7 +251,7 @@ public sealed class PropagationTests
     /// <summary>Executes what it is told.</summary>
     private sealed class Replica(int seed) : IEffectFollower
     {
-        private readonly CommandRunner _runner = new(seed) { State = { Now = 2_000_000, IsReplaying = true } };
+        private readonly CommandRunner _runner = new(seed) { State = { Now = 2_000_000, Role = new() { IsApplyingLog = true } } };
 
         public static IReadOnlyList<byte[]> WordsOf(ReadOnlySpan<byte> request) =>
             new RedisLib.Resp.RespReader().TryRead(ref request, out var value)
@@ -270,7 +270,7 @@ public sealed class PropagationTests
         public IReadOnlyList<string> DescribeAt(long now)
         {
             _runner.State.Now = now;
-            _runner.State.IsReplaying = false;
+            _runner.State.Role = default;
             return DataSet.Describe(_runner);
         }
     }

@@ -17,7 +17,7 @@ internal static class EarlyRelease
 {
     /// <summary>Returns the member of a server if it leads and waits for a cache, else null.</summary>
     private static GroupNode? WaitingLeader(ServerContext? server) =>
-        server?.Group.Lifecycle.Node is { Lead.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
+        server?.Services.Group.Lifecycle.Node is { Lead.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
 
     /// <summary>Returns the index that a leader would have committed without caches.</summary>
     private static long Agreed(RaftMember core) => !core.AreMembersCommitted ? core.Commit
@@ -41,7 +41,7 @@ internal static class EarlyRelease
         public override void AfterRound(ServerContext server)
         {
             base.AfterRound(server);
-            server.Dispatcher.Executed ??= (Session session, in RespRequest request, IReadOnlyList<int> _) =>
+            server.Services.Observer.Executed ??= (Session session, in RespRequest request, IReadOnlyList<int> _) =>
             {
                 if (WaitingLeader(server) is { Lead: { HasUnproposed: false } lead, Core: { HasLease: true } core }
                     && Agreed(core) >= lead.ChangedIndex && names.Contains(Encoding.ASCII.GetString(request[0])) && Overtakes(request[1]))

@@ -10,14 +10,8 @@ internal sealed class UserTable
     /// <summary>Called after each change, with the names of the changed users.</summary>
     public Action<IEnumerable<string>> Changed { get; set; } = static _ => { };
 
-    /// <summary>The log of the group, or null on a single server.</summary>
-    public IUserLog? Log { get; set; }
-
     /// <summary>The committed changes of the group.</summary>
     public UserChanges OfGroup { get; private set; } = UserChanges.None;
-
-    /// <inheritdoc cref="IUserLog.Latest"/>
-    public UserChanges Latest => Log?.Latest ?? OfGroup;
 
     /// <summary>The users of this server's settings, with the changes on a single server.</summary>
     public IReadOnlyDictionary<string, User> Own => _own;

@@ -75,9 +75,6 @@ internal class ServerCore
 
     public ServerStatistics Statistics { get; } = new();
 
-    /// <summary>Reads the metrics of the group's backup; null without one.</summary>
-    public Func<BackupMetrics?>? BackupMetrics { get; set; }
-
     /// <summary>The errors sent to clients, by their code.</summary>
     public ErrorCounts Errors { get; } = new();
 
@@ -134,12 +131,6 @@ internal class ServerCore
     public LatencyMonitor Latency { get; }
 
     public CommandMeter Meter { get; }
-
-    /// <summary>Returns a replica's error for a script that counts as a command with some flags; null on a master.</summary>
-    public Func<Session, CommandFlags, string?>? ReplicaRefusal { get; set; }
-
-    /// <summary>Returns a master's error for a script with some flags, or null. It is set while writes need replicas.</summary>
-    public Func<Session, CommandFlags, string?>? MasterRefusal { get; set; }
 
     /// <summary>Whether DEBUG PAUSE-CRON has stopped the periodic work.</summary>
     public bool AreTicksPaused { get; set; }

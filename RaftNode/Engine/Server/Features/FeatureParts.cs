@@ -1,6 +1,9 @@
 using RaftNode.Commands;
+using RaftNode.Server.Acl;
+using RaftNode.Server.Data;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features;
 
@@ -38,4 +41,28 @@ internal sealed record FeatureParts
 
     /// <summary>Drops the state of a client that has disconnected or sent RESET.</summary>
     public Action<Session>? Forget { get; init; }
+
+    /// <summary>The feature's state that is stored in Raft snapshots.</summary>
+    public IEnumerable<IGroupField> GroupFields { get; init; } = [];
+
+    /// <inheritdoc cref="ServerServices.Publisher"/>
+    public IPublisher? Publisher { get; init; }
+
+    /// <inheritdoc cref="ServerServices.Storage"/>
+    public IStorage? Storage { get; init; }
+
+    /// <inheritdoc cref="ServerServices.Group"/>
+    public IGroup? Group { get; init; }
+
+    /// <inheritdoc cref="ServerServices.Observer"/>
+    public CommandObserver? Observer { get; init; }
+
+    /// <inheritdoc cref="ServerServices.ReplicaDrain"/>
+    public IReplicaDrain? ReplicaDrain { get; init; }
+
+    /// <inheritdoc cref="ServerServices.UserLog"/>
+    public IUserLog? UserLog { get; init; }
+
+    /// <inheritdoc cref="ServerServices.BackupMetrics"/>
+    public Func<BackupMetrics?>? BackupMetrics { get; init; }
 }

@@ -1,11 +1,6 @@
 using Microsoft.Extensions.Logging;
-using RaftNode.Commands;
-using RaftNode.Server.Acl;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Core;
-using RaftNode.Server.Data;
-using RaftNode.Server.Requests;
-using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features;
 
@@ -13,67 +8,19 @@ namespace RaftNode.Server.Features;
 internal sealed class ServerContext(ServerConfiguration configuration, SettingsTable settings, IMachine machine, ILogger log)
     : ServerCore(configuration, machine, log)
 {
-    private Action<Session>[] _forget = [];
+    private ServerServices? _services;
 
     /// <summary>The settings of the core and of all features, by name.</summary>
     public SettingsTable SettingsTable { get; } = settings;
 
-    /// <summary>Delivers messages to clients that have subscribed to them.</summary>
-    public IPublisher Publisher { get; set; } = null!;
-
-    /// <summary>Keeps the data in files.</summary>
-    public IStorage Storage { get; set; } = null!;
-
-    /// <summary>The server's part in a Raft group. A single server has one too, which does nothing.</summary>
-    public IGroup Group { get; set; } = null!;
-
-    /// <summary>Lets replicas catch up before a shutdown; null in a group, whose other members keep its writes.</summary>
-    public IReplicaDrain? ReplicaDrain { get; set; }
-
-    /// <summary>The state that features keep in the snapshots of a group.</summary>
-    public List<IGroupField> GroupFields { get; } = [];
-
     /// <summary>Whether a master's snapshot is being loaded.</summary>
     public bool IsLoading { get; set; }
 
-    public CommandTable Commands { get; private set; } = null!;
+    /// <summary>The services that features provide. They are not available during <see cref="Feature.Join"/>.</summary>
+    public ServerServices Services => _services ?? throw new InvalidOperationException("The features have not all joined yet.");
 
-    /// <summary>The subcommands of DEBUG.</summary>
-    public IReadOnlyList<DebugSubcommand> Debugging { get; private set; } = [];
-
-    public IReadOnlyList<InfoSection> Info { get; private set; } = [];
-
-    /// <inheritdoc cref="FeatureParts.EndRound"/>
-    public Action? EndRound { get; private set; }
-
-    public Permissions Permissions { get; private set; } = null!;
-
-    public Dispatcher Dispatcher { get; private set; } = null!;
-
-    /// <summary>Receives the requests of clients.</summary>
-    public Inputs Inputs { get; private set; } = null!;
-
-    /// <summary>Sends clients their output, and closes them.</summary>
-    public ClientSockets Sockets { get; private set; } = null!;
-
-    /// <summary>Collects the offers of the joined features. After that all parts that commands need are present.</summary>
-    public void Complete(IReadOnlyList<FeatureParts> features)
-    {
-        Commands = new CommandTable([.. CommandFamilies.Rows(Configuration.Rdb), .. features.SelectMany(feature => feature.Commands)])
-            .Without(Settings.RemovedCommands);
-        Debugging = [.. features.SelectMany(feature => feature.Debugging)];
-        Info = [.. features.SelectMany(feature => feature.Info)];
-        _forget = [.. features.Select(feature => feature.Forget).OfType<Action<Session>>()];
-        EndRound = (Action?)Delegate.Combine([.. features.Select(feature => feature.EndRound)]);
-        var guards = new Guards(features.Select(feature => feature.Guard).OfType<Guard>());
-        Permissions = new Permissions(Commands, Denials);
-        Dispatcher = new Dispatcher(this, Commands, Permissions, guards, Group.Gate, Storage);
-        Inputs = new Inputs(this, Dispatcher, Group.Gate);
-        Sockets = new ClientSockets(this, Forget);
-    }
-
-    /// <summary>Makes the features drop their state for a client.</summary>
-    public void Forget(Session session) => Array.ForEach(_forget, forget => forget(session));
+    /// <summary>Creates <see cref="Services"/> after all features have joined.</summary>
+    public void Complete(IReadOnlyList<FeatureParts> features) => _services = new ServerServices(this, features);
 
     /// <summary>Sets all that INFO counts to nothing.</summary>
     public void ResetStatistics()
@@ -82,7 +29,7 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
         State.Reads.Reset();
         Errors.Clear();
         Reclaimer.ResetStatistics();
-        foreach (var command in Commands.All.SelectMany(command => command.Subcommands.Prepend(command)))
+        foreach (var command in Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)))
         {
             command.Statistics.Reset();
         }

@@ -31,7 +31,7 @@ internal sealed class ClientsCron(ServerContext server)
     {
         if (session.Output is not null)
         {
-            server.Sockets.CheckSoftLimit(session);
+            server.Services.Sockets.CheckSoftLimit(session);
         }
 
         var idle = server.State.Now - session.ActiveAt;
@@ -43,12 +43,12 @@ internal sealed class ClientsCron(ServerContext server)
         if (server.Settings.IdleSeconds > 0 && idle > server.Settings.IdleSeconds * 1000L && MayAsk(session))
         {
             server.Log.IdleClientClosed(ClientText.NameOf(session));
-            server.Sockets.Close(session);
+            server.Services.Sockets.Close(session);
         }
     }
 
     /// <summary>Whether the next step is the client's: it neither waits for a reply nor listens.</summary>
     private bool MayAsk(Session session) =>
         session is { SubscriptionCount: 0, IsMonitor: false, IsReplica: false, IsMaster: false, IsWaiting: false, IsPending: false }
-        && server.Group.Gate?.OwesReplies(session) != true;
+        && server.Services.Group.Gate?.OwesReplies(session) != true;
 }

@@ -22,7 +22,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
     private readonly StoreState _state = server.State;
     private readonly TimeProvider _time = server.Time;
-    private readonly IGroup _group = server.Group;
+    private readonly IGroup _group = server.Services.Group;
     private readonly SocketWait _wait = new(server.Poller, server.Settings, server.Time);
     private readonly ReplySender _replySender = new(server);
     private readonly SocketService _sockets = new(server, acceptor);
@@ -78,7 +78,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         timeouts.End(_state.Now);
 
         // Serves the clients blocked on a key that has expired outside any command.
-        server.Dispatcher.ServeReady();
+        server.Services.Dispatcher.ServeReady();
         _replySender.Send();
         if (_group.MayEnd && !server.IsOver)
         {
@@ -109,7 +109,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
     private void End()
     {
-        if (!server.Storage.TryEnd())
+        if (!server.Services.Storage.TryEnd())
         {
             server.Log.SignalRefused();
         }

@@ -1,11 +1,11 @@
-using RaftNode.Server.Features;
+using RaftNode.Server.Core;
 using RaftNode.Server.Instrumentation;
 using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Loop;
 
 /// <summary>Removes keys whose time is over between the rounds: once a tick, and in every round while there are many.</summary>
-internal sealed class ExpiryWork(ServerContext server)
+internal sealed class ExpiryWork(ServerCore server)
 {
     /// <summary>The longest time that a client which asks meanwhile should wait for it.</summary>
     private static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(1);

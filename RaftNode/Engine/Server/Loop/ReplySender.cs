@@ -27,13 +27,13 @@ internal sealed class ReplySender(ServerContext server)
         var turns = 0;
         do
         {
-            server.Inputs.ServeReleased();
+            server.Services.Inputs.ServeReleased();
             server.Tracking.Flush();
             WriteLog();
-            server.Group.EndRound();
-            server.EndRound?.Invoke();
-            server.Sockets.SendPending();
-            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Group.WriteLast() || server.Tracking.HasMore;
+            server.Services.Group.EndRound();
+            server.Services.EndRound?.Invoke();
+            server.Services.Sockets.SendPending();
+            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Services.Group.WriteLast() || server.Tracking.HasMore;
         }
         while (HasMore && ++turns < MaxTurns);
         server.Sessions.Forget();
@@ -44,13 +44,13 @@ internal sealed class ReplySender(ServerContext server)
     {
         WriteLog();
         server.Held.Take(session);
-        server.Sockets.Send(session);
+        server.Services.Sockets.Send(session);
     }
 
     private void WriteLog()
     {
         var start = _latency.Start();
-        server.Storage.BeforeReplies();
+        server.Services.Storage.BeforeReplies();
         _latency.End(
             server.Configuration.Aof.Sync == AofSync.Always ? LatencyMonitor.LogSync : LatencyMonitor.LogWrite, start, server.State.Now);
     }

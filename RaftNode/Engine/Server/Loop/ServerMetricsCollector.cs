@@ -16,23 +16,23 @@ internal sealed class ServerMetricsCollector(ServerContext server)
     /// <param name="rounds">The times that the rounds of the event loop took.</param>
     public ServerMetrics Collect(LatencyHistogram rounds) => new()
     {
-        WriteProblem = server.Storage.WriteProblem ?? server.Group.DiskProblem,
+        WriteProblem = server.Services.Storage.WriteProblem ?? server.Services.Group.DiskProblem,
         Clients = Clients(),
         Memory = new MemoryMetrics(UsedMemory.DataBytes, server.Memory.ManagedBytes, server.Memory.PeakBytes, server.Settings.MaxMemory),
         Traffic = Traffic(server.Statistics, server.State.Reads),
-        Saves = server.Storage.Saves,
-        Log = server.Storage.Log,
+        Saves = server.Services.Storage.Saves,
+        Log = server.Services.Storage.Log,
         Databases = [.. server.Databases.Where(database => database.Count > 0 || database.Number == 0).Select(Of)],
-        Commands = [.. server.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(Of)],
+        Commands = [.. server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(Of)],
         Errors = [.. server.Errors.ByCode.Select(error => (Encoding.UTF8.GetString(error.Key), error.Value))],
         Rounds = DurationMetrics.Of(rounds),
-        Backup = server.BackupMetrics?.Invoke(),
-        Group = server.Group.Metrics,
+        Backup = server.Services.BackupMetrics?.Invoke(),
+        Group = server.Services.Group.Metrics,
     };
 
     private ClientMetrics Clients()
     {
-        var (channels, patterns) = server.Publisher.Counts;
+        var (channels, patterns) = server.Services.Publisher.Counts;
         return new ClientMetrics(server.Sessions.Count, server.Blocked.Count, server.Settings.MaxClients, channels, patterns);
     }
 

@@ -1,10 +1,10 @@
-using RaftNode.Server.Features;
+using RaftNode.Server.Core;
 using RaftNode.Server.Instrumentation;
 
 namespace RaftNode.Server.Loop;
 
 /// <summary>Goes on with a snapshot that is under way, a slice between two rounds.</summary>
-internal sealed class SnapshotWork(ServerContext server)
+internal sealed class SnapshotWork(ServerCore server)
 {
     /// <summary>Whether the next round should go on with it at once.</summary>
     public bool HasMore { get; private set; }

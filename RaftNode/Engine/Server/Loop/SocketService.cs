@@ -22,7 +22,7 @@ internal sealed class SocketService(ServerContext server, Acceptor acceptor)
 
         if (token >= IGroup.FirstToken)
         {
-            server.Group.Serve(token, readiness);
+            server.Services.Group.Serve(token, readiness);
             return;
         }
 
@@ -47,13 +47,13 @@ internal sealed class SocketService(ServerContext server, Acceptor acceptor)
             return;
         }
 
-        if (server.Inputs.Receive(session))
+        if (server.Services.Inputs.Receive(session))
         {
-            server.Sockets.Watch(session);
+            server.Services.Sockets.Watch(session);
         }
         else
         {
-            server.Sockets.Close(session);
+            server.Services.Sockets.Close(session);
         }
     }
 }

@@ -64,9 +64,6 @@ internal sealed class UsedMemory
     /// <summary>Whether commands may take memory although it <see cref="IsShort"/>: a script with <c>allow-oom</c> runs.</summary>
     public bool MayExceedLimit { get; set; }
 
-    /// <summary>Whether <c>maxmemory</c> is without effect, since a master decides which keys go.</summary>
-    public bool IgnoresLimit { get; set; }
-
     /// <summary>Returns the managed bytes that only pass through; null while they are unknown.</summary>
     public Func<long?> Passing { get; set; } = static () => 0;
 

@@ -1,4 +1,4 @@
-using RaftNode.Server.Core;
+using RaftNode.Commands;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
@@ -6,13 +6,13 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Replay;
 
 /// <summary>The database that a log is loaded into. A failed command is a <see cref="FormatException"/>.</summary>
-internal sealed class ReplayedData(ServerCore server, Dispatcher dispatcher, Session session)
+internal sealed class ReplayedData(Propagation propagation, Dispatcher dispatcher, Session session)
 {
     /// <summary>Applies a request by a method of <see cref="NewerCommands"/>. Its commands are propagated as one transaction.</summary>
     public bool TryApply(in RespRequest request, Action<RequestWords, ReplayedData> method)
     {
-        var wasGathering = server.Propagation.IsGathering;
-        server.Propagation.IsGathering = true;
+        var wasGathering = propagation.IsGathering;
+        propagation.IsGathering = true;
         try
         {
             method(new RequestWords(request), this);
@@ -24,8 +24,8 @@ internal sealed class ReplayedData(ServerCore server, Dispatcher dispatcher, Ses
         }
         finally
         {
-            server.Propagation.IsGathering = wasGathering;
-            server.Propagation.Complete();
+            propagation.IsGathering = wasGathering;
+            propagation.Complete();
         }
     }
 

@@ -33,3 +33,16 @@ internal enum Route
     /// <summary>The long request waits until its chunks are in the log.</summary>
     WaitForChunks,
 }
+
+/// <summary>The result of acting on a <see cref="Decision"/>, which tells the dispatcher what to do with the command.</summary>
+internal enum GateOutcome
+{
+    /// <summary>The dispatcher executes or queues the command.</summary>
+    Admitted,
+
+    /// <summary>The gate has forwarded the command to the leader or has replied to it.</summary>
+    Handled,
+
+    /// <summary>The client is suspended. The command is dispatched again when the client resumes.</summary>
+    Held,
+}

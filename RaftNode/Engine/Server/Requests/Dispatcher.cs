@@ -11,9 +11,6 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>Reports an executed request, with the positions of its secret arguments.</summary>
-internal delegate void ExecutedCommand(Session session, in RespRequest request, IReadOnlyList<int> hidden);
-
 /// <summary>
 /// Takes each request through the server. <see cref="Execute(Session, in RespRequest, RespWriter)"/> has the same numbers:
 /// <code>
@@ -22,7 +19,8 @@ internal delegate void ExecutedCommand(Session session, in RespRequest request, 
 /// </code>
 /// </summary>
 internal sealed class Dispatcher(
-    ServerCore server, CommandTable commands, Permissions permissions, Guards guards, IGroupGate? group, IStorage storage)
+    ServerCore server, CommandTable commands, Permissions permissions, Guards guards, IGroupGate? group, IStorage storage,
+    CommandObserver observer)
 {
     /// <summary>The error when <see cref="ServerSettings.DebugAccess"/> does not include the client.</summary>
     private const string DebugNotAllowed =
@@ -40,9 +38,6 @@ internal sealed class Dispatcher(
     /// <summary>Null on a single server, which then pays only for null checks.</summary>
     private readonly IGroupGate? _group = group;
     private Decision _decision;
-
-    /// <summary>Gets each executed command; null without a listener.</summary>
-    public ExecutedCommand? Executed { get; set; }
 
     /// <summary>The route that the group has chosen for the command that the guards are judging.</summary>
     public Route Route => _decision.Route;
@@ -67,18 +62,17 @@ internal sealed class Dispatcher(
         }
 
         // 4
-        if (_group is not null && _group.Carry(_decision, session, command, request, reply) is not Route.Here and var route)
+        if (_group is not null)
         {
-            if (route == Route.Leader)
+            switch (_group.Carry(_decision, session, command, request, reply))
             {
-                Executed?.Invoke(session, request, []);
+                case GateOutcome.Handled:
+                    observer.Executed?.Invoke(session, request, []);
+                    return;
+                case GateOutcome.Held:
+                    session.Reader.Unread();
+                    return;
             }
-            else
-            {
-                session.Reader.Unread();
-            }
-
-            return;
         }
 
         // 5
@@ -198,9 +192,9 @@ internal sealed class Dispatcher(
             _tracking.NoteExecuted(session, command, request, _context.IsInScript);
         }
 
-        if (Executed is not null && (command.Flags & (CommandFlags.Admin | CommandFlags.SkipMonitor)) == CommandFlags.None)
+        if (observer.Executed is { } executed && (command.Flags & (CommandFlags.Admin | CommandFlags.SkipMonitor)) == CommandFlags.None)
         {
-            Executed(session, request, _context.Hidden);
+            executed(session, request, _context.Hidden);
         }
     }
 
@@ -329,7 +323,7 @@ internal sealed class Dispatcher(
         {
             session.EndTransaction();
             error = $"EXECABORT Transaction discarded because of: {Errors.WithoutCode(error)}";
-            Executed?.Invoke(session, request, []);
+            observer.Executed?.Invoke(session, request, []);
         }
         else if (session.Transaction is { } transaction)
         {

@@ -29,6 +29,9 @@ internal abstract class Guard
     /// <summary>Returns the error that refuses a command, or null.</summary>
     public virtual string? ProblemOf(Session session, Command command, in RespRequest request) => null;
 
+    /// <summary>Returns the error that rejects a script before it starts, or null. The script declares <paramref name="flags"/>.</summary>
+    public virtual string? ProblemOfScript(Session session, CommandFlags flags) => null;
+
     /// <summary>Whether a command has to wait.</summary>
     public virtual bool Delays(Session session, Command command, in RespRequest request) => false;
 

@@ -39,6 +39,25 @@ internal sealed class Guards
         return null;
     }
 
+    /// <summary>Returns the first error with which an active guard rejects a script before it starts, or null.</summary>
+    public string? JudgeScript(Session session, CommandFlags flags)
+    {
+        if (!AreOn)
+        {
+            return null;
+        }
+
+        foreach (var guard in _all)
+        {
+            if (guard.IsOn && guard.ProblemOfScript(session, flags) is { } problem)
+            {
+                return problem;
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Holds the client if a guard delays its command.</summary>
     public bool TryHold(Session session, Command command, in RespRequest request)
     {

@@ -11,8 +11,7 @@ internal interface IGroupGate
     Decision Decide(Session session, Command command, in RespRequest request);
 
     /// <summary>Acts on the decision for a command that no guard has refused or delayed.</summary>
-    /// <returns>The route that it has taken. A command for the leader may have to wait for the connection first.</returns>
-    Route Carry(in Decision decision, Session session, Command command, in RespRequest request, RespWriter reply);
+    GateOutcome Carry(in Decision decision, Session session, Command command, in RespRequest request, RespWriter reply);
 
     /// <summary>Notes that a client gets the error of a decision.</summary>
     void NoteRefused(in Decision decision, Session session);

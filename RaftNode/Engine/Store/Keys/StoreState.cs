@@ -56,25 +56,43 @@ internal sealed class StoreState(IStoreObserver observer)
     public bool MayChange => !IsPaused && !HasUntoldChanges;
 
     /// <summary>
-    /// Gets or sets a value indicating whether the server relies on its master to delete expired keys. A replica must keep an expired key
+    /// Gets a value indicating whether the server relies on its master to delete expired keys. A replica must keep an expired key
     /// because the master's next command may still use it.
     /// </summary>
-    public bool FollowsMaster { get; set; }
+    public bool FollowsMaster { get; private set; }
 
     /// <summary>
-    /// Gets or sets a value indicating whether only the master can modify the data. If so, lookups don't remove expired keys or fields.
+    /// Gets a value indicating whether only the master can modify the data. If so, lookups don't remove expired keys or fields.
     /// </summary>
-    public bool IsReadOnly { get; set; }
+    public bool IsReadOnly { get; private set; }
 
     /// <summary>
-    /// Gets or sets a value indicating whether commands are being replayed from a log. During replay, keys are deleted by log entries and
+    /// Gets a value indicating whether commands are being replayed from a log. During replay, keys are deleted by log entries and
     /// don't expire by the local clock, because they were live when the log was written.
     /// </summary>
     /// <remarks>
     /// Reads also see these keys until the log deletes them, because the leader's clock may be behind and the leader could still return
     /// them.
     /// </remarks>
-    public bool IsReplaying { get; set; }
+    public bool IsReplaying { get; private set; }
+
+    /// <summary>Gets a value indicating whether <c>maxmemory</c> is ignored because the master decides which keys are evicted.</summary>
+    public bool IgnoresMemoryLimit { get; private set; }
+
+    /// <summary>Gets or sets the server's role. The setter precomputes the flags that commands check, so each is a field read.</summary>
+    public ServerRole Role
+    {
+        get;
+        set
+        {
+            field = value;
+            var isImporting = value.Replication == ReplicationRole.ImportingNode;
+            FollowsMaster = value.Replication != ReplicationRole.Master;
+            IsReadOnly = isImporting || value.Replication == ReplicationRole.ReadOnlyReplica;
+            IgnoresMemoryLimit = isImporting || (FollowsMaster && value.ReplicaIgnoresMaxMemory);
+            IsReplaying = value.IsRaftFollower || value.IsApplyingLog;
+        }
+    }
 
     /// <summary>
     /// Gets or sets a value indicating whether values are being loaded from a file or a <c>DUMP</c> payload. Loading doesn't raise new-key

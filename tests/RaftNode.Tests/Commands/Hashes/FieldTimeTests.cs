@@ -90,7 +90,7 @@ public sealed class FieldTimeTests
         _runner.Run("HPEXPIRE h 5 FIELDS 1 a");
         _runner.Run("SET k v PX 5");
         _runner.State.Now += 500;
-        _runner.State.IsReplaying = true;
+        _runner.State.Role = new() { IsApplyingLog = true };
 
         Assert.Equal("0", Text("PTTL k"));
         Assert.Equal("0", Text("TTL k"));

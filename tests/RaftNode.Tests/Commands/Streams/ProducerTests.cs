@@ -53,7 +53,7 @@ public sealed class ProducerTests
     [Fact]
     public void A_log_of_Redis_adds_exactly_the_entries_that_Redis_added()
     {
-        _runner.State.IsReplaying = true;
+        _runner.State.Role = new() { IsApplyingLog = true };
 
         _runner.Run("XADD s IDMP p m 5-0 a 1");
         _runner.Run("XADD s IDMP p m * a 1");

@@ -14,7 +14,7 @@ public sealed class StringLimitTests
         runner.Settings.MaxStringBytes = 1000;
         Assert.StartsWith("ERR", runner.Run(request).AsString());
 
-        runner.State.IsReplaying = true;
+        runner.State.Role = new() { IsApplyingLog = true };
 
         Assert.False(runner.Run(request).IsError);
     }

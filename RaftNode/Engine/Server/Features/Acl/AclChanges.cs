@@ -11,6 +11,8 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
     private const string NoFile =
         "ERR This Redis instance is not configured to use an ACL file. Set aclfile, or keep the users in redis.conf by CONFIG REWRITE";
 
+    private UserChanges LatestChanges => server.Services.UserLog?.Latest ?? server.Users.OfGroup;
+
     public void SetUser(CommandContext context)
     {
         var (words, reader) = (ArgumentsOf(context), configured.Reader);
@@ -55,7 +57,7 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
         try
         {
             var loaded = configured.Read();
-            var gone = server.Users.ResolveAll(server.Users.Latest).Select(user => user.Name)
+            var gone = server.Users.ResolveAll(LatestChanges).Select(user => user.Name)
                 .Except(loaded.Select(change => change.Name), StringComparer.Ordinal);
             if (TryChange(context, [.. loaded, .. gone.Select(name => new UserChange(name, null))]))
             {
@@ -77,7 +79,7 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
             return;
         }
 
-        if (server.Users.Log?.HasPendingChange((Session)context.Client) == true)
+        if (server.Services.UserLog?.HasPendingChange((Session)context.Client) == true)
         {
             context.Fail("ERR The user changes of this transaction are not committed yet. Send ACL SAVE after EXEC"u8);
             return;
@@ -97,12 +99,12 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
     private static string[] ArgumentsOf(CommandContext context) =>
         [.. Enumerable.Range(2, context.Count - 2).Select(index => AclText.Decode(context[index]))];
 
-    private User? FindLatest(string name) => server.Users.Resolve(name, server.Users.Latest);
+    private User? FindLatest(string name) => server.Users.Resolve(name, LatestChanges);
 
     /// <summary>Redis does so after ACL LOAD. In a group the load is a number of single changes, on all members alike.</summary>
     private void DisconnectNamedUsers()
     {
-        if (server.Users.Log is null)
+        if (server.Services.UserLog is null)
         {
             Array.ForEach([.. server.Sessions.All.Where(session => session.User.Name != User.DefaultName)], clients.Disconnect);
         }
@@ -110,7 +112,7 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
 
     private bool TryChange(CommandContext context, IReadOnlyList<UserChange> changes)
     {
-        if (server.Users.Log is { } log)
+        if (server.Services.UserLog is { } log)
         {
             log.Propose(context, changes);
         }

@@ -48,7 +48,7 @@ internal sealed class AclQueries(ServerContext server)
         }
         else if (CommandWords.CategoryOf(AclText.Decode(context[2])) is { } category)
         {
-            var all = server.Commands.All.SelectMany(command => command.Subcommands.Prepend(command));
+            var all = server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command));
             WriteArray(context.Reply, [.. all.Where(command => command.AllCategories.HasFlag(category)).Select(command => command.Name)]);
         }
         else
@@ -89,7 +89,7 @@ internal sealed class AclQueries(ServerContext server)
         {
             context.Fail($"ERR User '{Errors.Repeated(context[2])}' not found");
         }
-        else if (server.Commands.Find(request) is not { } command)
+        else if (server.Services.Commands.Find(request) is not { } command)
         {
             context.Fail($"ERR Command '{Errors.Repeated(request[0])}' not found");
         }
@@ -97,7 +97,7 @@ internal sealed class AclQueries(ServerContext server)
         {
             context.Fail(Errors.WrongArity(command.Name));
         }
-        else if (server.Permissions.Judge(user, command, request, context.Client.Database) is { } denial)
+        else if (server.Services.Permissions.Judge(user, command, request, context.Client.Database) is { } denial)
         {
             var (verb, name) = (denial.Right == Right.Command ? "run" : "access", AclText.Decode(denial.ObjectIn(request)));
             var denied = denial is { Right: Right.Database, Position: 0 } ? $"the database of '{name}'" : $"the '{name}' {denial.Reason}";
@@ -140,7 +140,7 @@ internal sealed class AclQueries(ServerContext server)
 
     /// <summary>A transaction sees its own changes, since its reply waits for their commit. Other requests see committed ones.</summary>
     private UserChanges VisibleChanges(CommandContext context) =>
-        server.Users.Log?.HasPendingChange((Session)context.Client) == true ? server.Users.Latest : server.Users.OfGroup;
+        server.Services.UserLog is { } log && log.HasPendingChange((Session)context.Client) ? log.Latest : server.Users.OfGroup;
 
     private static int FieldCountOf(Selector selector) => selector.Databases is null ? 3 : 4;
 

@@ -16,7 +16,7 @@ internal sealed class AffectedClients(ServerContext server)
                 continue;
             }
 
-            if (user is null || server.Publisher.SubscriptionsOf(session).Any(one => !user.MaySubscribe(one.Name, one.IsPattern)))
+            if (user is null || server.Services.Publisher.SubscriptionsOf(session).Any(one => !user.MaySubscribe(one.Name, one.IsPattern)))
             {
                 Disconnect(session);
                 continue;
@@ -24,7 +24,7 @@ internal sealed class AffectedClients(ServerContext server)
 
             session.SetUser(user, session.IsAuthenticated);
             if (session.Blocked is { KeyCount: > 0 } waiting
-                && server.Permissions.Enforce(session, waiting.Command, waiting.Request) is { } denial)
+                && server.Services.Permissions.Enforce(session, waiting.Command, waiting.Request) is { } denial)
             {
                 server.Blocked.Unblock(session, Errors.BytesOf(denial.Error));
             }
@@ -45,7 +45,7 @@ internal sealed class AffectedClients(ServerContext server)
         }
         else
         {
-            server.Sockets.Close(session);
+            server.Services.Sockets.Close(session);
         }
     }
 }

@@ -9,7 +9,7 @@ internal sealed class ConfiguredUsers(ServerContext server)
 {
     private readonly UserSettings _settings = server.Configuration.Users;
 
-    public RuleReader Reader => new(server.Commands.Whole, _settings.GrantsChannels == true);
+    public RuleReader Reader => new(server.Services.Commands.Whole, _settings.GrantsChannels == true);
 
     /// <summary>The path of <c>aclfile</c>, or null. A relative one counts from the <c>dir</c> of the start.</summary>
     public string? FilePath { get; } =

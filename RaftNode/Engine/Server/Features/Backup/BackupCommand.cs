@@ -36,7 +36,7 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
             return;
         }
 
-        var (session, lifecycle) = ((Session)context.Client, server.Group.Lifecycle);
+        var (session, lifecycle) = ((Session)context.Client, server.Services.Group.Lifecycle);
         backup.FollowLead();
         if (backup.Term is { } term)
         {

@@ -29,7 +29,7 @@ internal sealed class BackupFeature(CloudStoreFactory? cloudStores) : Feature
         {
             Commands = CommandGroup.Cluster.Of([command.Row]),
             Info = [new InfoSection("Backup", backup.Lines) { IsUsual = backup.IsOn }],
-            Open = () => RestoredFolder.RequireNoDraft(server.Group.Lifecycle.Folder),
+            Open = () => RestoredFolder.RequireNoDraft(server.Services.Group.Lifecycle.Folder),
         };
         if (!backup.IsOn)
         {
@@ -37,8 +37,14 @@ internal sealed class BackupFeature(CloudStoreFactory? cloudStores) : Feature
         }
 
         group.KeptLogBytes = _settings.BacklogBytes;
-        server.BackupMetrics = backup.Metrics;
         backup.Stepped = command.Answer;
-        return parts with { Open = parts.Open + backup.Open, Close = backup.Dispose, Tick = backup.Step, Alarm = backup.Alarm };
+        return parts with
+        {
+            Open = parts.Open + backup.Open,
+            Close = backup.Dispose,
+            Tick = backup.Step,
+            Alarm = backup.Alarm,
+            BackupMetrics = backup.Metrics,
+        };
     }
 }

@@ -51,7 +51,7 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings,
     /// <summary>Begins or ends <see cref="Term"/> with the member's lead.</summary>
     public void FollowLead()
     {
-        var (node, group) = (server.Group.Lifecycle.Node, server.Group.Lifecycle.Identity);
+        var (node, group) = (server.Services.Group.Lifecycle.Node, server.Services.Group.Lifecycle.Identity);
         var lead = node?.Lead is { IsCurrent: true } current ? current : null;
         if (lead != Term?.Lead)
         {

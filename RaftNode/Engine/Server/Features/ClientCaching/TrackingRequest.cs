@@ -62,11 +62,22 @@ internal static class TrackingRequest
                 + "Prefixes for a single client must not overlap."
             : null;
 
-    private static TrackingOptions? ReadRedirect(CommandContext context, int index, TrackingOptions options, SessionTable sessions) =>
-        options.Redirect != 0 ? Refuse(context, "ERR A client can only redirect to a single other client"u8)
-        : !context.TryReadInteger(index, out var id) ? null
-        : sessions.Find(id) is null ? Refuse(context, "ERR The client ID you want redirect to does not exist"u8)
-        : options with { Redirect = id };
+    private static TrackingOptions? ReadRedirect(CommandContext context, int index, TrackingOptions options, SessionTable sessions)
+    {
+        if (options.Redirect != 0)
+        {
+            return Refuse(context, "ERR A client can only redirect to a single other client"u8);
+        }
+
+        if (!context.TryReadInteger(index, out var id))
+        {
+            return null;
+        }
+
+        return sessions.Find(id) is null
+            ? Refuse(context, "ERR The client ID you want redirect to does not exist"u8)
+            : options with { Redirect = id };
+    }
 
     private static TrackingOptions? Refuse(CommandContext context, ReadOnlySpan<byte> error)
     {

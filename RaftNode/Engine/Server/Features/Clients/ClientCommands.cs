@@ -175,7 +175,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
 
     private void List(CommandContext context)
     {
-        if (new ClientFilter(server, context, isKill: false).Select() is { } listed)
+        if (new ClientFilter(server.Sessions, server.Users, server.Tracking, context, isKill: false).Select() is { } listed)
         {
             AnswerList(context, listed);
         }
@@ -207,7 +207,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
                 context.Fail("ERR No such client"u8);
             }
         }
-        else if (new ClientFilter(server, context, isKill: true).Select() is { } selected)
+        else if (new ClientFilter(server.Sessions, server.Users, server.Tracking, context, isKill: true).Select() is { } selected)
         {
             context.Reply.WriteInteger(Kill(selected, caller));
         }
@@ -224,7 +224,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
             else
             {
                 // This cannot wait for the end of the round: elements pushed until then would be served to the client and lost.
-                server.Sockets.Close(session);
+                server.Services.Sockets.Close(session);
             }
         }
 

@@ -29,7 +29,7 @@ internal sealed class ClientDescription(ServerContext server)
         var unread = session.Reader.UnreadBytes + (session == context?.Client ? BytesOf(context.Request) : 0);
         var output = session.Output?.BufferBytes ?? 0;
         var queued = session.Transaction?.Bytes ?? 0;
-        var (channels, patterns, shardChannels) = server.Publisher.CountsOf(session);
+        var (channels, patterns, shardChannels) = server.Services.Publisher.CountsOf(session);
         var tracking = server.Tracking.Find(session);
         var options = session.Kept<ClientOptions>();
         return $"id={session.Id} addr={session.Socket.RemoteAddress} laddr={session.Socket.LocalAddress} fd={session.Socket.Descriptor}"

@@ -1,15 +1,19 @@
 using RaftNode.Acl;
 using RaftNode.Commands;
+using RaftNode.Server.Acl;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
 using RaftNode.Store.Numbers;
 
 namespace RaftNode.Server.Features.Clients;
 
 /// <summary>The filters of CLIENT KILL and CLIENT LIST. A client must match all of them. https://valkey.io/commands/client-kill/</summary>
-/// <param name="server">The server whose clients are filtered.</param>
+/// <param name="sessions">The clients to filter.</param>
+/// <param name="users">The ACL users, for the USER filter.</param>
+/// <param name="tracking">The client tracking state, for the FLAGS filter.</param>
 /// <param name="context">The command that has the filters.</param>
 /// <param name="isKill">Whether the command is CLIENT KILL, which skips the caller by default.</param>
-internal sealed class ClientFilter(ServerContext server, CommandContext context, bool isKill)
+internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTracking tracking, CommandContext context, bool isKill)
 {
     private const string Not = "NOT-";
 
@@ -46,7 +50,7 @@ internal sealed class ClientFilter(ServerContext server, CommandContext context,
             at = Read(at);
         }
 
-        var candidates = _ids?.Distinct().Select(server.Sessions.Find).OfType<Session>() ?? server.Sessions.All;
+        var candidates = _ids?.Distinct().Select(sessions.Find).OfType<Session>() ?? sessions.All;
         return context.HasFailed ? null : [.. candidates.Where(session => _tests.Values.All(test => test(session)))];
     }
 
@@ -117,11 +121,11 @@ internal sealed class ClientFilter(ServerContext server, CommandContext context,
             "LIB-NAME" => session => session.Kept<ClientOptions>().LibraryName == value,
             "LIB-VER" => session => session.Kept<ClientOptions>().LibraryVersion == value,
             "TYPE" => ClientKinds.TryRead(context, at, out var kind) ? session => ClientKinds.Of(session) == kind : null,
-            "USER" => server.Users.Find(AclText.Decode(context[at])) is { } user
+            "USER" => users.Find(AclText.Decode(context[at])) is { } user
                 ? session => session.User.Name == user.Name
                 : Fail($"ERR No such user '{value}'"),
             "FLAGS" => value.All(KnownFlags.Contains)
-                ? session => value.All(ClientDescription.FlagsOf(session, server.Tracking.Find(session)).Contains)
+                ? session => value.All(ClientDescription.FlagsOf(session, tracking.Find(session)).Contains)
                 : Fail($"ERR Unknown flags found in the {label} filter: {value}"),
             "CAPA" => value.All(ClientOptions.RedirectCapability.Contains)
                 ? session => value.All(session.Kept<ClientOptions>().Capabilities.Contains)

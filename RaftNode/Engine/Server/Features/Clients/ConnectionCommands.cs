@@ -106,7 +106,7 @@ internal sealed class ConnectionCommands(ServerContext server)
     private void Reset(CommandContext context)
     {
         var session = (Session)context.Client;
-        server.Forget(session);
+        server.Services.Forget(session);
         session.Database = 0;
         session.Name = "";
         session.Replies = session.Replies == ReplyMode.Off ? ReplyMode.On : session.Replies;
@@ -240,7 +240,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         reply.WriteBulkString("mode"u8);
         reply.WriteBulkString("standalone"u8);
         reply.WriteBulkString("role"u8);
-        var isReplica = server.Configuration.Group.IsOn ? server.Group.IsReplica : server.State.FollowsMaster;
+        var isReplica = server.Configuration.Group.IsOn ? server.Services.Group.IsReplica : server.State.FollowsMaster;
         reply.WriteBulkString(isReplica ? "replica"u8 : "master"u8);
         reply.WriteBulkString("modules"u8);
         reply.WriteArrayHeader(1);

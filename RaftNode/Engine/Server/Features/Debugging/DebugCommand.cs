@@ -23,7 +23,7 @@ internal sealed class DebugCommand(ServerContext server)
         {
             context.Reply.WriteHelp(Help());
         }
-        else if (server.Debugging.FirstOrDefault(subcommand => subcommand.Accepts(context)) is { } found)
+        else if (server.Services.Debugging.FirstOrDefault(subcommand => subcommand.Accepts(context)) is { } found)
         {
             found.Method(context);
         }
@@ -36,7 +36,8 @@ internal sealed class DebugCommand(ServerContext server)
     private IReadOnlyList<string> Help() =>
     [
         "DEBUG <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-        .. server.Debugging.OrderBy(subcommand => subcommand.Name, StringComparer.Ordinal).SelectMany(subcommand => subcommand.Help),
+        .. server.Services.Debugging.OrderBy(subcommand => subcommand.Name, StringComparer.Ordinal)
+            .SelectMany(subcommand => subcommand.Help),
         "HELP",
         "    Prints this help.",
     ];

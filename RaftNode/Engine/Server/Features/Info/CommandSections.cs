@@ -14,7 +14,7 @@ internal sealed class CommandSections(ServerContext server)
         new("Latencystats", Latencies) { IsUsual = false },
     ];
 
-    private IEnumerable<Command> Commands => server.Commands.All.SelectMany(command => command.Subcommands.Prepend(command));
+    private IEnumerable<Command> Commands => server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command));
 
     private IEnumerable<(string, object)> Statistics() =>
         from command in Commands

@@ -51,7 +51,7 @@ internal sealed class InfoCommand(ServerContext server)
 
     /// <summary>Makes one section of all that have the same title.</summary>
     private IEnumerable<InfoSection> Sections() =>
-        from section in server.Info
+        from section in server.Services.Info
         group section by section.Title into parts
         orderby (uint)Array.IndexOf(Order, parts.Key)
         select parts.First() with { Read = () => parts.SelectMany(part => part.Read()) };

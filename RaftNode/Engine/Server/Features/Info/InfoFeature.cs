@@ -13,7 +13,7 @@ internal sealed class InfoFeature : Feature
         {
             Commands = CommandGroup.Server.Of(
                 new InfoCommand(server).Rows,
-                new CommandCommands(() => server.Commands).Rows,
+                new CommandCommands(() => server.Services.Commands).Rows,
                 new ServerCommands(server.DataTime).Rows),
             Info = [.. sections.All, .. new CommandSections(server).All],
             Tick = sections.Sample,

@@ -142,5 +142,5 @@ internal sealed class ServerSections(ServerContext server)
 
     /// <summary>Whether a client waits: for a key, for the end of a pause, or at the leader to which its command was forwarded.</summary>
     private bool IsBlocked(Session session) =>
-        session.Blocked is not null || session.Holds.HasFlag(Hold.Paused) || server.Group.Gate?.MayTakeLong(session) == true;
+        session.Blocked is not null || session.Holds.HasFlag(Hold.Paused) || server.Services.Group.Gate?.MayTakeLong(session) == true;
 }

@@ -2,6 +2,7 @@ using System.Net;
 using RaftNode.Commands;
 using RaftNode.Commands.Keys;
 using RaftNode.Persistence.Rdb;
+using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 
@@ -11,7 +12,7 @@ namespace RaftNode.Server.Features.KeyTransfer;
 /// MIGRATE sends keys to another server with RESTORE, and deletes each key only after the target has acknowledged it. As in Redis, the
 /// command blocks the server, so no client can change a key in between.
 /// </summary>
-internal sealed class MigrateCommand(ServerContext server)
+internal sealed class MigrateCommand(ServerCore server)
 {
     /// <summary>The timeout that Redis uses if the request's isn't positive.</summary>
     private const int DefaultTimeoutMilliseconds = 1000;
@@ -62,7 +63,7 @@ internal sealed class MigrateCommand(ServerContext server)
         try
         {
             var silence = TimeSpan.FromMilliseconds(timeout > 0 ? Math.Min(timeout, int.MaxValue) : DefaultTimeoutMilliseconds);
-            using var target = new TargetConnection(server, silence, TimeLeftInGroup());
+            using var target = new TargetConnection(server.Machine, server.Settings, server.Time, silence, TimeLeftInGroup());
             target.Connect(host, port);
             if ((Prepare(context, request, database, target) ?? Transfer(context, request, target)) is { } rejection)
             {

@@ -3,22 +3,27 @@ using System.Text;
 using RaftNode.Network;
 using RaftNode.Network.Tls;
 using RaftNode.Network.Tls.Engines;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features.KeyTransfer;
 
 /// <summary>A blocking connection to the target of MIGRATE. Every failure and timeout is an <see cref="IOException"/>.</summary>
-/// <param name="server">Provides the network, the clock and the TLS settings.</param>
+/// <param name="machine">Provides the network.</param>
+/// <param name="settings">Provides the TLS settings.</param>
+/// <param name="time">The clock for timeouts.</param>
 /// <param name="silence">The longest wait for the target to make progress.</param>
 /// <param name="total">The limit for the whole transfer, or null for none.</param>
-internal sealed class TargetConnection(ServerContext server, TimeSpan silence, TimeSpan? total) : IDisposable
+internal sealed class TargetConnection(
+    IMachine machine, ServerSettings settings, TimeProvider time, TimeSpan silence, TimeSpan? total) : IDisposable
 {
     private const int Token = 1;
 
     /// <summary>The maximum length of a reply. The target sends only status and error lines.</summary>
     private const int MaxReplyBytes = 4096;
 
-    private readonly TlsPoller _poller = new(server.Machine.Network.CreatePoller());
-    private readonly long _startedAt = server.Time.GetTimestamp();
+    private readonly TlsPoller _poller = new(machine.Network.CreatePoller());
+    private readonly long _startedAt = time.GetTimestamp();
     private readonly byte[] _input = new byte[MaxReplyBytes];
     private INetworkSocket? _socket;
     private int _inputLength;
@@ -26,12 +31,12 @@ internal sealed class TargetConnection(ServerContext server, TimeSpan silence, T
     /// <summary>Connects to the first address of the host that accepts. As in Redis, <c>tls-cluster</c> turns on TLS.</summary>
     public void Connect(string host, int port)
     {
-        var tls = server.Settings.Tls.Cluster ? server.Settings.TlsContext ?? throw new IOException("tls-cluster needs tls-port") : null;
+        var tls = settings.Tls.Cluster ? settings.TlsContext ?? throw new IOException("tls-cluster needs tls-port") : null;
         var failure = "";
         foreach (var address in Resolve(host).OrderBy(address => address.AddressFamily))
         {
             Close();
-            var socket = server.Machine.Network.Connecting(new IPEndPoint(address, port));
+            var socket = machine.Network.Connecting(new IPEndPoint(address, port));
             _socket = tls is null ? socket : new TlsSocket(socket, tls, TlsRole.DialsSource, host);
             _poller.Add(_socket, Token);
             Await(Readiness.Write);
@@ -87,7 +92,7 @@ internal sealed class TargetConnection(ServerContext server, TimeSpan silence, T
     private IPAddress[] Resolve(string host)
     {
         using var resolver = new NameResolver(_poller.Wake);
-        var (addresses, since) = (resolver.Resolve(host), server.Time.GetTimestamp());
+        var (addresses, since) = (resolver.Resolve(host), time.GetTimestamp());
         while (!addresses.IsCompleted)
         {
             Wait(since);
@@ -101,7 +106,7 @@ internal sealed class TargetConnection(ServerContext server, TimeSpan silence, T
     private void Await(Readiness readiness)
     {
         _poller.Watch(_socket!, Token, readiness);
-        var since = server.Time.GetTimestamp();
+        var since = time.GetTimestamp();
         while (Wait(since) == 0)
         {
         }
@@ -110,8 +115,8 @@ internal sealed class TargetConnection(ServerContext server, TimeSpan silence, T
     /// <summary>Waits for the poller once, and returns the number of ready sockets.</summary>
     private int Wait(long silentSince)
     {
-        var left = silence - server.Time.GetElapsedTime(silentSince);
-        var totalLeft = total - server.Time.GetElapsedTime(_startedAt) ?? left;
+        var left = silence - time.GetElapsedTime(silentSince);
+        var totalLeft = total - time.GetElapsedTime(_startedAt) ?? left;
         if (left <= TimeSpan.Zero || totalLeft <= TimeSpan.Zero)
         {
             throw new IOException(left <= TimeSpan.Zero

@@ -152,13 +152,13 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         var asked = new List<Command>();
         for (var i = 2; i < context.Count; i++)
         {
-            if (server.Commands.FindByFullName(context[i]) is { } command)
+            if (server.Services.Commands.FindByFullName(context[i]) is { } command)
             {
                 asked.Add(command);
             }
         }
 
-        var measured = (context.Count == 2 ? server.Commands.All : asked)
+        var measured = (context.Count == 2 ? server.Services.Commands.All : asked)
             .SelectMany(command => command.Subcommands.Prepend(command))
             .Where(command => command.Statistics.Latencies is not null)
             .ToList();

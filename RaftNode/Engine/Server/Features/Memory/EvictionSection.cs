@@ -1,13 +1,16 @@
+using RaftNode.Store.Keys;
+using RaftNode.Telemetry.Metrics;
+
 namespace RaftNode.Server.Features.Memory;
 
 /// <summary>The lines of INFO stats about evicted keys and the time spent above the memory limit.</summary>
-internal sealed class EvictionSection(ServerContext server)
+internal sealed class EvictionSection(ServerStatistics statistics, StoreState state)
 {
     public InfoSection Section => new("Stats", Lines);
 
     private IEnumerable<(string, object)> Lines()
     {
-        var (statistics, now) = (server.Statistics, server.State.Now);
+        var now = state.Now;
         var current = statistics.MemoryExceededSince is { } since ? now - since : 0;
         return
         [

@@ -39,12 +39,12 @@ internal sealed class KeyEviction
     /// </summary>
     public bool IsExceeded =>
         _server.Budget.DataBytes is var most
-        && !_server.Memory.IgnoresLimit
+        && !_server.State.IgnoresMemoryLimit
         && _server.Memory.Bytes > most
         && _server.Memory.Bytes - _server.Reclaimer.PendingBytes - _server.State.LeavingBytes - _server.State.StringAhead.Bytes > most;
 
     /// <summary>Whether keys may go now. While clients are paused or the lead is handed over the data stays as it is.</summary>
-    private bool MayRemove => _server.State is { MayChange: true, AwaitsReplicas: false } && _server.Group.MayRemove;
+    private bool MayRemove => _server.State is { MayChange: true, AwaitsReplicas: false } && _server.Services.Group.MayRemove;
 
     /// <summary>Removes keys where there is need.</summary>
     /// <returns>Whether there is room for more, or soon will be.</returns>

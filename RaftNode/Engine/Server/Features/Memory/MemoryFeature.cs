@@ -51,7 +51,7 @@ internal sealed class MemoryFeature : Feature
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(new MemoryCommands(server).Rows),
-            Info = [new MemorySection(server, () => Policy).Section, new EvictionSection(server).Section],
+            Info = [new MemorySection(server, () => Policy).Section, new EvictionSection(server.Statistics, server.State).Section],
             Guard = _limit,
             Alarm = eviction.Alarm,
             Tick = server.Machine.OwnsProcess ? tick + new MemoryRelease(server.Memory).Tick : tick,
@@ -65,7 +65,8 @@ internal sealed class MemoryFeature : Feature
     /// </summary>
     private static long? PassingBytes(ServerContext server) => server.Snapshots.IsRunning
         ? null
-        : server.Storage.Log.PendingBytes + server.Group.LogBytes + server.Memory.BacklogBytes + server.Memory.ReplicaBytes
+        : server.Services.Storage.Log.PendingBytes + server.Services.Group.LogBytes
+            + server.Memory.BacklogBytes + server.Memory.ReplicaBytes
             + server.Sessions.All.Where(static session => session.IsHeld).Sum(static session => session.OutputBytes);
 
     private void Limit(ServerSettings server, long bytes)

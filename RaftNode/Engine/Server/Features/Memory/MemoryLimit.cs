@@ -45,12 +45,12 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
 
     public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
         server.Memory is { IsShort: true, MayExceedLimit: false }
-        && NeedsMemory(session, command) && server.Dispatcher.Route != Route.Leader
+        && NeedsMemory(session, command) && server.Services.Dispatcher.Route != Route.Leader
             ? Errors.OutOfMemory
             : null;
 
     public override bool Delays(Session session, Command command, in RespRequest request) =>
-        IsOutpaced && server.Dispatcher.Route != Route.Leader
+        IsOutpaced && server.Services.Dispatcher.Route != Route.Leader
         && CommandUse.MayChangeData(Transaction.FlagsOf(session, command)) && !command.Flags.Has(CommandFlags.Admin);
 
     public override void HoldClient(Session session)

@@ -61,7 +61,7 @@ internal sealed record MemoryReport
             ClientBytes = sessions.All.Sum(
                 session => (long)session.Reader.BufferBytes + (session.Output?.BufferBytes ?? 0) + (session.Transaction?.Bytes ?? 0)),
             Clients = sessions.Count,
-            LogBytes = server.Storage.Log.PendingBytes,
+            LogBytes = server.Services.Storage.Log.PendingBytes,
             Databases =
             [
                 .. from database in databases where database.Count > 0

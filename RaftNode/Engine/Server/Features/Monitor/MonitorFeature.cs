@@ -12,6 +12,7 @@ internal sealed class MonitorFeature : Feature
         {
             Commands = CommandGroup.Server.Of(new MonitorCommand(monitors).Rows),
             Guard = monitors,
+            Observer = monitors.Observer,
             Forget = monitors.Remove,
         };
     }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
@@ -10,10 +11,12 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Monitor;
 
 /// <summary>The clients that are shown every command that is executed. They are to read and write no keys meanwhile.</summary>
-internal sealed class Monitors(ServerContext server) : Guard
+internal sealed class Monitors(ServerCore server) : Guard
 {
     private readonly List<Session> _sessions = [];
     private readonly ArrayBufferWriter<byte> _line = new();
+
+    public CommandObserver Observer { get; } = new();
 
     public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
         session.IsMonitor && (Transaction.FlagsOf(session, command) & CommandUse.OfData) != CommandFlags.None
@@ -45,7 +48,7 @@ internal sealed class Monitors(ServerContext server) : Guard
     private void Switch()
     {
         IsOn = _sessions.Count > 0;
-        server.Dispatcher.Executed = IsOn ? Show : null;
+        Observer.Executed = IsOn ? Show : null;
     }
 
     /// <summary>Shows a command: <c>1700000000.123456 [0 127.0.0.1:50000] "GET" "key"</c>.</summary>

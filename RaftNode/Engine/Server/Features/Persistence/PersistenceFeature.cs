@@ -15,7 +15,6 @@ internal sealed class PersistenceFeature : Feature
     {
         var storage = new FileStorage(server);
         var (saver, log) = (storage.Saver, storage.AppendOnlyLog);
-        server.Storage = storage;
         server.News.Cleared += storage.Saver.DataCleared;
         return new FeatureParts
         {
@@ -23,6 +22,7 @@ internal sealed class PersistenceFeature : Feature
                 new SnapshotCommands(saver, server.Snapshots).Rows, new AofCommands(log).Rows, new ShutdownCommand(storage.Shutdown).Rows),
             Debugging = [.. new SnapshotDebugging(saver, server.Log).Subcommands, .. new AofDebugging(log, server.Log).Subcommands],
             Info = [new PersistenceSection(saver, server.Snapshots.Progress, log, () => server.IsLoading).Section],
+            Storage = storage,
             Open = storage.Open,
             Tick = storage.Tick,
         };

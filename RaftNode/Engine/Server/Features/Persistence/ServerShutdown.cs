@@ -16,18 +16,18 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
     public static ReadOnlySpan<byte> Failed => "ERR Errors trying to SHUTDOWN. Check logs."u8;
 
     /// <summary>Whether the server hands over the lead or its clients first, and ends by itself once that is done.</summary>
-    public bool TryHandOver() => server.Group.TryBeginEnding();
+    public bool TryHandOver() => server.Services.Group.TryBeginEnding();
 
     /// <summary>Puts <see cref="TryEnd"/> off until the replicas have all writes. Returns false if there is no need.</summary>
     public bool TryAwaitReplicas(bool? saves = null, bool isForced = false)
     {
         _postponed = (saves, isForced);
-        return server.State.IsDraining || server.ReplicaDrain?.TryBegin() == true;
+        return server.State.IsDraining || server.Services.ReplicaDrain?.TryBegin() == true;
     }
 
     public void Tick()
     {
-        if (server is { State.IsDraining: true, IsOver: false, ReplicaDrain.IsOver: true })
+        if (server is { State.IsDraining: true, IsOver: false, Services.ReplicaDrain.IsOver: true })
         {
             TryEnd(_postponed.Saves, _postponed.IsForced);
         }
@@ -41,7 +41,7 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
             return false;
         }
 
-        server.ReplicaDrain!.Abort();
+        server.Services.ReplicaDrain!.Abort();
         foreach (var session in server.Sessions.All.Where(static session => session.Blocked?.Command.Name == "shutdown").ToArray())
         {
             server.Blocked.Unblock(session, Failed);
@@ -63,7 +63,7 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
             return false;
         }
 
-        server.ReplicaDrain?.LogLagging();
+        server.Services.ReplicaDrain?.LogLagging();
         server.Log.Bye();
         server.IsOver = true;
         return true;

@@ -17,7 +17,6 @@ internal sealed class PubSubFeature : Feature
     {
         var guard = new SubscriberGuard();
         var publisher = new Publisher(server.Outputs, guard);
-        server.Publisher = publisher;
         server.News.Publish = new KeyspaceNotifications(publisher, server.Settings).Publish;
         return new FeatureParts
         {
@@ -32,6 +31,7 @@ internal sealed class PubSubFeature : Feature
                 ]),
             ],
             Guard = guard,
+            Publisher = publisher,
             Forget = publisher.Forget,
         };
     }

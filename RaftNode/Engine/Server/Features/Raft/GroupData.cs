@@ -75,9 +75,8 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         users.ApplyCommitted();
 
         // Entries always run as a replay, whatever role the server had when the round began.
-        var wasReplaying = _state.IsReplaying;
-        _state.IsReplaying = true;
-        server.Publisher.IsMuted = !isNews;
+        using var replay = new ReplayScope(_state);
+        server.Services.Publisher.IsMuted = !isNews;
         _reader.Begin(payload);
         server.Meter.BeginBatch();
         _state.LeastNow = Math.Max(_state.LeastNow, _reader.Time);
@@ -92,8 +91,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         server.Propagation.IsGathering = false;
         server.Propagation.Complete();
         _state.StringAhead.Clear();
-        server.Publisher.IsMuted = false;
-        _state.IsReplaying = wasReplaying;
+        server.Services.Publisher.IsMuted = false;
     }
 
     public void BeginSnapshot(ISnapshotTarget target, Action<SnapshotResult> done) => _snapshots.Begin(
@@ -104,7 +102,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
             (RetriesField, RetryTableCodec.EncodeShared(retries)),
             (UserRetriesField, RetryTableCodec.EncodeUsers(retries)),
             (UsersField, users.Executed.Text),
-            .. server.GroupFields.Where(field => field.Text.Length > 0).Select(field => (field.Name, field.Text)),
+            .. server.Services.GroupFields.Where(field => field.Text.Length > 0).Select(field => (field.Name, field.Text)),
         ],
         done);
 
@@ -125,7 +123,11 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         _context.ClearAll();
         retries.Clear();
         users.Clear();
-        server.GroupFields.ForEach(field => field.Text = "");
+        foreach (var field in server.Services.GroupFields)
+        {
+            field.Text = "";
+        }
+
 
         // Loading a snapshot raises no events for watched keys.
         foreach (var session in server.Sessions.All.Where(session => session.Kept<KeyWatch>().IsOn))
@@ -144,7 +146,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
         _session.Database = database;
         _reply.Clear();
-        var problem = server.Dispatcher.Replay(_session, request, _reply);
+        var problem = server.Services.Dispatcher.Replay(_session, request, _reply);
         if (problem is null && _reply.Written.Span is [(byte)'-', ..])
         {
             problem = Encoding.UTF8.GetString(_reply.Written.Span).TrimEnd();
@@ -152,7 +154,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
         // The log of a group that has followed a newer master may have its commands.
         if (problem is not null
-            && !NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session)))
+            && !NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, _session)))
         {
             throw new EntryException($"'{Encoding.UTF8.GetString(request[0])}' of an entry of the log cannot be executed: {problem}");
         }
@@ -178,7 +180,11 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
                 state.LeastNow = Math.Max(state.LeastNow, long.Parse(loader.Auxiliary[TimeField], CultureInfo.InvariantCulture));
                 users.Load(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersField, "")));
                 RetryTableCodec.Decode(loader.Auxiliary[RetriesField], loader.Auxiliary.GetValueOrDefault(UserRetriesField), retries);
-                server.GroupFields.ForEach(field => field.Text = loader.Auxiliary.GetValueOrDefault(field.Name, ""));
+                foreach (var field in server.Services.GroupFields)
+                {
+                    field.Text = loader.Auxiliary.GetValueOrDefault(field.Name, "");
+                }
+
                 return false;
             }
             catch (Exception problem) when (problem is KeyNotFoundException or FormatException or OverflowException or RuleException)

@@ -24,29 +24,30 @@ internal sealed class GroupFeature : Feature
         var users = new GroupUsers(server);
         var lifecycle = CreateLifecycle(server, new GroupData(server, retries, users));
         var group = new GroupView(lifecycle, settings, server.Context);
-        var version = new GroupVersion(server, lifecycle);
-        server.GroupFields.Add(version);
+        var version = new GroupVersion(state, server.Propagation, lifecycle);
         server.Context.GroupVersion = group.IsOn ? version : null;
         var handover = new Handover(group, settings, state);
         var proxies = new ProxyConnections(server);
         var longRequests = new LongRequests(group, settings, server.Propagation, state, server.Holds);
         var events = new SentinelEvents(group, server);
-        var notifications = new MaintenanceNotifications(server, group);
-        var maintenance = new MaintenanceWindow(server, group, handover, notifications, new RoleSeekers(server, events.PromptSearch));
+        var notifications = new MaintenanceNotifications(server.Outputs, state, group);
+        var seekers = new RoleSeekers(server.Holds, state, events.PromptSearch);
+        var maintenance = new MaintenanceWindow(server, group, handover, notifications, seekers);
         var gate = new GroupGate(server, group, handover, longRequests, new FollowerProxy(proxies, group, server), maintenance);
         var waits = new GroupBlockedClients(server.Blocked);
         var caches = new LeasedCaches(server.Tracking, server.Outputs, settings);
-        var cutOff = new CutOffCaches(server, group);
+        var cutOff = new CutOffCaches(server.Tracking, state, settings, group);
         var section = new RaftSection(group, server.Held, proxies, caches);
-        server.Group = new GroupRounds(
+        var rounds = new GroupRounds(
             server, lifecycle, group, users, gate, proxies, longRequests, waits, handover, maintenance, caches, events.Step);
         var userCommands = new GroupUserCommands(server, group, users);
-        server.Users.Log = group.IsOn ? userCommands : null;
         var roles = new RoleReport(group, server.Identity);
         var always = new FeatureParts
         {
             Commands = CommandGroup.Cluster.Of(new ClusterCommands(group, server.Databases).Rows),
             Info = [section.Section, new InfoSection("Cluster", () => [("cluster_enabled", group.IsOn ? 1 : 0)])],
+            Group = rounds,
+            GroupFields = [version],
         };
         return !group.IsOn ? always : always with
         {
@@ -64,7 +65,7 @@ internal sealed class GroupFeature : Feature
             Open = () =>
             {
                 // A member begins as a follower, whose keys expire by the log.
-                state.IsReplaying = true;
+                state.Role = state.Role with { IsRaftFollower = true };
                 lifecycle.Open();
                 users.Open(lifecycle);
             },
@@ -76,6 +77,7 @@ internal sealed class GroupFeature : Feature
                 cutOff.Tick();
             },
             Guard = users.Guard,
+            UserLog = userCommands,
             Forget = gate.Forget,
         };
     }

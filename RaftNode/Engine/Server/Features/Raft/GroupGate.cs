@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Raft.Host;
+using RaftNode.Server.Core;
 using RaftNode.Server.Features.Raft.Caches;
 using RaftNode.Server.Features.Raft.Maintenance;
 using RaftNode.Server.Features.Raft.Proxying;
@@ -15,7 +16,7 @@ namespace RaftNode.Server.Features.Raft;
 
 /// <summary>Decides once for each attempt of a command whether it runs here, waits, goes to the leader or is refused.</summary>
 internal sealed class GroupGate(
-    ServerContext server, GroupView group, Handover handover, LongRequests longRequests, FollowerProxy proxy, MaintenanceWindow maintenance)
+    ServerCore server, GroupView group, Handover handover, LongRequests longRequests, FollowerProxy proxy, MaintenanceWindow maintenance)
     : IGroupGate
 {
     private const string Moved = "MOVED";
@@ -71,18 +72,11 @@ internal sealed class GroupGate(
             }
         }
 
-        var route = OwesReplies(session) ? Route.WaitForLeader
-            : !isOfData || Transaction.Queues(session, command) ? Route.Here
-            : lead is null ? RouteOfFollowerRead(session)
-            : handover.HoldsCommands ? Route.WaitForGroup
-            : !CommandUse.MayChangeData(flags) ? Route.Here
-            : !lead.MayWrite ? Route.WaitForGroup
-            : !isSentAhead && longRequests.NeedsChunks(session, command, request) ? Route.WaitForChunks
-            : Route.Here;
+        var route = ChooseRoute(session, command, request, flags, isSentAhead);
         return new Decision(route, Error: null, isOfData, isSentAhead);
     }
 
-    public Route Carry(in Decision decision, Session session, Command command, in RespRequest request, RespWriter reply)
+    public GateOutcome Carry(in Decision decision, Session session, Command command, in RespRequest request, RespWriter reply)
     {
         var client = GroupSession.Of(session);
         var route = decision.Route == Route.Leader && proxy.AwaitsLeader ? Route.WaitForGroup : decision.Route;
@@ -94,12 +88,12 @@ internal sealed class GroupGate(
         switch (route)
         {
             case Route.Here when !decision.IsOfData && maintenance.TryAnswer(session, command, request, reply):
-                return Route.Leader;
+                return GateOutcome.Handled;
             case Route.Here:
                 Admit(decision, session, client, command, request);
-                break;
+                return GateOutcome.Admitted;
             case Route.Leader:
-                return proxy.TryForward(session, command, request, reply) ? Route.Leader : Route.WaitForLeader;
+                return proxy.TryForward(session, command, request, reply) ? GateOutcome.Handled : GateOutcome.Held;
             case Route.WaitForLeader:
                 AwaitReplies(session);
                 break;
@@ -118,7 +112,7 @@ internal sealed class GroupGate(
                 break;
         }
 
-        return route;
+        return GateOutcome.Held;
     }
 
     public void NoteRefused(in Decision decision, Session session)
@@ -198,16 +192,66 @@ internal sealed class GroupGate(
                 && (DumpPayload.VersionOf(request[PayloadOfRestore]) > RdbFormat.Version
                     || DumpPayload.IsOf(DataType.Stream, request[PayloadOfRestore]))));
 
-    private string? UnsupportedError(Session session, Command command, in RespRequest request, bool isOfData) =>
-        BypassesLog(command, request)
-            ? "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it"
-        : isOfData && server.Tracking.IsOn && GroupSession.Of(session).Cache is not null
-            ? "ERR after RAFT.CACHE OPEN a connection carries only leases: use another connection for data"
-        : isOfData && session.Transaction is { Bytes: > LongRequests.MaxBytes }
-            ? $"ERR a Raft group agrees on {LongRequests.MaxBytes} bytes at most at a time: make this several transactions"
-        : _leadsOlderMember && IsNewToOlderMembers(command, request)
-            ? $"ERR a member of the group runs a version that does not know this {command.Name}: update all members first"
-        : null;
+    private string? UnsupportedError(Session session, Command command, in RespRequest request, bool isOfData)
+    {
+        if (BypassesLog(command, request))
+        {
+            return "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it";
+        }
+
+        if (isOfData && server.Tracking.IsOn && GroupSession.Of(session).Cache is not null)
+        {
+            return "ERR after RAFT.CACHE OPEN a connection carries only leases: use another connection for data";
+        }
+
+        if (isOfData && session.Transaction is { Bytes: > LongRequests.MaxBytes })
+        {
+            return $"ERR a Raft group agrees on {LongRequests.MaxBytes} bytes at most at a time: make this several transactions";
+        }
+
+        if (_leadsOlderMember && IsNewToOlderMembers(command, request))
+        {
+            return $"ERR a member of the group runs a version that does not know this {command.Name}: update all members first";
+        }
+
+        return null;
+    }
+
+    /// <summary>Determines whether a command that this node handles itself can run now, or what it must wait for.</summary>
+    private Route ChooseRoute(Session session, Command command, in RespRequest request, CommandFlags flags, bool isSentAhead)
+    {
+        if (OwesReplies(session))
+        {
+            return Route.WaitForLeader;
+        }
+
+        if ((flags & CommandUse.OfData) == CommandFlags.None || Transaction.Queues(session, command))
+        {
+            return Route.Here;
+        }
+
+        if (Lead is not { } lead)
+        {
+            return RouteOfFollowerRead(session);
+        }
+
+        if (handover.HoldsCommands)
+        {
+            return Route.WaitForGroup;
+        }
+
+        if (!CommandUse.MayChangeData(flags))
+        {
+            return Route.Here;
+        }
+
+        if (!lead.MayWrite)
+        {
+            return Route.WaitForGroup;
+        }
+
+        return !isSentAhead && longRequests.NeedsChunks(session, command, request) ? Route.WaitForChunks : Route.Here;
+    }
 
     private string NotLeaderError(Session session, Command command, in RespRequest request) => group.Phase switch
     {

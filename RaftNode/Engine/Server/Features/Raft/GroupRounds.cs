@@ -3,6 +3,7 @@ using RaftNode.Network;
 using RaftNode.Raft.Host;
 using RaftNode.Raft.Transport;
 using RaftNode.Server.Blocking;
+using RaftNode.Server.Core;
 using RaftNode.Server.Features.Raft.Acl;
 using RaftNode.Server.Features.Raft.Caches;
 using RaftNode.Server.Features.Raft.Maintenance;
@@ -16,7 +17,7 @@ namespace RaftNode.Server.Features.Raft;
 
 /// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
 internal sealed class GroupRounds(
-    ServerContext server, GroupLifecycle lifecycle, GroupView group, GroupUsers users, GroupGate gate, ProxyConnections proxies,
+    ServerCore server, GroupLifecycle lifecycle, GroupView group, GroupUsers users, GroupGate gate, ProxyConnections proxies,
     LongRequests longRequests, GroupBlockedClients waits, Handover handover, MaintenanceWindow maintenance,
     LeasedCaches caches, Action announceLeader) : IGroup, IEffectFollower
 {
@@ -200,7 +201,7 @@ internal sealed class GroupRounds(
         _held.IsOn = lead is not null;
 
         // A follower's keys expire by the log, not by its clock.
-        _state.IsReplaying = lead is null;
+        _state.Role = _state.Role with { IsRaftFollower = lead is null };
         if (lead is not null)
         {
             server.Propagation.Follow(this);

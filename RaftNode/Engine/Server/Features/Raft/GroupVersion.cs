@@ -3,6 +3,7 @@ using RaftNode.Commands;
 using RaftNode.Raft.Host;
 using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Raft;
 
@@ -10,7 +11,7 @@ namespace RaftNode.Server.Features.Raft;
 /// The protocol version that a node needs to apply this group's log. The first write that needs a newer version raises it with a
 /// <c>RAFT.VERSION</c> record, so that later leaders know it without having contacted every node.
 /// </summary>
-internal sealed class GroupVersion(ServerContext server, GroupLifecycle lifecycle) : IGroupField, IGroupVersion
+internal sealed class GroupVersion(StoreState state, Propagation propagation, GroupLifecycle lifecycle) : IGroupField, IGroupVersion
 {
     private long _version;
 
@@ -38,7 +39,7 @@ internal sealed class GroupVersion(ServerContext server, GroupLifecycle lifecycl
 
     public bool TryRaise()
     {
-        var isReplay = server.State.IsReplaying;
+        var isReplay = state.IsReplaying;
         if (_version == ProtocolVersions.Newest || (isReplay && lifecycle.Node?.Lead is not { IsCurrent: true }))
         {
             return true;
@@ -50,7 +51,7 @@ internal sealed class GroupVersion(ServerContext server, GroupLifecycle lifecycl
             return isReplay;
         }
 
-        var effect = server.Propagation.Insert(2);
+        var effect = propagation.Insert(2);
         effect.WriteBulkString("RAFT.VERSION"u8);
         effect.WriteBulkInteger(ProtocolVersions.Newest);
         _version = ProtocolVersions.Newest;

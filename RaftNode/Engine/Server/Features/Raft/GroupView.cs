@@ -33,12 +33,26 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
 
     public long CommitIndex => Node?.Core.Commit ?? 0;
 
-    public LogProgress Progress => !IsOn ? LogProgress.Alone
-        : Node is not { Execution.IsLoading: false } node || !node.Core.Has(node.Execution.Position) ? default
-        : new LogProgress(
-            node.Lead is { HasUnproposed: true } ? null : node.Execution.Position.Index,
-            node.Core.Commit,
-            IsServing || node.DataAge?.TotalMilliseconds <= settings.LeaderlessMilliseconds);
+    public LogProgress Progress
+    {
+        get
+        {
+            if (!IsOn)
+            {
+                return LogProgress.Alone;
+            }
+
+            if (Node is not { Execution.IsLoading: false } node || !node.Core.Has(node.Execution.Position))
+            {
+                return default;
+            }
+
+            return new LogProgress(
+                node.Lead is { HasUnproposed: true } ? null : node.Execution.Position.Index,
+                node.Core.Commit,
+                IsServing || node.DataAge?.TotalMilliseconds <= settings.LeaderlessMilliseconds);
+        }
+    }
 
     public MemberSet Members => Node?.Core.Members ?? MemberSet.Empty;
 

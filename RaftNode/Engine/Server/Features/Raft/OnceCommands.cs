@@ -35,7 +35,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
     private bool FindKeys(in RespRequest request, List<KeyPosition> found)
     {
         var inner = request.From(FirstInner);
-        if (server.Commands.Find(inner) is not { InnerAt: 0 } command || !command.Accepts(inner.Count))
+        if (server.Services.Commands.Find(inner) is not { InnerAt: 0 } command || !command.Accepts(inner.Count))
         {
             return false;
         }
@@ -85,7 +85,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
     private void Execute(CommandContext context, string user, ulong session, long sequence, long acknowledged)
     {
         var start = context.Reply.WrittenCount;
-        if (!server.Dispatcher.ExecuteWithin((Session)context.Client, context.Request.From(FirstInner), context.Reply))
+        if (!server.Services.Dispatcher.ExecuteWithin((Session)context.Client, context.Request.From(FirstInner), context.Reply))
         {
             return;
         }

@@ -31,14 +31,15 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     public bool IsMemoryShort => server.Memory.IsShort;
 
     /// <summary>Returns the error with which replication refuses a script before it starts, or null.</summary>
-    public string? RefusalByRole(Session session, ScriptFlags flags) => (server.ReplicaRefusal ?? server.MasterRefusal)?.Invoke(
+    public string? RefusalByRole(Session session, ScriptFlags flags) => server.Services.Guards.JudgeScript(
         session,
         CommandFlags.Loading
         | (flags.HasFlag(ScriptFlags.Declared) && !flags.HasFlag(ScriptFlags.NoWrites) ? CommandFlags.Write : CommandFlags.None)
         | (flags.HasFlag(ScriptFlags.AllowStale) ? CommandFlags.Stale : CommandFlags.None));
 
     /// <summary>Shows monitors the request for a script, before the commands that the script calls.</summary>
-    public void Announce(CommandContext context) => server.Dispatcher.Executed?.Invoke((Session)context.Client, context.Request, []);
+    public void Announce(CommandContext context) =>
+        server.Services.Observer.Executed?.Invoke((Session)context.Client, context.Request, []);
 
     /// <summary>Lets a script call commands for a client until <see cref="End"/>.</summary>
     public void Begin(Session session, ScriptFlags flags, bool isReadOnly)
@@ -85,7 +86,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         }
 
         _reply.Clear();
-        server.Dispatcher.ExecuteWithin(_session, request, _reply);
+        server.Services.Dispatcher.ExecuteWithin(_session, request, _reply);
         if (_reply.IsOverflowed)
         {
             return RedisLibrary.Error("The reply is too long for a script");
@@ -97,12 +98,12 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     /// <summary>Whether the script's user may make a call: <c>redis.acl_check_cmd</c>.</summary>
     public bool MayExecute(in LuaCall call)
     {
-        if (_session is null || call.Count == 0 || !TryTake(call) || server.Commands.Find(_request.Request) is not { } command)
+        if (_session is null || call.Count == 0 || !TryTake(call) || server.Services.Commands.Find(_request.Request) is not { } command)
         {
             throw new LuaException(RedisLibrary.Error("Invalid command passed to redis.acl_check_cmd()"));
         }
 
-        return server.Permissions.Judge(_session, command, _request.Request) is null;
+        return server.Services.Permissions.Judge(_session, command, _request.Request) is null;
     }
 
     /// <summary>Makes a request of arguments, if they are strings and numbers.</summary>
@@ -141,7 +142,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         var error = RedisLibrary.Error(problem);
         error[LuaReply.IsCounted] = true;
         server.Errors.Add(error[LuaReply.Error].As<LuaString>()!.Span);
-        if (server.Commands.Find(request) is { } command)
+        if (server.Services.Commands.Find(request) is { } command)
         {
             command.Statistics.Rejected++;
         }
@@ -151,7 +152,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
 
     private string? ProblemOf(in RespRequest request)
     {
-        if (server.Commands.Find(request) is not { } command)
+        if (server.Services.Commands.Find(request) is not { } command)
         {
             return "Unknown Redis command called from script";
         }
@@ -166,7 +167,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
             return "This Redis command is not allowed from script";
         }
 
-        if (server.Permissions.Enforce(_session!, command, request, "lua") is { } denial)
+        if (server.Services.Permissions.Enforce(_session!, command, request, "lua") is { } denial)
         {
             return denial.ErrorInScript;
         }

@@ -10,7 +10,7 @@ internal sealed class StreamClaimsFeature : Feature
     private static void Wake(ServerContext server)
     {
         // Claiming is a write, so it waits while writes are paused or this node isn't the leader.
-        if (server.Blocked.Count == 0 || server.State is not { MayChange: true, AwaitsReplicas: false } || !server.Group.MayRemove)
+        if (server.Blocked.Count == 0 || server.State is not { MayChange: true, AwaitsReplicas: false } || !server.Services.Group.MayRemove)
         {
             return;
         }

@@ -2,12 +2,13 @@ using System.Net.Sockets;
 using RaftNode.Network.Tls;
 using RaftNode.Network.Tls.Files;
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
 using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Tls;
 
 /// <summary>Keeps <see cref="ServerSettings.TlsContext"/> in step with the settings and their files.</summary>
-internal sealed class TlsLoader(ServerContext server)
+internal sealed class TlsLoader(ServerCore server)
 {
     private Task<TlsContext?>? _reload;
     private long _checkedAt;

@@ -84,7 +84,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
         }
         else
         {
-            server.Dispatcher.Execute(session, transaction, context.Reply);
+            server.Services.Dispatcher.Execute(session, transaction, context.Reply);
         }
     }
 

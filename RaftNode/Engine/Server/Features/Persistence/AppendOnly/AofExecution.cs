@@ -30,10 +30,10 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     /// <exception cref="AofException">The command is unknown, or has the wrong number of arguments.</exception>
     public void CheckKnown(in RespRequest request, long offset)
     {
-        var command = server.Commands.Whole.Find(request);
+        var command = server.Services.Commands.Whole.Find(request);
         if (command?.Accepts(request.Count) != true && NewerCommands.Find(request[0]) is null)
         {
-            throw Refusal(offset, server.Dispatcher.Replay(_session, request, _reply)!);
+            throw Refusal(offset, server.Services.Dispatcher.Replay(_session, request, _reply)!);
         }
     }
 
@@ -42,7 +42,7 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     public void Execute(in RespRequest request, long offset)
     {
         _reply.Clear();
-        var refusal = server.Dispatcher.Replay(_session, request, _reply);
+        var refusal = server.Services.Dispatcher.Replay(_session, request, _reply);
         if (refusal is null && _reply.Written.Span is not [(byte)'-', ..])
         {
             return;
@@ -63,7 +63,7 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     }
 
     /// <summary>Logs of old servers have scripts and commands that had failed. An unknown option, though, can cause any error.</summary>
-    private bool IsAboutData(in RespRequest request, string error) => server.Commands.Whole.Find(request)! switch
+    private bool IsAboutData(in RespRequest request, string error) => server.Services.Commands.Whole.Find(request)! switch
     {
         { Name: "eval" or "evalsha" } => true,
         { Name: "select" or "move" or "swapdb" } => false,
@@ -72,7 +72,7 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     };
 
     private bool TryExecuteNewer(in RespRequest request) =>
-        NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session));
+        NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, _session));
 
     private AofException Refusal(long offset, string problem) =>
         new($"The request at offset {offset} of the append only file {fileName} cannot be executed: {problem.TrimEnd()}. "

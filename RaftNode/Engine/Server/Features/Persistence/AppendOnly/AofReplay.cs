@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Files;
 using RaftNode.Persistence.Rdb;
+using RaftNode.Store.Keys;
 using RaftNode.Telemetry.Logging;
 using RedisLib.Resp;
 
@@ -15,21 +16,14 @@ internal sealed class AofReplay(ServerContext server)
     /// <exception cref="IOException">One cannot be read.</exception>
     public void Load(AofFolder folder)
     {
-        server.State.IsReplaying = true;
-        try
+        using var replay = new ReplayScope(server.State);
+        var files = folder.Manifest.Files;
+        foreach (var file in files)
         {
-            var files = folder.Manifest.Files;
-            foreach (var file in files)
-            {
-                var start = server.Time.GetTimestamp();
-                Load(folder.PathOf(file), file.Name, isLast: file == files[^1]);
-                server.Log.AofLoaded(
-                    file.Kind == AofFileKind.Base ? "base" : "incr", file.Name, server.Time.GetElapsedTime(start).TotalSeconds);
-            }
-        }
-        finally
-        {
-            server.State.IsReplaying = false;
+            var start = server.Time.GetTimestamp();
+            Load(folder.PathOf(file), file.Name, isLast: file == files[^1]);
+            server.Log.AofLoaded(
+                file.Kind == AofFileKind.Base ? "base" : "incr", file.Name, server.Time.GetElapsedTime(start).TotalSeconds);
         }
     }
 

@@ -2,12 +2,13 @@ using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Server.Acl;
+using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
 /// <summary>Puts changes of users into the log as RAFT.USER, and lets a follower act for a client by RAFT.AS.</summary>
-internal sealed class GroupUserCommands(ServerContext server, GroupView group, GroupUsers users) : IUserLog
+internal sealed class GroupUserCommands(ServerCore server, GroupView group, GroupUsers users) : IUserLog
 {
     public UserChanges Latest => users.Executed;
 

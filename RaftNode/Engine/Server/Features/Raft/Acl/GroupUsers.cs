@@ -2,6 +2,7 @@ using RaftNode.Acl;
 using RaftNode.Raft.Core.Log;
 using RaftNode.Raft.Host;
 using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
 using RaftNode.Telemetry.Logging;
 
@@ -20,7 +21,7 @@ internal sealed class GroupUsers
     /// <summary>The maximum size of all changes, enough for about 20,000 users. Each snapshot holds them in one field.</summary>
     public const int MaxBytes = 4 << 20;
 
-    private readonly ServerContext _server;
+    private readonly ServerCore _server;
     private readonly PendingUserChanges _pending = new();
     private GroupLifecycle? _lifecycle;
     private CommittedUsersFile? _file;
@@ -34,7 +35,7 @@ internal sealed class GroupUsers
     /// <summary>Whether the data went back and hasn't reached <see cref="_committedAt"/> again.</summary>
     private bool _isBehind;
 
-    public GroupUsers(ServerContext server)
+    public GroupUsers(ServerCore server)
     {
         _server = server;
         Guard = new PendingUsersGuard(_pending, server.Holds);

@@ -1,5 +1,6 @@
 using RaftNode.Acl;
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
@@ -15,7 +16,7 @@ internal static class MemberAccess
     ];
 
     /// <summary>Returns the reason why members could not sign in if the group had these users, or null.</summary>
-    public static string? ProblemWith(ServerContext server, UserChanges changes)
+    public static string? ProblemWith(ServerCore server, UserChanges changes)
     {
         var (name, password) = server.Settings.MemberCredentials;
         var user = server.Users.Resolve(AclText.Decode(ByteText.Encode(name)), changes);

@@ -1,10 +1,14 @@
+using RaftNode.Raft.Host;
+using RaftNode.Server.Tracking;
+using RaftNode.Store.Keys;
+
 namespace RaftNode.Server.Features.Raft.Caches;
 
 /// <summary>
 /// Empties the caches of tracking clients while this member hears of no leader. Their keys may change elsewhere, and their connections
 /// still look healthy. It repeats that, since stale reads can fill the caches again.
 /// </summary>
-internal sealed class CutOffCaches(ServerContext server, GroupView group)
+internal sealed class CutOffCaches(KeyTracking tracking, StoreState state, GroupSettings settings, GroupView group)
 {
     private TimeSpan? _contact;
     private long _silentSince;
@@ -12,14 +16,14 @@ internal sealed class CutOffCaches(ServerContext server, GroupView group)
     public void Tick()
     {
         var contact = group.Node?.Core.LeaderContact;
-        if (group.IsServing || !server.Tracking.IsOn || contact != _contact)
+        if (group.IsServing || !tracking.IsOn || contact != _contact)
         {
-            (_contact, _silentSince) = (contact, server.State.RealNow);
+            (_contact, _silentSince) = (contact, state.RealNow);
         }
-        else if (server.State.RealNow - _silentSince > server.Configuration.Group.LeaderlessMilliseconds)
+        else if (state.RealNow - _silentSince > settings.LeaderlessMilliseconds)
         {
-            _silentSince = server.State.RealNow;
-            server.Tracking.Table.InvalidateAll();
+            _silentSince = state.RealNow;
+            tracking.Table.InvalidateAll();
         }
     }
 }

@@ -82,5 +82,5 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
     public void PromptSearch() => Publish(ConfigurationChannel, AllServers);
 
     private void Publish(string channel, string message, Func<Session, bool>? only = null) =>
-        server.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message), only);
+        server.Services.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message), only);
 }

@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Maintenance;
@@ -14,7 +15,7 @@ namespace RaftNode.Server.Features.Raft.Maintenance;
 /// MOVING number seconds host:port      they connect there, await their replies here, and disconnect
 /// </code>
 /// </remarks>
-internal sealed class MaintenanceNotifications(ServerContext server, GroupView group)
+internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state, GroupView group)
 {
     public const string Name = "client|maint_notifications";
 
@@ -70,20 +71,20 @@ internal sealed class MaintenanceNotifications(ServerContext server, GroupView g
         {
             listener.IsMoving = true;
             var address = listener.WantsAddress ? group.AddressOf(leader, listener.Session.Socket.IsEncrypted).Unbracketed : null;
-            server.Outputs.WriterOf(listener.Session).Write(NestedReply.Push("MOVING", _numberOfMove, SecondsOf(milliseconds), address));
+            outputs.WriterOf(listener.Session).Write(NestedReply.Push("MOVING", _numberOfMove, SecondsOf(milliseconds), address));
         }
     }
 
     private static long SecondsOf(long milliseconds) => (long)Math.Ceiling(TimeSpan.FromMilliseconds(milliseconds).TotalSeconds);
 
     /// <summary>Clients drop a number that they have seen. The clock keeps the numbers rising across members and restarts.</summary>
-    private long NextNumber() => _number = Math.Max(_number + 1, server.State.RealNow);
+    private long NextNumber() => _number = Math.Max(_number + 1, state.RealNow);
 
     private void Send(RespValue push)
     {
         foreach (var listener in Reachable)
         {
-            server.Outputs.WriterOf(listener.Session).Write(push);
+            outputs.WriterOf(listener.Session).Write(push);
         }
     }
 

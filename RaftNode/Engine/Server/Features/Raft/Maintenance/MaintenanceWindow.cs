@@ -1,6 +1,7 @@
 using RaftNode.Commands;
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Raft.Host;
+using RaftNode.Server.Core;
 using RaftNode.Server.Features.Raft.Proxying;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
@@ -12,7 +13,7 @@ namespace RaftNode.Server.Features.Raft.Maintenance;
 /// forwarded to it from then on. Meanwhile the clients are told to go there.
 /// </summary>
 internal sealed class MaintenanceWindow(
-    ServerContext server, GroupView group, Handover handover, MaintenanceNotifications notifications, RoleSeekers seekers)
+    ServerCore server, GroupView group, Handover handover, MaintenanceNotifications notifications, RoleSeekers seekers)
 {
     private readonly GroupSettings _settings = server.Configuration.Group;
     private readonly List<Session> _waiting = [];

@@ -1,6 +1,7 @@
 using System.Text;
 using RaftNode.Commands;
 using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Maintenance;
@@ -9,9 +10,10 @@ namespace RaftNode.Server.Features.Raft.Maintenance;
 /// The former leader's clients that find the master by asking all members for INFO replication, as StackExchange.Redis does. Such a client
 /// fails writes while it knows no master. So the former leader answers last, when the client has heard the new one.
 /// </summary>
-/// <param name="server">Has the clock and the holds.</param>
+/// <param name="holds">Resumes suspended clients.</param>
+/// <param name="state">Provides the current time.</param>
 /// <param name="prompt">Makes the clients ask.</param>
-internal sealed class RoleSeekers(ServerContext server, Action prompt)
+internal sealed class RoleSeekers(ClientHolds holds, StoreState state, Action prompt)
 {
     /// <summary>The time in which a busy client gets a reply and acts on it, in milliseconds.</summary>
     private const int ReactionTime = 200;
@@ -22,7 +24,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
     private long _promptedAt;
 
     /// <summary>Whether all clients have learnt this server's role, and have had time to act on it.</summary>
-    public bool HaveMoved => _unaware.Count == 0 && _asking.Count == 0 && server.State.RealNow - _answeredAt >= ReactionTime;
+    public bool HaveMoved => _unaware.Count == 0 && _asking.Count == 0 && state.RealNow - _answeredAt >= ReactionTime;
 
     public static bool IsRoleQuestion(Command command, in RespRequest request) =>
         command.Name == "info" && request.Count == 2 && Ascii.EqualsIgnoreCase(request[1], "replication"u8);
@@ -31,7 +33,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
     public void Add(Session session)
     {
         _unaware.Add(session);
-        _promptedAt = server.State.RealNow;
+        _promptedAt = state.RealNow;
     }
 
     public bool IsUnaware(Session session) => _unaware.Count > 0 && _unaware.Contains(session);
@@ -42,7 +44,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
     public void Delay(Session session)
     {
         _unaware.Remove(session);
-        _asking.Enqueue((session, server.State.RealNow + ReactionTime));
+        _asking.Enqueue((session, state.RealNow + ReactionTime));
     }
 
     /// <summary>
@@ -62,11 +64,11 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
 
     public void Step(bool mayPrompt)
     {
-        var now = server.State.RealNow;
+        var now = state.RealNow;
         while (_asking.TryPeek(out var next) && next.DueAt <= now)
         {
             _answeredAt = now;
-            server.Holds.Release(_asking.Dequeue().Session, Hold.Group);
+            holds.Release(_asking.Dequeue().Session, Hold.Group);
         }
 
         // A client ignores the prompt while an earlier search of its own is under way.

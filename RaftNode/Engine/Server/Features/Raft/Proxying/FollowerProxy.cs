@@ -117,14 +117,14 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     private static bool IsLocal(Command command) => !command.UsesData && command.Name is not ("echo" or "ping" or "time");
 
     /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
-    private Func<int> SubscribersOf(byte[] channel, bool isOfShard) => () => server.Publisher.CountSubscribers(channel, isOfShard);
+    private Func<int> SubscribersOf(byte[] channel, bool isOfShard) => () => server.Services.Publisher.CountSubscribers(channel, isOfShard);
 
     private void Forward(Session session, ProxyConnection connection, Command command, in RespRequest request)
     {
         var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || command.Name == WaitCommand.Name
             || request.Bytes >= _settings.LongRequestBytes;
         var subscribers = Publishes(command) ? SubscribersOf(request[1].ToArray(), isOfShard: command.Name == "spublish") : null;
-        var answered = server.Tracking.IsOn ? server.Tracking.NoteForwarded(session, server.Commands, [request]) : null;
+        var answered = server.Tracking.IsOn ? server.Tracking.NoteForwarded(session, server.Services.Commands, [request]) : null;
         connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, subscribers, answered);
         NoteAsked(connection, watches: connection.Watches || command.Name == "watch");
     }
@@ -138,7 +138,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         {
             _outputs.Fail(reply, Transaction.Failed);
         }
-        else if (transaction.Requests.Select(request => server.Commands.Find(request)!).FirstOrDefault(IsLocal) is { } own)
+        else if (transaction.Requests.Select(request => server.Services.Commands.Find(request)!).FirstOrDefault(IsLocal) is { } own)
         {
             _outputs.Fail(
                 reply, Errors.BytesOf($"EXECABORT Transaction discarded because of: '{own.Name}' is about this server or connection, "
@@ -152,7 +152,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         {
             connection.Exchange.Ask(
                 transaction.Requests, UseOfReply(session), transaction.Bytes >= _settings.LongRequestBytes, session.Span?.Id,
-                server.Tracking.NoteForwarded(session, server.Commands, transaction.Requests));
+                server.Tracking.NoteForwarded(session, server.Services.Commands, transaction.Requests));
             NoteAsked(connection, watches: false);
         }
 

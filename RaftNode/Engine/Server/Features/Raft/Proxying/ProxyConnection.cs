@@ -4,13 +4,14 @@ using RaftNode.Network.Tls;
 using RaftNode.Network.Tls.Engines;
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Raft.Host;
+using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Proxying;
 
 /// <summary>A follower's connection to the leader for one client, with that client's protocol, database and watched keys.</summary>
-internal sealed class ProxyConnection(Session session, Member leader, ServerContext server, ProxyStatistics statistics)
+internal sealed class ProxyConnection(Session session, Member leader, ServerCore server, ProxyStatistics statistics)
 {
     /// <summary>The replies that may be owed to a client: as many as the leader gives in one round trip.</summary>
     private const int MaxOwed = 4096;

@@ -1,12 +1,13 @@
 using RaftNode.Network;
 using RaftNode.Network.Tls;
 using RaftNode.Raft.Core.Membership;
+using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft.Proxying;
 
 /// <summary>A follower's connections to the leader, one for each client. They run on the event loop and never block.</summary>
-internal sealed class ProxyConnections(ServerContext server) : IDisposable
+internal sealed class ProxyConnections(ServerCore server) : IDisposable
 {
     /// <summary>All connections receive into one buffer of this size, which stays in the processor's cache.</summary>
     private const int ReceiveBytes = 64 * 1024;

@@ -5,6 +5,7 @@ using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Server.Blocking;
 using RaftNode.Server.Features.Replication.Link;
 using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Store.Keys;
 using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Import;
@@ -31,7 +32,6 @@ internal sealed class GroupImport : IDisposable
         _target = new ImportTarget(server, _record, _window);
         _link = new MasterLink(server, settings, _target) { UsesTls = () => own.UsesTls(server.Settings) };
         _guard = new ImportGuard(server, _record, () => _link.Phase == LinkPhase.Streaming);
-        server.GroupFields.AddRange([_record, _record.Origin]);
     }
 
     public FeatureParts Parts => _link.Parts with
@@ -46,11 +46,12 @@ internal sealed class GroupImport : IDisposable
         ],
         Info = [new InfoSection("Replication", Describe)],
         Guard = _guard,
+        GroupFields = [_record, _record.Origin],
         EndRound = Step,
         Close = Dispose,
     };
 
-    private GroupLifecycle Group => _server.Group.Lifecycle;
+    private GroupLifecycle Group => _server.Services.Group.Lifecycle;
 
     private string Stage => _link.Phase switch
     {
@@ -151,7 +152,9 @@ internal sealed class GroupImport : IDisposable
     private void Enforce()
     {
         var state = _record.State;
-        _server.State.FollowsMaster = _server.State.IsReadOnly = _server.Memory.IgnoresLimit = _guard.IsOn = state.Master is not null;
+        var role = state.Master is null ? ReplicationRole.Master : ReplicationRole.ImportingNode;
+        _server.State.Role = _server.State.Role with { Replication = role };
+        _guard.IsOn = state.Master is not null;
         if (state.IsLoading)
         {
             // The group's own replicas keep their whole data until there is a new whole.

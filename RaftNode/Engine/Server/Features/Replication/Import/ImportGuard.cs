@@ -17,16 +17,23 @@ internal sealed class ImportGuard(ServerContext server, ImportRecord record, Fun
     {
         // A follower may lag, so it judges only what it answers now. RAFT.ONCE is judged by its inner command, unless that ran before.
         if (session.IsOfLog || command.InnerAt > 0
-            || server.Dispatcher.Route is Route.Leader or Route.WaitForLeader or Route.WaitForReadIndex)
+            || server.Services.Dispatcher.Route is Route.Leader or Route.WaitForLeader or Route.WaitForReadIndex)
         {
             return null;
         }
 
         var flags = Transaction.FlagsOf(session, command);
-        return flags.Has(CommandFlags.Write) && server.Group.Lifecycle.Node?.Lead is not null ? ReadOnly
-            : flags.Has(CommandFlags.ReadOnly) && record.State.IsLoading ? Loading
-            : command.Name is "sync" or "psync" && !MayServeReplicas ? NoLink
-            : null;
+        if (flags.Has(CommandFlags.Write) && server.Services.Group.Lifecycle.Node?.Lead is not null)
+        {
+            return ReadOnly;
+        }
+
+        if (flags.Has(CommandFlags.ReadOnly) && record.State.IsLoading)
+        {
+            return Loading;
+        }
+
+        return command.Name is "sync" or "psync" && !MayServeReplicas ? NoLink : null;
     }
 
     /// <summary>This also keeps a group from following itself under another name.</summary>

@@ -1,12 +1,13 @@
 using System.Text;
 using RaftNode.Commands;
+using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
 /// <summary>Keeps the <see cref="ImportState"/> in the log, as RAFT.IMPORT, and in snapshots.</summary>
 /// <remarks>A leader's change joins the open effects, so one entry has both the data and its offset.</remarks>
-internal sealed class ImportRecord(ServerContext server) : IGroupField
+internal sealed class ImportRecord(ServerCore server) : IGroupField
 {
     /// <summary>The state that belongs to the data. On a leader it may not be committed yet.</summary>
     public ImportState State { get; private set; } = ImportState.None;

@@ -17,7 +17,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
     public long AcknowledgedOffset => window.Committed.Position is { } committed && committed.Id == Position?.Id ? committed.Offset : 0;
 
     public bool IsReady =>
-        server.Group.MayRemove && !server.State.IsPaused && window.HasRoom && _staged is not { IsWritten: false };
+        server.Services.Group.MayRemove && !server.State.IsPaused && window.HasRoom && _staged is not { IsWritten: false };
 
     /// <summary>The part of a snapshot that is in the log, from 0 to 1.</summary>
     public double Progress => _staged?.Progress ?? (Position is null ? 0 : 1);
@@ -34,7 +34,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
     public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position, string source)
     {
         var length = snapshot.Length;
-        var staged = _staged = new StagedSnapshot(snapshot, server);
+        var staged = _staged = new StagedSnapshot(snapshot, server.Configuration);
         try
         {
             while (!staged.IsWritten)

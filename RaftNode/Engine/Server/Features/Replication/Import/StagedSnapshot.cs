@@ -1,4 +1,5 @@
 using RaftNode.Persistence.Files;
+using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
@@ -20,13 +21,13 @@ internal sealed class StagedSnapshot : IDisposable
 
     /// <summary>Begins to write the file.</summary>
     /// <exception cref="IOException">The file cannot be made.</exception>
-    public StagedSnapshot(Stream snapshot, ServerContext server)
+    public StagedSnapshot(Stream snapshot, ServerConfiguration configuration)
     {
         // A start removes files of this name that a killed server has left.
         var name = $"temp-{Environment.ProcessId}-{Guid.NewGuid():N}.rdb";
-        _file = DataFiles.CreateTemporary(Path.Combine(server.Configuration.Snapshots.Folder, name), BufferBytes);
+        _file = DataFiles.CreateTemporary(Path.Combine(configuration.Snapshots.Folder, name), BufferBytes);
         _reader = new BinaryReader(_file);
-        var requests = new SnapshotRequests(new BinaryWriter(_file), server.Configuration, _cancellation.Token);
+        var requests = new SnapshotRequests(new BinaryWriter(_file), configuration, _cancellation.Token);
         _writing = Task.Factory.StartNew(
             () => Write(requests, snapshot), _cancellation.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }

@@ -1,3 +1,4 @@
+using RaftNode.Server.Core;
 using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Link;
@@ -11,7 +12,7 @@ namespace RaftNode.Server.Features.Replication.Link;
 internal readonly record struct ReplicaCopy(ReplicationPosition Position, string Source, long Keys, long ExpiringKeys, bool IsInGroup)
 {
     /// <summary>Describes a server's data, or returns null if it is not a copy of a known master.</summary>
-    public static ReplicaCopy? Of(ServerContext server, ReplicationPosition? position, string? source) => position is null || source is null
+    public static ReplicaCopy? Of(ServerCore server, ReplicationPosition? position, string? source) => position is null || source is null
         ? null
         : new(
             position.Value,

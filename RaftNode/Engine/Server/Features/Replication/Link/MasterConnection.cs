@@ -93,7 +93,7 @@ internal sealed class MasterConnection
     {
         if (!Session.IsClosed)
         {
-            _server.Sockets.Close(Session);
+            _server.Services.Sockets.Close(Session);
         }
     }
 

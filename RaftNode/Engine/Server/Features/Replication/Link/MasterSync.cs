@@ -176,11 +176,11 @@ internal sealed class MasterSync(
         if (_acknowledgements.TryReport(target.AcknowledgedOffset, _time.GetElapsedTime(_enteredAt)))
         {
             // An acknowledgement is a reply: the append-only file has the changes first.
-            server.Storage.BeforeReplies();
+            server.Services.Storage.BeforeReplies();
 
             // A group acknowledges only what a majority has synced.
             var offset = target.AcknowledgedOffset;
-            var synced = server.Configuration.Group.IsOn ? offset : _synced.Advance(offset, server.Storage.Log);
+            var synced = server.Configuration.Group.IsOn ? offset : _synced.Advance(offset, server.Services.Storage.Log);
             connection.Send(synced is null ? ["REPLCONF", "ACK", $"{offset}"] : ["REPLCONF", "ACK", $"{offset}", "FACK", $"{synced}"]);
         }
     }

@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Server.Replay;
 using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Link;
@@ -30,12 +31,13 @@ internal sealed class StreamExecutor(ServerContext server)
         }
 
         unit.Rewind();
-        var before = (server.State.IsReplaying, server.Propagation.IsGathering);
-        server.State.IsReplaying = server.Propagation.IsGathering = true;
+        var wasGathering = server.Propagation.IsGathering;
+        server.Propagation.IsGathering = true;
         server.State.ShowEnded();
         server.Meter.BeginBatch();
         try
         {
+            using var replay = new ReplayScope(server.State);
             while (unit.TryRead(out var request))
             {
                 Execute(request);
@@ -43,7 +45,7 @@ internal sealed class StreamExecutor(ServerContext server)
         }
         finally
         {
-            (server.State.IsReplaying, server.Propagation.IsGathering) = before;
+            server.Propagation.IsGathering = wasGathering;
             server.Propagation.Complete();
         }
     }
@@ -59,7 +61,7 @@ internal sealed class StreamExecutor(ServerContext server)
     /// <summary>Finds the failures that can be known before any command of a transaction runs.</summary>
     private void CheckKnown(in RespRequest request)
     {
-        var isKnown = server.Commands.Whole.Find(request) is { } command
+        var isKnown = server.Services.Commands.Whole.Find(request) is { } command
             ? IsOfStream(command)
             : NewerCommands.Find(request[0]) is not null;
         if (!isKnown)
@@ -96,12 +98,13 @@ internal sealed class StreamExecutor(ServerContext server)
         }
 
         _reply.Clear();
-        var error = server.Dispatcher.Replay(Session, request, _reply)
+        var error = server.Services.Dispatcher.Replay(Session, request, _reply)
             ?? (_reply.Written.Span is [(byte)'-', .. var text] ? Encoding.UTF8.GetString(text).TrimEnd() : null);
-        if (error is not null && !NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, Session)))
+        if (error is not null
+            && !NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, Session)))
         {
             // The error of an unknown command would quote the application's data.
-            var cause = server.Commands.Whole.Find(request) is null ? "its options or its keys' types are unexpected" : error;
+            var cause = server.Services.Commands.Whole.Find(request) is null ? "its options or its keys' types are unexpected" : error;
             throw new NotAppliedException($"{NameOf(request)} has failed in database {Database}: {cause}");
         }
     }

@@ -199,6 +199,6 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     {
         server.Statistics.ReplicaOutputBytes += bytes.Length;
         server.Outputs.WriterOf(session).WriteRaw(bytes);
-        server.Sockets.Send(session);
+        server.Services.Sockets.Send(session);
     }
 }

@@ -1,6 +1,8 @@
+using Microsoft.Extensions.Logging;
 using RaftNode.Commands;
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Store.Keys;
 using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
@@ -8,7 +10,8 @@ namespace RaftNode.Server.Features.Replication.Master;
 /// <summary>
 /// FAILOVER: holds writes until a replica has all of them, and then changes roles with it. https://redis.io/docs/latest/commands/failover/
 /// </summary>
-internal sealed class Failover(ServerContext server, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed, MasterGuard guard)
+internal sealed class Failover(
+    StoreState state, TimeProvider time, ILogger log, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed, MasterGuard guard)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Stale;
 
@@ -89,22 +92,24 @@ internal sealed class Failover(ServerContext server, ReplicationHistory history,
             return;
         }
 
-        (_request, _begunAt, _finalOffset, _isAccepted) = (request, server.Time.GetTimestamp(), null, null);
-        server.State.IsFailingOver = true;
+        (_request, _begunAt, _finalOffset, _isAccepted) = (request, time.GetTimestamp(), null, null);
+        state.IsFailingOver = true;
         guard.Update();
         context.Reply.WriteOk();
     }
 
-    private string? ProblemOf(FailoverRequest request) =>
-        _request is not null ? "ERR FAILOVER already in progress."
-        : history.IsRelaying ? "ERR FAILOVER is not valid when server is a replica."
-        : feed.Replicas.Length == 0 ? "ERR FAILOVER requires connected replicas."
-        : request is { IsForced: true } and ({ Target: null } or { Milliseconds: null })
-            ? "ERR FAILOVER with force option requires both a timeout and target HOST and IP."
-        : request.Target is null ? null
-        : !feed.Replicas.Any(request.Allows) ? "ERR FAILOVER target HOST and PORT is not a replica."
-        : !feed.Replicas.Any(replica => request.Allows(replica) && replica.IsOnline) ? "ERR FAILOVER target replica is not online."
-        : null;
+    private string? ProblemOf(FailoverRequest request) => request switch
+    {
+        _ when _request is not null => "ERR FAILOVER already in progress.",
+        _ when history.IsRelaying => "ERR FAILOVER is not valid when server is a replica.",
+        _ when feed.Replicas.Length == 0 => "ERR FAILOVER requires connected replicas.",
+        { IsForced: true } and ({ Target: null } or { Milliseconds: null }) =>
+            "ERR FAILOVER with force option requires both a timeout and target HOST and IP.",
+        { Target: null } => null,
+        _ when !feed.Replicas.Any(request.Allows) => "ERR FAILOVER target HOST and PORT is not a replica.",
+        _ when !feed.Replicas.Any(replica => request.Allows(replica) && replica.IsOnline) => "ERR FAILOVER target replica is not online.",
+        _ => null,
+    };
 
     private void AwaitReplica(FailoverRequest request)
     {
@@ -120,7 +125,7 @@ internal sealed class Failover(ServerContext server, ReplicationHistory history,
         {
             Switch(replica.Host, (int)replica.Options.Port);
         }
-        else if (server.Time.GetElapsedTime(_begunAt).TotalMilliseconds >= request.Milliseconds)
+        else if (time.GetElapsedTime(_begunAt).TotalMilliseconds >= request.Milliseconds)
         {
             if (request is { IsForced: true, Target: var (host, port) })
             {
@@ -136,13 +141,13 @@ internal sealed class Failover(ServerContext server, ReplicationHistory history,
     private void Switch(string host, int port)
     {
         _isSwitching = true;
-        server.Log.FailingOver(host, port);
+        log.FailingOver(host, port);
         upstream!.Follow(new HostAndPort(host, port), problem => _isAccepted = problem is null);
     }
 
     private void Abort(string reason)
     {
-        server.Log.FailoverAborted(reason);
+        log.FailoverAborted(reason);
         if (_isSwitching)
         {
             upstream!.Promote();
@@ -154,7 +159,7 @@ internal sealed class Failover(ServerContext server, ReplicationHistory history,
     private void End()
     {
         (_request, _isSwitching) = (null, false);
-        server.State.IsFailingOver = false;
+        state.IsFailingOver = false;
         guard.Update();
     }
 }

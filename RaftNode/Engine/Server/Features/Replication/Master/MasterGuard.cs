@@ -1,12 +1,14 @@
 using RaftNode.Commands;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>Refuses writes with too few replicas (<c>min-replicas-to-write</c>), and holds them while replicas catch up.</summary>
-internal sealed class MasterGuard(ServerContext server, ReplicationHistory history, MasterSettings settings, ReplicaFeed feed) : Guard
+internal sealed class MasterGuard(
+    StoreState state, ClientHolds holds, ReplicationHistory history, MasterSettings settings, ReplicaFeed feed) : Guard
 {
     private readonly HashSet<Session> _held = [];
 
@@ -16,10 +18,9 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     /// <summary>Takes the present settings, state and replicas into account.</summary>
     public void Update()
     {
-        IsOn = settings.NeedsReplicas || server.State.AwaitsReplicas;
-        server.MasterRefusal = settings.NeedsReplicas ? RefusalOf : null;
+        IsOn = settings.NeedsReplicas || state.AwaitsReplicas;
         CountReplicas();
-        if (!server.State.AwaitsReplicas)
+        if (!state.AwaitsReplicas)
         {
             ResumeWrites();
         }
@@ -37,8 +38,11 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
         settings.NeedsReplicas ? RefusalOf(session, Transaction.FlagsOf(session, command)) : null;
 
+    public override string? ProblemOfScript(Session session, CommandFlags flags) =>
+        settings.NeedsReplicas ? RefusalOf(session, flags) : null;
+
     public override bool Delays(Session session, Command command, in RespRequest request) =>
-        server.State.AwaitsReplicas && CommandUse.MayChangeData(Transaction.FlagsOf(session, command));
+        state.AwaitsReplicas && CommandUse.MayChangeData(Transaction.FlagsOf(session, command));
 
     public override void HoldClient(Session session)
     {
@@ -52,8 +56,8 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     {
         foreach (var session in _held)
         {
-            session.ActiveAt = server.State.Now;
-            server.Holds.Release(session, Hold.Paused);
+            session.ActiveAt = state.Now;
+            holds.Release(session, Hold.Paused);
         }
 
         _held.Clear();

@@ -19,14 +19,14 @@ internal static class MasterSide
 
         var feed = new ReplicaFeed(server, history, settings, upstream);
         var watch = new ReplicaWatch(server, history, settings, link, feed);
-        var guard = new MasterGuard(server, history, settings, feed);
-        var failover = new Failover(server, history, upstream, feed, guard);
+        var guard = new MasterGuard(server.State, server.Holds, history, settings, feed);
+        var failover = new Failover(server.State, server.Time, server.Log, history, upstream, feed, guard);
         var waits = new ReplicaWaits(server, history, feed);
         var report = new MasterReport(history, settings, upstream, feed, guard, failover);
         settings.MinimumChanged = guard.Update;
-        server.ReplicaDrain = upstream is null ? null : new ReplicaDrain(server, settings, feed, guard);
         var rows = CommandGroup.Server.Of(
-            new SyncCommands(server, history, upstream, feed).Rows, [new ReplconfCommand(feed).Row, failover.Row]);
+            new SyncCommands(server.State, server.Statistics, server.Log, history, upstream, feed).Rows,
+            [new ReplconfCommand(feed).Row, failover.Row]);
         return new FeatureParts
         {
             Commands = upstream is null
@@ -35,6 +35,7 @@ internal static class MasterSide
             Debugging = [ChangeId(server, history)],
             Info = [report.Section],
             Guard = guard,
+            ReplicaDrain = upstream is null ? null : new ReplicaDrain(server.State, server.Time, server.Log, settings, feed, guard),
             Open = guard.Update,
             Close = feed.Close,
             Alarm = feed.Alarm,

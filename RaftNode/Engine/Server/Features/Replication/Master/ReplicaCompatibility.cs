@@ -1,4 +1,5 @@
 using RaftNode.Persistence.Rdb;
+using RaftNode.Server.Core;
 using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
@@ -8,7 +9,7 @@ namespace RaftNode.Server.Features.Replication.Master;
 /// Valkey sends its version, but Redis doesn't. The snapshots that a Redis replica loads or rejects show what it supports.
 /// The result is remembered by the replica's address across connections.
 /// </remarks>
-internal sealed class ReplicaCompatibility(ServerContext server)
+internal sealed class ReplicaCompatibility(ServerCore server)
 {
     /// <summary>The number of failed loads in a row that count as a rejection. A single one may be a network failure.</summary>
     private const int MaxFailedLoads = 2;

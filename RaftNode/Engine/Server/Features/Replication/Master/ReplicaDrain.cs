@@ -1,19 +1,22 @@
+using Microsoft.Extensions.Logging;
+using RaftNode.Store.Keys;
 using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>The wait of a single master for its replicas before it ends.</summary>
-internal sealed class ReplicaDrain(ServerContext server, MasterSettings settings, ReplicaFeed feed, MasterGuard guard) : IReplicaDrain
+internal sealed class ReplicaDrain(
+    StoreState state, TimeProvider time, ILogger log, MasterSettings settings, ReplicaFeed feed, MasterGuard guard) : IReplicaDrain
 {
     private long _begunAt;
 
-    public bool IsOver => !Lagging.Any() || server.Time.GetElapsedTime(_begunAt).TotalSeconds >= settings.ShutdownSeconds;
+    public bool IsOver => !Lagging.Any() || time.GetElapsedTime(_begunAt).TotalSeconds >= settings.ShutdownSeconds;
 
     private IEnumerable<AttachedReplica> Lagging => feed.Replicas.Where(one => feed.IsRecording && one.Owes(feed.Recorder.ChangedOffset));
 
     public bool TryBegin()
     {
-        _begunAt = server.Time.GetTimestamp();
+        _begunAt = time.GetTimestamp();
         if (IsOver)
         {
             return false;
@@ -24,16 +27,16 @@ internal sealed class ReplicaDrain(ServerContext server, MasterSettings settings
             feed.Recorder.RequestAcknowledgements();
         }
 
-        server.Log.AwaitingReplicas(settings.ShutdownSeconds);
-        server.State.IsDraining = true;
+        log.AwaitingReplicas(settings.ShutdownSeconds);
+        state.IsDraining = true;
         guard.Update();
         return true;
     }
 
     public void Abort()
     {
-        server.Log.ShutdownAborted();
-        server.State.IsDraining = false;
+        log.ShutdownAborted();
+        state.IsDraining = false;
         guard.Update();
     }
 
@@ -41,7 +44,7 @@ internal sealed class ReplicaDrain(ServerContext server, MasterSettings settings
     {
         foreach (var replica in Lagging)
         {
-            server.Log.ReplicaLeftBehind(replica.Name);
+            log.ReplicaLeftBehind(replica.Name);
         }
     }
 }

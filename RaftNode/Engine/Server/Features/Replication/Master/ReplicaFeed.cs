@@ -47,7 +47,7 @@ internal sealed class ReplicaFeed
     public bool MayPrompt => IsRecording && !_server.State.IsPaused && !_server.State.IsFailingOver;
 
     /// <summary>Whether the data is up to date, so that a replica may give its own up for it.</summary>
-    public bool IsCurrent => _server.Group.Progress.IsCurrent && (!_history.IsRelaying || _upstream!.IsLinkUp);
+    public bool IsCurrent => _server.Services.Group.Progress.IsCurrent && (!_history.IsRelaying || _upstream!.IsLinkUp);
 
     /// <summary>The replicas in order of arrival. The array is replaced when one comes or goes.</summary>
     public AttachedReplica[] Replicas { get; private set; } = [];
@@ -94,7 +94,7 @@ internal sealed class ReplicaFeed
 
         if (Replicas.Length > 0 || _history.IsKept)
         {
-            Send(_server.Group.Progress);
+            Send(_server.Services.Group.Progress);
         }
 
         if (_snapshots.Count > 0)

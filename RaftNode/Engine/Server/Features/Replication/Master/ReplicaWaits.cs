@@ -58,17 +58,17 @@ internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory hist
             return;
         }
 
-        if (request.NeedsLocal && !server.Storage.Log.IsEnabled)
+        if (request.NeedsLocal && !server.Services.Storage.Log.IsEnabled)
         {
             context.Fail("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled."u8);
             return;
         }
 
-        var (offset, appended) = (ChangedOffset, server.Storage.Log.Appended);
+        var (offset, appended) = (ChangedOffset, server.Services.Storage.Log.Appended);
         Await(context, request.Deadline, () => request.IsMetBy(Synced()), reply => WaitAofRequest.Reply(reply, Synced()));
 
         (bool Local, int Replicas) Synced() =>
-            (server.Storage.Log.Synced >= appended, feed.Replicas.Count(replica => replica.IsOnline && replica.Synced >= offset));
+            (server.Services.Storage.Log.Synced >= appended, feed.Replicas.Count(replica => replica.IsOnline && replica.Synced >= offset));
     }
 
     private void Await(CommandContext context, long deadline, Func<bool> isOver, Action<RespWriter> answer)

@@ -1,11 +1,12 @@
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
 using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>Pings replicas, disconnects those that are silent or too far behind, and ends a backlog that is not used.</summary>
 internal sealed class ReplicaWatch(
-    ServerContext server, ReplicationHistory history, MasterSettings settings, ReplicaSettings link, ReplicaFeed feed)
+    ServerCore server, ReplicationHistory history, MasterSettings settings, ReplicaSettings link, ReplicaFeed feed)
 {
     /// <summary>A replica that waits for its snapshot hears of the master so often. Its own timeout is a second at least.</summary>
     private static readonly TimeSpan ReassuringPeriod = TimeSpan.FromMilliseconds(500);

@@ -1,13 +1,17 @@
 using System.Text;
+using Microsoft.Extensions.Logging;
 using RaftNode.Commands;
 using RaftNode.Server.Features.Replication.Shared;
 using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
 using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>SYNC and PSYNC, by which a client becomes a replica. https://redis.io/docs/latest/commands/psync/</summary>
-internal sealed class SyncCommands(ServerContext server, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed)
+internal sealed class SyncCommands(
+    StoreState state, ServerStatistics statistics, ILogger log, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoAsyncLoading | CommandFlags.NoMulti;
 
@@ -53,15 +57,15 @@ internal sealed class SyncCommands(ServerContext server, ReplicationHistory hist
             Copy(context, usesOffsets: true, id == "?" ? "it has asked for it"
                 : id == history.Id && offset < history.Backlog?.Start ? "it has missed more than repl-backlog-size keeps"
                 : "it cannot continue this server's stream");
-            server.Statistics.RefusedPartialSyncs += id == "?" || context.HasFailed ? 0 : 1;
+            statistics.RefusedPartialSyncs += id == "?" || context.HasFailed ? 0 : 1;
             return;
         }
 
         context.Reply.WriteSimpleString(Encoding.ASCII.GetBytes(options.KnowsSecondId ? $"CONTINUE {history.Id}" : "CONTINUE"));
         var replica = feed.Attach(session, usesOffsets: true);
         replica.Continue(offset);
-        server.Statistics.PartialSyncs++;
-        server.Log.ReplicaContinues(replica.Name, history.Offset - offset);
+        statistics.PartialSyncs++;
+        log.ReplicaContinues(replica.Name, history.Offset - offset);
     }
 
     private void Copy(CommandContext context, bool usesOffsets, string reason)
@@ -75,8 +79,8 @@ internal sealed class SyncCommands(ServerContext server, ReplicationHistory hist
         }
 
         var replica = feed.Attach(session, usesOffsets);
-        server.Statistics.FullSyncs++;
-        server.Log.ReplicaNeedsSnapshot(replica.Name, reason);
+        statistics.FullSyncs++;
+        log.ReplicaNeedsSnapshot(replica.Name, reason);
     }
 
     /// <summary>Becomes the master at the request of the present one.</summary>
@@ -106,7 +110,7 @@ internal sealed class SyncCommands(ServerContext server, ReplicationHistory hist
     private bool TryAdmit(CommandContext context)
     {
         var session = (Session)context.Client;
-        if (server.State.IsFailingOver)
+        if (state.IsFailingOver)
         {
             context.Fail("NOMASTERLINK Can't SYNC while failing over"u8);
         }

@@ -2,6 +2,7 @@ using System.Globalization;
 using RaftNode.Persistence.Files;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Persistence.Snapshots;
+using RaftNode.Server.Core;
 using RaftNode.Server.Data;
 
 namespace RaftNode.Server.Features.Replication.Master;
@@ -12,13 +13,13 @@ namespace RaftNode.Server.Features.Replication.Master;
 /// </summary>
 internal sealed class SyncSnapshot : IDisposable
 {
-    private readonly ServerContext _server;
+    private readonly ServerCore _server;
     private Stream? _content;
     private bool _isBeingTaken;
     private bool _isDisposed;
 
     /// <summary>Begins a snapshot of this moment. No other one is running.</summary>
-    public SyncSnapshot(ServerContext server, ReplicationHistory history, int streamDatabase, long logIndex, bool hasKeys, int version)
+    public SyncSnapshot(ServerCore server, ReplicationHistory history, int streamDatabase, long logIndex, bool hasKeys, int version)
     {
         (_server, Offset, LogIndex, Version) = (server, history.Offset, logIndex, version);
         var facts = RdbAuxiliaryFields.Of(server.State, isAofBase: false);

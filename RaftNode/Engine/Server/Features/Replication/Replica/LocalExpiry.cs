@@ -7,7 +7,7 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Features.Replication.Replica;
 
 /// <summary>Removes the expired keys that clients have written to a writable replica. The master never sends their removal.</summary>
-internal sealed class LocalExpiry(ServerContext server) : IKeyObserver
+internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> databases, KeyspaceEvents events) : IKeyObserver
 {
     /// <summary>The keys looked at in a tick, beside one for each new key: about a millisecond's work.</summary>
     private const int KeysInTick = 2000;
@@ -19,10 +19,10 @@ internal sealed class LocalExpiry(ServerContext server) : IKeyObserver
 
     public void Turn(bool isOn)
     {
-        server.News.Unfollow(this);
+        events.Unfollow(this);
         if (isOn)
         {
-            server.News.Follow(this);
+            events.Follow(this);
         }
         else
         {
@@ -33,12 +33,12 @@ internal sealed class LocalExpiry(ServerContext server) : IKeyObserver
 
     public void Tick()
     {
-        for (var left = server.State.MayChange ? Math.Min(_queue.Count, KeysInTick + _added) : 0; left > 0; left--)
+        for (var left = state.MayChange ? Math.Min(_queue.Count, KeysInTick + _added) : 0; left > 0; left--)
         {
             // The lookup removes a key that has expired.
             var name = _queue.Dequeue();
             var key = Encoding.Latin1.GetBytes(name.Key);
-            if (_isLocal[name] && server.Databases[name.Database].Inspect(key) is { IsNone: false } entry && entry.ExpiresAt != 0)
+            if (_isLocal[name] && databases[name.Database].Inspect(key) is { IsNone: false } entry && entry.ExpiresAt != 0)
             {
                 _queue.Enqueue(name);
             }

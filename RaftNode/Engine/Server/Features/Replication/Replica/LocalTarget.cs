@@ -80,20 +80,13 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
         }
 
         downstream.Relay(unit.Bytes);
-        server.Dispatcher.ServeReady();
+        server.Services.Dispatcher.ServeReady();
     }
 
     private bool LoadSome(RdbLoader loader)
     {
-        _state.IsReplaying = true;
-        try
-        {
-            return loader.Load(EntriesInStep);
-        }
-        finally
-        {
-            _state.IsReplaying = false;
-        }
+        using var replay = new ReplayScope(_state);
+        return loader.Load(EntriesInStep);
     }
 
     private void Adopt(Keyspace[] loaded, RdbLoader loader)
@@ -115,7 +108,7 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
 
         // The old keys go before the next snapshot begins, which would have to look at each of them.
         Array.ForEach(loaded, old => old.Clear());
-        server.Storage.DataReplaced();
+        server.Services.Storage.DataReplaced();
         foreach (var adaptation in loader.Adaptations)
         {
             server.Log.DataAdapted("The master's snapshot", adaptation);

@@ -18,15 +18,29 @@ internal sealed class ReplicaGuard(ReplicaSettings settings, MasterLink link) : 
 
         // EXEC is allowed at any time, but the commands that it has queued may not be.
         var hasQueuedKeys = (flags & ~command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
-        return RefusalOf(session, hasQueuedKeys ? flags & CommandFlags.Write : flags);
+        return ProblemOfScript(session, hasQueuedKeys ? flags & CommandFlags.Write : flags);
     }
 
     /// <summary>Returns the error for a command or script with some flags, or null. The master's own scripts are never refused.</summary>
-    public string? RefusalOf(Session session, CommandFlags flags) =>
-        session.IsOfLog ? null
-        : settings.IsReadOnly && flags.Has(CommandFlags.Write) ? "READONLY You can't write against a read only replica."
-        : link.Phase != LinkPhase.Streaming && !settings.ServesStaleData && !flags.Has(CommandFlags.Stale)
-            ? "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'."
-        : link.Phase == LinkPhase.Loading && !flags.Has(CommandFlags.Loading) ? "LOADING Redis is loading the dataset in memory"
-        : null;
+    public override string? ProblemOfScript(Session session, CommandFlags flags)
+    {
+        if (session.IsOfLog)
+        {
+            return null;
+        }
+
+        if (settings.IsReadOnly && flags.Has(CommandFlags.Write))
+        {
+            return "READONLY You can't write against a read only replica.";
+        }
+
+        if (link.Phase != LinkPhase.Streaming && !settings.ServesStaleData && !flags.Has(CommandFlags.Stale))
+        {
+            return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
+        }
+
+        return link.Phase == LinkPhase.Loading && !flags.Has(CommandFlags.Loading)
+            ? "LOADING Redis is loading the dataset in memory"
+            : null;
+    }
 }

@@ -3,6 +3,7 @@ using RaftNode.Raft.Core.Membership;
 using RaftNode.Server.Blocking;
 using RaftNode.Server.Features.Replication.Link;
 using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Store.Keys;
 using RaftNode.Telemetry.Logging;
 using RedisLib.Resp;
 
@@ -25,7 +26,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
         _target = new LocalTarget(server, downstream);
         _link = new MasterLink(server, settings, _target) { PhaseChanged = () => server.IsLoading = _link!.Phase == LinkPhase.Loading };
         _guard = new ReplicaGuard(settings, _link);
-        _expiry = new LocalExpiry(server);
+        _expiry = new LocalExpiry(server.State, server.Databases, server.News);
     }
 
     public FeatureParts Parts => _link.Parts with
@@ -99,10 +100,9 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
     public void ApplyRules()
     {
         _settings.Master = Master;
-        var follows = _guard.IsOn = _server.State.FollowsMaster = Master is not null;
-        _server.State.IsReadOnly &= follows && _settings.IsReadOnly;
-        _server.Memory.IgnoresLimit = follows && _settings.IgnoresMaxMemory;
-        _server.ReplicaRefusal = follows ? _guard.RefusalOf : null;
+        var follows = Master is not null;
+        _guard.IsOn = follows;
+        SetRole(mayBecomeReadOnly: false);
         _expiry.Turn(follows && !_settings.IsReadOnly);
     }
 
@@ -111,9 +111,21 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
     private void Tick()
     {
         // The store turns read-only between commands: a transaction may have queued writes behind REPLICAOF or CONFIG SET.
-        _server.State.IsReadOnly = Master is not null && _settings.IsReadOnly;
+        SetRole(mayBecomeReadOnly: true);
         _link.Wake();
         _expiry.Tick();
+    }
+
+    private void SetRole(bool mayBecomeReadOnly)
+    {
+        var state = _server.State;
+        var isReadOnly = _settings.IsReadOnly && (mayBecomeReadOnly || state.IsReadOnly);
+        var replica = isReadOnly ? ReplicationRole.ReadOnlyReplica : ReplicationRole.WritableReplica;
+        state.Role = state.Role with
+        {
+            Replication = Master is null ? ReplicationRole.Master : replica,
+            ReplicaIgnoresMaxMemory = _settings.IgnoresMaxMemory,
+        };
     }
 
     private void Open()

@@ -1,0 +1,92 @@
+using RaftNode.Commands;
+using RaftNode.Server.Acl;
+using RaftNode.Server.Core;
+using RaftNode.Server.Data;
+using RaftNode.Server.Requests;
+using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Metrics;
+
+namespace RaftNode.Server.Features;
+
+/// <summary>The services that features provide through <see cref="FeatureParts"/>, and the request pipeline built from them.</summary>
+internal sealed class ServerServices
+{
+    private readonly Action<Session>[] _forget;
+
+    public ServerServices(ServerCore core, IReadOnlyList<FeatureParts> features)
+    {
+        Publisher = All(parts => parts.Publisher).Single();
+        Storage = All(parts => parts.Storage).Single();
+        Group = All(parts => parts.Group).Single();
+        Observer = All(parts => parts.Observer).Single();
+        ReplicaDrain = All(parts => parts.ReplicaDrain).SingleOrDefault();
+        UserLog = All(parts => parts.UserLog).SingleOrDefault();
+        BackupMetrics = All(parts => parts.BackupMetrics).SingleOrDefault();
+
+        GroupFields = [.. features.SelectMany(parts => parts.GroupFields)];
+        Commands = new CommandTable([.. CommandFamilies.Rows(core.Configuration.Rdb), .. features.SelectMany(parts => parts.Commands)])
+            .Without(core.Settings.RemovedCommands);
+        Debugging = [.. features.SelectMany(parts => parts.Debugging)];
+        Info = [.. features.SelectMany(parts => parts.Info)];
+        _forget = [.. All(parts => parts.Forget)];
+        EndRound = (Action?)Delegate.Combine([.. All(parts => parts.EndRound)]);
+        Guards = new Guards(All(parts => parts.Guard));
+
+        Permissions = new Permissions(Commands, core.Denials);
+        Dispatcher = new Dispatcher(core, Commands, Permissions, Guards, Group.Gate, Storage, Observer);
+        Inputs = new Inputs(core, Dispatcher, Group.Gate);
+        Sockets = new ClientSockets(core, Forget);
+
+        IEnumerable<T> All<T>(Func<FeatureParts, T?> select)
+            where T : class => features.Select(select).OfType<T>();
+    }
+
+    /// <summary>Delivers pub/sub messages to subscribers.</summary>
+    public IPublisher Publisher { get; }
+
+    /// <summary>Persists data as RDB snapshots or an append-only file.</summary>
+    public IStorage Storage { get; }
+
+    /// <summary>Connects the server to its Raft group. It does nothing on a standalone server.</summary>
+    public IGroup Group { get; }
+
+    /// <summary>Receives executed commands for MONITOR.</summary>
+    public CommandObserver Observer { get; }
+
+    /// <summary>Lets replicas catch up before a shutdown, or null if Raft is enabled.</summary>
+    public IReplicaDrain? ReplicaDrain { get; }
+
+    /// <summary>Replicates ACL user changes through the Raft log, or null if Raft is disabled.</summary>
+    public IUserLog? UserLog { get; }
+
+    /// <summary>Reads the backup metrics, or null if no backup is configured.</summary>
+    public Func<BackupMetrics?>? BackupMetrics { get; }
+
+    /// <summary>The state that features store in Raft snapshots.</summary>
+    public IReadOnlyList<IGroupField> GroupFields { get; }
+
+    public CommandTable Commands { get; }
+
+    /// <summary>The subcommands of DEBUG.</summary>
+    public IReadOnlyList<DebugSubcommand> Debugging { get; }
+
+    public IReadOnlyList<InfoSection> Info { get; }
+
+    /// <inheritdoc cref="FeatureParts.EndRound"/>
+    public Action? EndRound { get; }
+
+    public Guards Guards { get; }
+
+    public Permissions Permissions { get; }
+
+    public Dispatcher Dispatcher { get; }
+
+    /// <summary>Reads client requests and dispatches them.</summary>
+    public Inputs Inputs { get; }
+
+    /// <summary>Writes replies to client sockets and closes connections.</summary>
+    public ClientSockets Sockets { get; }
+
+    /// <summary>Tells every feature to discard its state for a client.</summary>
+    public void Forget(Session session) => Array.ForEach(_forget, forget => forget(session));
+}
