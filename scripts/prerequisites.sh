@@ -58,7 +58,7 @@ build() {
   printf 'Building (the first time takes some minutes)\n'
   # One compiler process serves all projects and warms up once. It has a name of its own, so that only this one is ended.
   local compiler=redis-topologies-$$ status=0
-  DOTNET_TieredPGO=0 dotnet msbuild "$1" -restore -property:Configuration=Release -maxCpuCount -verbosity:quiet -nologo \
+  DOTNET_TieredPGO=0 dotnet msbuild "$@" -restore -property:Configuration=Release -maxCpuCount -verbosity:quiet -nologo \
     -consoleLoggerParameters:NoSummary -nodeReuse:false -property:SharedCompilationId=$compiler || status=$?
   dotnet "$(sdk_folder)/Roslyn/bincore/VBCSCompiler.dll" -pipename:$compiler -shutdown >/dev/null 2>&1 || true
   return $status

@@ -27,6 +27,8 @@ dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results
 status=$?
 printf '\n== %s\n%s\n' "$name" "$(grep -av 'Sequence file will not be generated' "$results/$name.log")"
 
+scripts/test-report.sh tests "$name" $status "$results/$name.trx" "$results/$name.log" >"$results/$name.failures"
+
 count() { sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$results/$name.trx" 2>/dev/null; }
 passed=$(count passed) failed=$(count failed)
 # A run that broke off without counting a failed test is a failure too.
