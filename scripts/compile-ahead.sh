@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Replaces the large assemblies in the output of built test projects by ReadyToRun images: compile-ahead.sh PROJECT_FOLDER...
-# Tests start hundreds of servers, and each would compile the same methods again. The output of the products stays portable.
+# Replaces the large assemblies in the output of built test projects with ReadyToRun images. The tests start hundreds of servers, and each
+# would otherwise JIT-compile the same methods. The build output of the product projects isn't changed.
+#   scripts/compile-ahead.sh PROJECT_DIRECTORY...
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -16,7 +17,7 @@ image_of() { printf '%s/%s' "$cache" "$(cksum <"$1" | tr ' ' -)"; }
 mkdir -p "$cache"
 find "$cache" -type f -mtime +0 -delete
 find "${@/%//bin/Release}" -name RaftNode.Engine.dll -o -name RedisLib.dll -o -name RedisLib.Resp.dll | while read -r assembly; do
-  # An image from an earlier run is still in place where the build had nothing newer to copy.
+  # Skip an assembly that is already a ReadyToRun image from an earlier run.
   ! grep -qaP 'RTR\x00' "$assembly" || continue
   image=$(image_of "$assembly")
   if [ ! -f "$image" ]; then

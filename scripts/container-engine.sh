@@ -1,18 +1,18 @@
-# Starts a Docker engine for the container tests where none runs, and stops it again. Sourced by ./test --containers.
+# Functions that start and stop a temporary Docker engine for the container tests. Sourced by ./test --containers.
 
 engine_pid=
 engine_directory=
 
 start_container_engine() {
   has_container_engine && return
-  [ "$(id -u)" -eq 0 ] || fail "--containers starts a Docker engine and needs root for it: start the engine yourself, or run this as root."
+  [ "$(id -u)" -eq 0 ] || fail "--containers requires root to start a Docker engine. Start the engine yourself, or run as root."
   install dockerd docker.io
   install iptables iptables
   engine_directory=$(mktemp -d /tmp/container-engine-XXXXXX)
-  # Of its own, so that nobody else on this machine takes it for an engine that stays.
+  # Use a private socket, so that other processes on this machine don't start using the temporary engine.
   export DOCKER_HOST="unix://$engine_directory/socket"
   local storage
-  # overlay2 needs a file system that allows it; vfs is slow and always works.
+  # overlay2 requires file system support. Fall back to vfs, which is slower but works everywhere.
   for storage in overlay2 vfs; do
     dockerd --data-root "$engine_directory/data" --exec-root "$engine_directory/exec" --pidfile "$engine_directory/pid" \
       --host "$DOCKER_HOST" --ip 127.0.0.1 --storage-driver "$storage" >"$engine_directory/log" 2>&1 &
@@ -23,10 +23,10 @@ start_container_engine() {
     engine_pid=
   done
   tail -n 5 "$engine_directory/log" >&2
-  fail "The Docker engine did not start; its last lines are above."
+  fail "The Docker engine failed to start. See the end of its log above."
 }
 
-# 30 s: an engine starts in 2 to 5 s; one that has not by then does not.
+# Waits up to 30 seconds for the engine to respond. It normally starts in 2 to 5 seconds.
 wait_for_engine() {
   local deadline=$((SECONDS + 30))
   while [ $SECONDS -lt $deadline ]; do

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# coverage.sh PACKAGE... -- REPORT...: the line coverage of packages over all cobertura reports together. A line counts as
-# covered when any of the runs has executed it.
+# Prints the line coverage of each package, merged across Cobertura reports. A line is covered if any run executed it.
+#   scripts/coverage.sh PACKAGE... -- REPORT...
 set -euo pipefail
 
 packages=()

@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
-# pack.sh FOLDER [VERSION]: builds the packages into a folder, in the version that Directory.Build.props says or in another one. They are built
-# anew, so that nothing that earlier builds have left gets into them.
+# Builds the NuGet packages into a directory. This is always a clean build, so that no stale output ends up in a package.
+#   scripts/pack.sh DIRECTORY [VERSION]    VERSION defaults to the version in Directory.Build.props
 set -euo pipefail
 repository=$(cd "$(dirname "$0")/.." && pwd)
 . "$repository/scripts/prerequisites.sh"
-[ $# -ge 1 ] || fail 'pack.sh: name a folder for the packages, such as scripts/pack.sh ~/redis-packages'
+[ $# -ge 1 ] || fail 'pack.sh: specify an output directory, for example: scripts/pack.sh ~/redis-packages'
 need_dotnet
 
 mkdir -p "$1"
 folder=$(cd "$1" && pwd)
-# The analyzers have their say in every other build. XML docs are for libraries, which have them whatever is published with a tool.
+# Skip the analyzers, which already run in regular builds. Omit XML documentation from the tool package; the library packages keep theirs.
 properties=(-p:ContinuousIntegrationBuild=true -p:RunAnalyzers=false -p:PublishDocumentationFiles=false -nodeReuse:false -p:UseSharedCompilation=false)
 [ $# -lt 2 ] || properties+=("-p:Version=$2")
-# Below the sources, as only names of files there are the same on every machine.
+# Build inside the repository, because only paths under the source root are normalized for reproducible builds.
 build=$repository/artifacts/packages
 rm -rf "$build"
 trap 'rm -rf "$build"' EXIT

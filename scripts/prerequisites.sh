@@ -1,5 +1,5 @@
-# What ./run and ./test need on a machine. Sourced, not run. Each function returns at once when its need is met;
-# what is missing is installed with apt where that is allowed, else one line says what to install.
+# Functions that check the prerequisites of ./run, ./test and the other scripts. Source this file instead of running it.
+# Missing tools are installed with apt if possible. Otherwise the script exits with a message that says what to install.
 
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
@@ -10,17 +10,17 @@ fail() {
 
 has() { command -v "$1" >/dev/null 2>&1; }
 
-# install COMMAND PACKAGE...: makes sure that COMMAND is there, installing the Debian PACKAGEs when it is not.
+# install COMMAND PACKAGE...: installs the Debian packages if COMMAND isn't on the PATH. Requires root or passwordless sudo.
 install() {
   local command=$1
   shift
   has "$command" && return
   local as_root=()
   if [ "$(id -u)" -ne 0 ]; then
-    has sudo && sudo -n true 2>/dev/null || fail "$command is missing: install it with 'sudo apt-get install $*' and run this again."
+    has sudo && sudo -n true 2>/dev/null || fail "$command is missing: install it with 'sudo apt-get install $*' and try again."
     as_root=(sudo -n)
   fi
-  has apt-get || fail "$command is missing and so is apt-get: install $command and run this again."
+  has apt-get || fail "$command is missing and apt-get is not available: install $command and try again."
   printf 'Installing %s (for %s)\n' "$*" "$command"
   {
     "${as_root[@]}" apt-get update -qq &&
@@ -28,35 +28,35 @@ install() {
   } >/tmp/apt-$$.log 2>&1 || {
     tail -n 3 /tmp/apt-$$.log >&2
     rm -f /tmp/apt-$$.log
-    fail "apt-get could not install $*: install it by hand and run this again."
+    fail "apt-get could not install $*: install it manually and try again."
   }
   rm -f /tmp/apt-$$.log
 }
 
 need_dotnet() {
-  has dotnet || fail "The .NET 10 SDK is missing: install it from https://dot.net/download and run this again."
+  has dotnet || fail "The .NET 10 SDK is missing: install it from https://dot.net/download and try again."
   (cd "$repository" && dotnet --version >/dev/null 2>&1) ||
-    fail "The .NET SDK here is too old ($(cd / && dotnet --version)): install the .NET 10 SDK from https://dot.net/download."
+    fail "The installed .NET SDK is too old ($(cd / && dotnet --version)): install the .NET 10 SDK from https://dot.net/download."
 }
 
 has_container_engine() {
   { has docker && docker version >/dev/null 2>&1; } || { has podman && podman version >/dev/null 2>&1; }
 }
 
-# With a container engine the topologies can run as containers; without one they need redis-server.
+# Installs redis-server, unless a container engine is available to run the topologies in containers.
 need_redis() { has_container_engine || install redis-server redis-server; }
 
-# need_free_port NAME PORT WHAT_TO_DO: tells before the build what the AppHost would tell after it.
+# need_free_port NAME PORT ADVICE: exits if the port is in use. The AppHost also checks this, but only after the build.
 need_free_port() {
   if (exec 3<>"/dev/tcp/localhost/$2") 2>/dev/null; then fail "$1's port $2 is in use: $3."; fi
 }
 
 sdk_folder() { dotnet --list-sdks | sed -n "s|^\($(dotnet --version)\) \[\(.*\)\]|\2/\1|p"; }
 
-# 'dotnet msbuild' and not 'dotnet build', which adds a summary to a build that has nothing to say.
+# build PROJECT [MSBUILD_OPTION...]: builds in Release. Uses 'dotnet msbuild', because 'dotnet build' prints a summary even on success.
 build() {
-  printf 'Building (the first time takes some minutes)\n'
-  # One compiler process serves all projects and warms up once. It has a name of its own, so that only this one is ended.
+  printf 'Building (the first build takes a few minutes)\n'
+  # All projects share one compiler server. It has a unique name, so that shutting it down doesn't affect other builds.
   local compiler=redis-topologies-$$ status=0
   DOTNET_TieredPGO=0 dotnet msbuild "$@" -restore -property:Configuration=Release -maxCpuCount -verbosity:quiet -nologo \
     -consoleLoggerParameters:NoSummary -nodeReuse:false -property:SharedCompilationId=$compiler || status=$?

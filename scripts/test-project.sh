@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# Runs the tests of one built project for ./test: test-project.sh RESULTS_FOLDER PROJECT_FOLDER [OPTION_OF_DOTNET_TEST...]
-# The output comes in one piece, since another project runs meanwhile. RESULTS_FOLDER/NAME.counts gets 'PASSED FAILED'.
+# Runs the tests of one built project for ./test. The output is printed when the run ends, because projects run in parallel.
+#   scripts/test-project.sh RESULTS_DIRECTORY PROJECT_DIRECTORY [DOTNET_TEST_OPTION...]
+# Writes 'PASSED FAILED' to NAME.counts in the results directory, and the names of the failures to NAME.failures.
 set -uo pipefail
 results=$1 project=$2 name=$(basename "$2")
 
-# Some tests count the temporary folders that a run leaves.
+# Use a private TMPDIR, because some tests count the temporary directories that a run leaves behind.
 TMPDIR=$(mktemp -d)
 export TMPDIR
 trap 'rm -rf "$TMPDIR"' EXIT
 chmod 1777 "$TMPDIR"
 
-# The build names the orchestrator in those projects that start it themselves.
+# In projects that start Aspire's orchestrator, the build records its path in the assembly metadata.
 TEST_ORCHESTRATOR=$(sed -n 's/.*"dcpclipath", "\(.*\)".*/\1/p' "$project/obj/Release/net10.0/$name.AssemblyInfo.cs")
 if [ -n "$TEST_ORCHESTRATOR" ]; then
   export TEST_ORCHESTRATOR TEST_ORCHESTRATOR_TLS=$TMPDIR/orchestrator DcpPublisher__CliPath=$PWD/scripts/orchestrator.sh
@@ -18,7 +19,7 @@ if [ -n "$TEST_ORCHESTRATOR" ]; then
     -out "$TEST_ORCHESTRATOR_TLS.crt" -keyout "$TEST_ORCHESTRATOR_TLS.key" 2>"$TMPDIR/errors" || { cat "$TMPDIR/errors"; exit 1; }
 fi
 
-# A run in which no test begins or ends for so long hangs: it is ended without a dump, and its log names a running test.
+# If no test starts or finishes for this long, the run is treated as hung and is killed. The log lists the tests that were running.
 hang_limit=${HANG_LIMIT:-10min}
 
 dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
@@ -31,6 +32,6 @@ scripts/test-report.sh tests "$name" $status "$results/$name.trx" "$results/$nam
 
 count() { sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$results/$name.trx" 2>/dev/null; }
 passed=$(count passed) failed=$(count failed)
-# A run that broke off without counting a failed test is a failure too.
+# Count an aborted run as a failure, even if no test failed.
 [ $status -ne 0 ] && [ "${failed:-0}" -eq 0 ] && failed=1
 printf '%s %s\n' "${passed:-0}" "${failed:-0}" >"$results/$name.counts"

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Backs up to an S3-compatible store and to Azure's emulator, both started here on loopback, and restores from each.
-# It also runs the tests of the credential chains, which use mocks on loopback, against the same program.
-#   tests/backup/check-stores.sh [RAFTNODE]    the default is the trimmed program that the Dockerfile publishes
-# It needs Linux, and on the PATH: redis-cli, curl, openssl, weed (SeaweedFS) and azurite-blob (npm install azurite).
+# Tests backup and restore against an S3-compatible store and the Azurite emulator, both started on the loopback address. Also runs the
+# credential chain tests, which use local mocks, against the same executable.
+#   tests/backup/check-stores.sh [RAFTNODE]    the default is a trimmed executable, published as in the Dockerfile
+# Requires Linux, with redis-cli, curl, openssl, weed (SeaweedFS) and azurite-blob (npm install azurite) on the PATH.
 set -euo pipefail
 
 for tool in redis-cli curl openssl weed azurite-blob; do
-  command -v $tool >/dev/null || { echo "$tool is not on the PATH: see the head of $0" >&2 && exit 1; }
+  command -v $tool >/dev/null || { echo "$tool is not on the PATH: see the requirements at the top of $0" >&2 && exit 1; }
 done
 
 work=$(mktemp -d)
@@ -18,12 +18,12 @@ raftnode=${1:-$work/app/RaftNode}
 RAFTNODE_PROGRAM=$(realpath "$raftnode") \
   dotnet test "${RAFTNODE_TESTS:-$(dirname "$0")/../RaftNode.Tests}" --filter Backups.Cloud.CredentialTests
 
-# Ports from here on, and those 10000 higher.
+# The first port to use. The servers also use the next few ports, and the ports 10000 above them.
 port=${FIRST_PORT:-8640}
 s3=$((port + 1)) azure=$((port + 2)) master=$((port + 3))
 secret=$(openssl rand -hex 16) wrong=$(openssl rand -hex 16)
 
-# The clients get no address or credential but these.
+# Isolate the cloud SDKs from the user's environment, so that they use only these local endpoints and test credentials.
 unset "${!AWS_@}" "${!AZURE_@}"
 mkdir "$work/home"
 export HOME=$work/home AZURE_POD_IDENTITY_AUTHORITY_HOST=http://127.0.0.1:$azure AZURE_AUTHORITY_HOST=https://127.0.0.1:$azure
@@ -46,7 +46,7 @@ eventually() {
   done
 }
 
-# start FOLDER [SETTING...]
+# start DIRECTORY [SETTING...]: starts RaftNode and waits until it responds.
 start() {
   "$raftnode" --bind 127.0.0.1 --port "$port" --raft.enabled yes --enable-debug-command local --dir "$@" >>"$work/member.log" 2>&1 &
   member=$!
@@ -67,26 +67,26 @@ make_container() {
     "http://127.0.0.1:$azure/check/backups?restype=container"
 }
 
-# refused LOCATION
+# refused LOCATION: checks that listing the backups at the location fails.
 refused() {
-  if "$raftnode" --restore "$1" --list 2>&1 | tee -a "$work/member.log"; then fail "$1 was not refused"; fi
+  if "$raftnode" --restore "$1" --list 2>&1 | tee -a "$work/member.log"; then fail "listing $1 should have failed"; fi
 }
 
-# check SCHEME STORE_PROCESS
+# check SCHEME STORE_PID: tests backup, restore, retention and error handling against one store.
 check() {
   local location=$1://backups/some/prefix old=$work/$1-old new=$work/$1-new moment digest first
   mkdir "$old" "$new"
   start "$old"
   ask RAFT.CLUSTER INIT
   openssl rand 6000000 | ask -x SET large
-  if grep -E 'AWSSDK|Azure\.' /proc/$member/maps; then fail 'a server without backup has loaded a client package'; fi
+  if grep -E 'AWSSDK|Azure\.' /proc/$member/maps; then fail 'a server without backups loaded a cloud SDK assembly'; fi
   stop
 
   start "$old" --raft.backup "$location" --raft.backup-interval 1s
   eventually answers 'Z$' RAFT.BACKUP
   kill -STOP "$2"
   eventually answers backup_status:failing INFO backup
-  answers '1000$' -r 1000 INCR counter || fail 'a silent store holds up the group'
+  answers '1000$' -r 1000 INCR counter || fail 'an unresponsive store blocked writes'
   ask INFO backup | tee -a "$work/member.log"
   kill -CONT "$2"
   eventually answers 'Z$' RAFT.BACKUP
@@ -108,7 +108,7 @@ check() {
 
   refused "$1://no-such-place"
   (sign_in "$wrong" && refused "$location")
-  if grep -e "$secret" -e "$wrong" "$work/member.log"; then fail 'a text has a secret'; fi
+  if grep -e "$secret" -e "$wrong" "$work/member.log"; then fail 'the log or command output contains a secret'; fi
   kill -KILL "$2"
   refused "$location"
   echo "PASSED: $1"

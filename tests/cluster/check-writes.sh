@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Disrupts a TLS Cluster under an AppHost many times while RedisLib and StackExchange.Redis write, and reads every acknowledged write back.
+# Injects faults into a Cluster in an AppHost while RedisLib and StackExchange.Redis write, and then verifies every acknowledged write.
 #
 #   tests/cluster/check-writes.sh [ROUNDS] [FAULTS] [TLS]
 #
-#   ROUNDS  the number of disruptions; 200 by default
+#   ROUNDS  the number of faults to inject; 200 by default
 #   FAULTS  a comma-separated list that the rounds cycle through: failover, restart and kill; failover,restart by default
 #   TLS     automatic (the default, with a developer certificate), on (WithTls) or off
 #
-# The check fails if a write is missing. Writes that a kill loses are only reported, because a Cluster replicates asynchronously.
+# The check fails if a write is missing. Writes lost in a kill are only reported, because Cluster replication is asynchronous.
 # Build tests/Hosting.Tests in Release first.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# Builds the image that the container tests run, from Debian's own packages and with nothing pulled:
-#   tests/containers/build-image.sh [NAME]      default: redis-topologies-test:7.0
-# It is laid out like the official image where the hosting package relies on it: redis-server, redis-sentinel and
-# redis-cli on the PATH, /data as the working directory, root until something says otherwise.
+# Builds the Redis image for the container tests from Debian packages, without pulling from a registry.
+#   tests/containers/build-image.sh [NAME]      the default is redis-topologies-test:7.0
+# The image matches the official one in the ways that the hosting package relies on: redis-server, redis-sentinel and redis-cli are on the
+# PATH, the working directory is /data, and the default user is root.
 set -euo pipefail
 . "$(dirname "$0")/../../scripts/prerequisites.sh"
 
 name=${1:-redis-topologies-test:7.0}
 docker image inspect "$name" >/dev/null 2>&1 && exit 0
 
-[ "$(id -u)" -eq 0 ] || fail "build-image.sh unpacks Debian packages and needs root."
+[ "$(id -u)" -eq 0 ] || fail "build-image.sh requires root to unpack Debian packages."
 install mmdebstrap mmdebstrap
 
 archive=$(mktemp --suffix=.tar)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Builds the images of projects by their Dockerfiles:
-#   tests/containers/build-project-images.sh PROJECT...      such as RaftNode, as raftnode-test:local
-# The images that they are built on are made here of Debian's packages and of this machine's .NET, and nothing is pulled.
+# Builds container images from the projects' Dockerfiles.
+#   tests/containers/build-project-images.sh PROJECT...      for example, RaftNode is tagged raftnode-test:local
+# The base images are built from Debian packages and the local .NET SDK, so nothing is pulled from a registry.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -11,7 +11,7 @@ base=dotnet-test-base:bookworm
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-[ "$(id -u)" -eq 0 ] || fail "build-project-images.sh unpacks Debian packages and needs root."
+[ "$(id -u)" -eq 0 ] || fail "build-project-images.sh requires root to unpack Debian packages."
 install mmdebstrap mmdebstrap
 
 make_base() {
@@ -23,16 +23,16 @@ make_base() {
   rm "$work/base.tar"
 }
 
-# build_image NAME ARGUMENT...: tells what went wrong, and nothing else.
-build_image() { docker build --tag "$@" >"$work/build.log" 2>&1 || { tail -n 30 "$work/build.log" >&2; fail "The image $1 cannot be built."; }; }
+# build_image NAME ARGUMENT...: runs 'docker build', and prints its output only if it fails.
+build_image() { docker build --tag "$@" >"$work/build.log" 2>&1 || { tail -n 30 "$work/build.log" >&2; fail "Failed to build the image $1."; }; }
 
-# make_sdk PROJECT...: the SDK with the packages that they need and no other source of packages, so that building them needs no network.
+# make_sdk PROJECT...: builds an SDK image that contains the projects' NuGet packages, so that the projects build offline.
 make_sdk() {
   mkdir -p "$work/sdk" "$work/source"
   git ls-files -z Directory.*.props '*.csproj' | tar --create --null --files-from=- | tar --extract --directory "$work/source"
   for project; do
     NUGET_PACKAGES="$work/sdk/packages" dotnet restore "$work/source/$project" -r linux-x64 -p:SelfContained=true --verbosity quiet >"$work/restore.log" 2>&1 ||
-      { cat "$work/restore.log" >&2; fail "The packages of $project cannot be restored."; }
+      { cat "$work/restore.log" >&2; fail "Failed to restore the packages of $project."; }
   done
   cp -r "$(dirname "$(readlink -f "$(command -v dotnet)")")" "$work/sdk/dotnet"
   echo '<configuration><packageSources><clear /></packageSources></configuration>' >"$work/sdk/NuGet.Config"

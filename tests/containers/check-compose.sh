@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Publishes this application for Docker Compose and starts it as docs/reference/deployment.md says, from images that are built here. What was written
-# through the API is there when the master of each topology has been killed, and when all containers have been removed and made anew.
+# Publishes this application for Docker Compose and starts it with locally built images, as described in docs/reference/deployment.md.
+# Checks that data written through the API survives killing each topology's master and recreating all containers.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
 . tests/containers/compose.sh
 
-# Not that of the application itself, which may run beside this.
+# Avoid the default port, because the application itself may be running.
 port=15180
 topologies=(master-replica sentinel cluster raft)
 
@@ -18,7 +18,7 @@ write() { api "$1/cache" --json "{\"key\":\"$2\",\"value\":\"$2 of $1\"}"; }
 reads() { api "$1/cache?key=$2" | grep --quiet "\"value\":\"$2 of $1\""; }
 all() { for topology in "${topologies[@]}"; do "$1" "$topology" "$2" || return; done; }
 
-# The container of the master, whom clients know by its name or by its address.
+# Prints the container ID of a topology's master. The API reports the master by either its service name or its IP address.
 master_of() {
   local host
   host=$(api "$1/cache?key=first" | sed 's/.*"master":"\([^":]*\):.*/\1/')
@@ -32,22 +32,22 @@ tests/containers/build-project-images.sh RaftNode ApiService
 redis=()
 for topology in master-replica sentinel cluster; do redis+=("--Topologies:$topology:Image=redis-topologies-test" "--Topologies:$topology:Tag=7.0"); done
 (cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" --ApiPort=$port --Images:api=apiservice-test:local \
-  "${redis[@]}" --Topologies:raft:Image=raftnode-test --Topologies:raft:Tag=local) >"$work/log" 2>&1 || { cat "$work/log" >&2 && fail 'The application cannot be published.'; }
+  "${redis[@]}" --Topologies:raft:Image=raftnode-test --Topologies:raft:Tag=local) >"$work/log" 2>&1 || { cat "$work/log" >&2 && fail 'Failed to publish the application.'; }
 
 prepare
 start
-check 'all topologies serve the API' api health
-check 'each takes a key' all write first
+check 'all topologies are healthy' api health
+check 'each topology accepts a write' all write first
 for topology in "${topologies[@]}"; do
-  master=$(master_of "$topology") || fail "$topology: no container is the master that the API names"
+  master=$(master_of "$topology") || fail "$topology: no container matches the master that the API reports"
   docker kill "$master" >/dev/null
-  check "$topology has its data without its master" reads "$topology" first
+  check "$topology keeps its data after its master is killed" reads "$topology" first
   docker start "$master" >/dev/null
-  check "$topology takes a key after that" write "$topology" second
+  check "$topology accepts a write after the container restarts" write "$topology" second
 done
-check 'all topologies are whole again' api health
+check 'all topologies are healthy again' api health
 
-compose down >"$work/log" 2>&1 || explain 'the application does not end'
+compose down >"$work/log" 2>&1 || explain 'the application failed to stop'
 start
-check 'all topologies are whole in new containers' api health
-check 'each has its data there' all reads second
+check 'all topologies are healthy after the containers are recreated' api health
+check 'each topology still has its data' all reads second

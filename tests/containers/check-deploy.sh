@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Deploys this application to Docker Compose with the Aspire CLI, from images that are built here. Data and passwords must survive a
+# Deploys this application to Docker Compose with the Aspire CLI, using locally built images. Data and passwords must survive a
 # redeployment with a changed setting, a failed deployment, and 'aspire destroy'.
-#   tests/containers/check-deploy.sh [ASPIRE_CLI]      installs the CLI into a temporary folder unless one is named
+#   tests/containers/check-deploy.sh [ASPIRE_CLI]      by default, the CLI is installed in a temporary directory
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -37,14 +37,14 @@ aspire() {
   return $status
 }
 
-# expect WHAT COMMAND...: unlike check, this doesn't retry, because a finished deployment must already be healthy.
+# expect DESCRIPTION COMMAND...: unlike check, this doesn't retry, because a finished deployment must already be healthy.
 expect() {
   local began=$SECONDS
-  "${@:2}" >/dev/null || explain "not so: $1"
+  "${@:2}" >/dev/null || explain "check failed: $1"
   printf 'aspire deploy: %s (%s s)\n' "$1" "$((SECONDS - began))"
 }
 
-# fails_with TEXT ARGUMENT...: the CLI wraps long lines, so TEXT is a single word.
+# fails_with TEXT ARGUMENT...: succeeds if the CLI fails and prints TEXT. TEXT must be one word, because the CLI wraps long lines.
 fails_with() { ! aspire "${@:2}" && grep --quiet --fixed-strings -- "$1" "$work/log"; }
 
 api() { curl --fail --silent --max-time 10 "http://127.0.0.1:$port/$1" "${@:2}"; }
@@ -64,18 +64,18 @@ prepare
 expect 'it fails without a target' fails_with Deployment:Target deploy
 expect 'the first deployment succeeds' aspire deploy $target
 expect 'all nodes are healthy' has_healthy_nodes 18
-expect 'each topology takes a key' all write first
+expect 'each topology accepts a write' all write first
 expect "the user's password is kept" grep --quiet --line-regexp SENTINEL_PASSWORD=ChosenByTheUser "$work/compose/.env"
 cp "$work/compose/.env" "$work/first.env"
 
 rm -r "$ASPIRE_HOME/deployments"
-# A container without a health check, as a resource leaves it behind when it's removed from the AppHost.
+# Simulate the container that is left behind when a resource is removed from the AppHost. It has no health check.
 leftover=$(docker create --label "com.docker.compose.project=$COMPOSE_PROJECT_NAME" --label com.docker.compose.oneoff=False \
   --label com.docker.compose.service=leftover redis-topologies-test:7.0)
 trap 'docker rm "$leftover" >/dev/null 2>&1 || true; clean_up' EXIT
 expect 'a changed setting is deployed without the saved state' aspire deploy $target $changed
 expect 'a leftover container is reported' grep --quiet leftover "$work/log"
-expect 'and is not removed' docker rm "$leftover"
+expect 'the leftover container is not removed' docker rm "$leftover"
 expect 'all nodes are healthy again' has_healthy_nodes 18
 expect 'the nodes have the setting' has_changed_setting cluster-6
 check 'each topology has its data' all reads first
@@ -87,7 +87,7 @@ expect 'the next deployment repairs the node' aspire deploy $target $changed
 
 expect 'the application is destroyed' aspire 'destroy --yes' $target
 expect 'no container remains' has_no_containers
-expect 'destroying nothing fails' fails_with Nothing 'destroy --yes' $target
+expect 'a second destroy fails' fails_with Nothing 'destroy --yes' $target
 expect 'the application is deployed again' aspire deploy $target $changed
 check 'each topology still has its data' all reads first
 expect 'no password has changed' cmp "$work/first.env" "$work/compose/.env"

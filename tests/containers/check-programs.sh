@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Starts the application of tests/Hosting.Tests/Publishing/EveryMethod.cs from its recorded files, which Hosting.Tests holds equal to the
-# published ones. The files get the line ends of Windows first.
+# Runs the application in tests/Hosting.Tests/Publishing/EveryMethod.cs from its recorded Compose files. Hosting.Tests verifies that the
+# recorded files match the published output. The files are converted to CRLF line endings first, as on Windows.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -25,14 +25,14 @@ cache() { curl --fail --silent --max-time 5 "http://127.0.0.1:$1/master-replica/
 reads() { cache "$1" '?key=first' | grep --quiet '"value":"written"'; }
 
 start
-check 'a replica of one project takes a key' cache 15181 '' --json '{"key":"first","value":"written"}'
-check 'the other replica has a port of its own' reads 15182
-check 'the other project has a port of its own' reads 15183
-check 'a further endpoint has a port of its own' store bash -c 'exec 3<>"/dev/tcp/api/${API_ADMIN##*:}"'
+check 'one replica of a project accepts a write' cache 15181 '' --json '{"key":"first","value":"written"}'
+check 'the other replica has its own port' reads 15182
+check 'the other project has its own port' reads 15183
+check 'an additional endpoint has its own port' store bash -c 'exec 3<>"/dev/tcp/api/${API_ADMIN##*:}"'
 check 'a container has its name, its alias and its arguments' prints PONG store redis-cli -h depot -p 6400 ping
 check 'the job has written to the shared volume' prints seeded store cat /shared/note
-check 'a volume is read-only where it is mounted so' store sh -c '! touch /shared/other && touch /again/other'
-check 'a parameter has its default' prints "it's #1" store printenv GREETING
-check 'dollar signs stay text' prints '$5 or $$6' store printenv PRICE
-check 'a UDP port is public' docker port every-method-store 15181/udp
-check 'a node has the limit of the override file' prints $((1 << 30)) docker inspect --format '{{.HostConfig.Memory}}' "$(compose ps -q pair-2)"
+check 'only the read-only mount of a volume rejects writes' store sh -c '! touch /shared/other && touch /again/other'
+check 'a parameter has its default value' prints "it's #1" store printenv GREETING
+check 'dollar signs are not interpolated' prints '$5 or $$6' store printenv PRICE
+check 'a UDP port is published' docker port every-method-store 15181/udp
+check 'the override file sets the memory limit of a node' prints $((1 << 30)) docker inspect --format '{{.HostConfig.Memory}}' "$(compose ps -q pair-2)"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds RaftNode's image by its Dockerfile, and sees it run as a user of containers would: it answers, is healthy, runs as nobody
-# special, tells its metrics, saves when it is stopped and has its data after that.
+# Builds the RaftNode image from its Dockerfile and checks that the container responds, becomes healthy, runs as a non-root user, serves
+# metrics, saves its data on shutdown and loads it again on restart.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -17,14 +17,14 @@ trap clean_up EXIT
 install redis-cli redis-tools
 install curl curl
 
-# check WHAT COMMAND...: within 60 s the command succeeds, or this ends with what the container has said.
+# check DESCRIPTION COMMAND...: retries the command for up to 60 seconds. On timeout, prints the container's log and exits.
 check() {
   local what=$1 deadline=$((SECONDS + 60))
   shift
   until "$@" >/dev/null 2>&1; do
     if [ $SECONDS -ge $deadline ]; then
       docker logs "$container" >&2 || true
-      fail "RaftNode's image: not so: $what"
+      fail "RaftNode image: check failed: $what"
     fi
     sleep 0.2
   done
@@ -43,15 +43,15 @@ has_saved() { docker logs "$container" 2>&1 | grep --quiet 'DB saved on disk'; }
 tests/containers/build-project-images.sh RaftNode
 
 run
-check 'it answers PING' ask PONG PING
-check 'it is not root' is_nobody_special
+check 'it replies to PING' ask PONG PING
+check 'it runs as a non-root user' is_nobody_special
 check 'it is healthy' is_healthy
-check 'it tells its metrics' has_metrics
-check 'it takes a key' ask OK SET kept yes
+check 'it serves metrics' has_metrics
+check 'it accepts a write' ask OK SET kept yes
 docker stop --time 20 "$container" >/dev/null
-check 'it ends in order' has_ended_well
-check 'it saves when it is stopped' has_saved
+check 'it shuts down cleanly' has_ended_well
+check 'it saves its data on shutdown' has_saved
 docker rm "$container" >/dev/null
 run --requirepass secret
-check 'it has its data again, and takes settings' ask yes -a secret --no-auth-warning GET kept
+check 'it reloads its data and applies command-line settings' ask yes -a secret --no-auth-warning GET kept
 check 'it is healthy with a password' is_healthy

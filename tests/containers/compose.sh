@@ -1,7 +1,7 @@
-# Starts and checks an application that is published in $work/compose, and removes it at the end. Sourced.
+# Functions that start and check the application published in $work/compose, and remove it on exit. Source this file.
 
 work=$(mktemp -d)
-# It comes before the name in the published folder, under which somebody may have the application running.
+# Override the published project name, so that the check doesn't affect a running deployment of the same application.
 export COMPOSE_PROJECT_NAME=check-$$
 
 install curl curl
@@ -28,21 +28,21 @@ explain() {
   fail "Docker Compose: $*"
 }
 
-# start: in the order of the file, in which programs wait for their topologies.
-start() { compose up --detach >"$work/log" 2>&1 || explain 'the application does not start'; }
+# Starts the application. The Compose file makes each app wait for its topologies.
+start() { compose up --detach >"$work/log" 2>&1 || explain 'the application failed to start'; }
 
-# check WHAT COMMAND...: within three minutes the command succeeds, or this ends with what the nodes have said.
+# check DESCRIPTION COMMAND...: retries the command for up to three minutes. On timeout, prints the container logs and exits.
 check() {
   local what=$1 began=$SECONDS
   shift
   until "$@" >/dev/null 2>&1; do
-    [ $((SECONDS - began)) -lt 180 ] || explain "not so within 180 s: $what"
+    [ $((SECONDS - began)) -lt 180 ] || explain "check timed out after 180 s: $what"
     sleep 0.2
   done
   printf 'Docker Compose: %s (%s s)\n' "$what" "$((SECONDS - began))"
 }
 
-# prepare: gives each empty variable a value, and keeps public ports on this machine.
+# Sets each empty variable in .env to a random value, and binds published ports to the loopback address.
 prepare() {
   (cd "$work/compose" && while grep -q '=$' .env; do sed -i "0,/=\$/s//=$(openssl rand -hex 16)/" .env; done)
   echo 'networks: { default: { driver_opts: { com.docker.network.bridge.host_binding_ipv4: 127.0.0.1 } } }' \

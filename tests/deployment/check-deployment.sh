@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Publishes this application for Docker Compose, and has each of its topologies live through what happens where servers live for good: their
-# master is killed, all are restarted one after the other, all get new addresses, a volume is lost. The machines are network namespaces, so
-# that this needs root and redis-server, but no container engine.
-#   tests/deployment/check-deployment.sh [--tls] [TOPOLOGY...]      all of them unless named
+# Publishes this application for Docker Compose and tests each topology against production events: a master crash, a rolling restart,
+# address changes and the loss of a volume. Machines are simulated with network namespaces, so the script requires root and redis-server but
+# no container engine.
+#   tests/deployment/check-deployment.sh [--tls] [TOPOLOGY...]      the default is all topologies
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
 
-[ "$(id -u)" -eq 0 ] || fail 'check-deployment.sh makes network namespaces: run it as root.'
+[ "$(id -u)" -eq 0 ] || fail 'check-deployment.sh requires root to create network namespaces.'
 install redis-server redis-server
 install ip iproute2
 need_dotnet
@@ -25,7 +25,7 @@ if [ "${1-}" = --tls ]; then
 fi
 publish() {
   (cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" "--Topologies:Defaults:Tls=$has_tls" "$@") >"$work/log" 2>&1 ||
-    { cat "$work/log" >&2 && fail 'The application cannot be published.'; }
+    { cat "$work/log" >&2 && fail 'Failed to publish the application.'; }
 }
 
 topologies=("$@")

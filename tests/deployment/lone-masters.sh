@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# A published cluster whose masters have no replicas, one of which loses its volume: it has its slots again by itself, and the keys of the others
-# are there. Run by check-deployment.sh in a world of its own.
-#   lone-masters.sh PUBLISHED SERVER WORLD
+# Tests a published cluster without replicas in which one master loses its volume. The master must reclaim its slots automatically, and the
+# other masters must keep their keys. check-deployment.sh runs this script in separate namespaces.
+#   lone-masters.sh PUBLISHED_DIRECTORY RAFTNODE_DIRECTORY STATE_DIRECTORY
 set -uo pipefail
 here=$(dirname "$0")
 server=$2 world=$3 published=$3/published
@@ -20,7 +20,7 @@ end() {
   grep "^$lost: " "$world/$lost/log" | tail -n 5 >&2
   exit 1
 }
-# Nodes hear of each other's slots one after the other, and a client is sent where the one it asks knows them to be.
+# Slot assignments spread by gossip, and a node redirects clients based on its own view, so each node must know all the masters.
 knows_all_masters() { ask "$1" cluster nodes | awk -v all=${#machines[@]} 'NF > 8 && $3 !~ /fail/ { known++ } END { exit known != all }'; }
 await() {
   local deadline=$((SECONDS + patience)) machine
@@ -41,7 +41,7 @@ for machine in "${machines[@]}"; do
   start_machine "$machine" cluster.sh
 done
 await 'first start'
-[ "$(keys 'set key-& value' OK)" = 100 ] || end 'it does not take all keys'
+[ "$(keys 'set key-& value' OK)" = 100 ] || end 'some writes failed'
 kept=$((100 - $(ask $lost dbsize)))
 
 end_machine $lost KILL
@@ -49,6 +49,6 @@ lose_volume $lost
 start_machine $lost cluster.sh
 began=$SECONDS
 await 'volume lost'
-[ "$(keys 'get key-&' value)" = $kept ] || end "of $kept keys on the other masters some are lost"
-[ "$(keys 'set key-& value' OK)" = 100 ] || end 'it does not take all keys again'
-printf '%-16s %-28s whole after %5s s, the keys of the other masters are there\n' 'lone masters' 'volume of a master lost' $((SECONDS - began))
+[ "$(keys 'get key-&' value)" = $kept ] || end "some of the $kept keys on the other masters were lost"
+[ "$(keys 'set key-& value' OK)" = 100 ] || end 'some writes failed after recovery'
+printf '%-16s %-28s ready after %5s s, the other masters kept their keys\n' 'lone masters' 'master volume lost' $((SECONDS - began))

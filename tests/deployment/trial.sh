@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# The life of one published topology: first start, its master killed, a rolling restart, all addresses new, the master's volume lost, a node
-# replaced by a newer one beside it. After each the topology has to be whole again, with every write that was acknowledged. Run by
-# check-deployment.sh in a world of its own.
-#   trial.sh PUBLISHED SERVER WORLD TOPOLOGY
+# Runs one published topology through a series of events: first start, master crash, rolling restart, password change, address change, loss
+# of the master's volume, and replacement of a node by a new revision. After each event, the topology must recover without losing an
+# acknowledged write. check-deployment.sh runs this script in separate namespaces.
+#   trial.sh PUBLISHED_DIRECTORY RAFTNODE_DIRECTORY STATE_DIRECTORY TOPOLOGY
 set -uo pipefail
 here=$(dirname "$0")
 published=$1 server=$2 world=$3 topology=$4
 . "$here/world.sh"
 
-# An event that takes longer than this has failed: the slowest, the loss of a volume, takes half a minute.
+# The recovery timeout, in seconds. The slowest recovery, after the loss of a volume, takes about 30 seconds.
 patience=90
 declare -A script_of
 servers=() machines=()
@@ -37,7 +37,7 @@ start() { start_machine "$1" "${script_of[$1]}"; }
 is_ready() { on "$1" "${script_of[$1]}" ready >/dev/null 2>&1; }
 master() { for one in "${servers[@]}"; do if [ "$(ask "$one" role | head -n 1)" = master ]; then echo "$one" && return; fi; done; }
 
-# await WHAT MACHINE...: until all of them are ready, then says how long that took.
+# await EVENT MACHINE...: waits until all the machines are ready, and stores the elapsed milliseconds in $took.
 await() {
   local what=$1 began deadline=$((SECONDS + patience)) machine
   shift
@@ -51,21 +51,21 @@ await() {
   took=$(($(milliseconds) - began))
 }
 
-# Until a sentinel says that the master is down: it has looked for all servers by then, and noted what it found.
+# Waits until a sentinel marks the master as down. By then it has tried to resolve every server and has saved the results.
 await_given_up() {
   local deadline=$((SECONDS + patience))
   until ask "$1" -p 26379 sentinel masters | grep -q s_down; do
-    [ $SECONDS -lt $deadline ] || end "$1 does not give up a master that is not there within $patience s"
+    [ $SECONDS -lt $deadline ] || end "$1 did not mark the stopped master as down within $patience s"
     sleep 0.1
   done
 }
 
-# Writes keys in batches, at most 100,000 of them, and notes those that were acknowledged before the first of a batch that was not.
+# Writes up to 100,000 keys in batches. For each batch, records the writes that were acknowledged before the first failure.
 write() {
   local key=$1 one written
   while [ -e "$world/writing" ] && [ "$key" -lt $(($1 + 100000)) ]; do
     for one in "${servers[@]}"; do
-      # A request that found nobody is told of on the standard error, and the next one may find somebody.
+      # Include stderr, so that counting stops at a connection error even if later requests in the batch succeed.
       written=$(seq "$key" $((key + 49)) | sed 's/.*/set key-& &/' | timeout 3 "${cli[@]}" -c -h "$one" 2>&1 | awk '/^OK$/ { written++; next } !/^->/ { exit } END { print written + 0 }')
       [ "$written" -gt 0 ] || continue
       seq "$key" $((key + written - 1)) >>"$world/acknowledged"
@@ -79,11 +79,11 @@ begin_writing() {
   write "$1" &
   writer=$!
 }
-# Until the client has written more: a topology that takes no writes after an event is not whole.
+# Waits for 100 more acknowledged writes, to confirm that the topology accepts writes again.
 await_writes() {
   local wanted=$(($(wc -l <"$world/acknowledged") + 100)) deadline=$((SECONDS + patience))
   until [ "$(wc -l <"$world/acknowledged")" -ge $wanted ]; do
-    [ $SECONDS -lt $deadline ] || end "$1: no 100 writes were acknowledged within $patience s"
+    [ $SECONDS -lt $deadline ] || end "$1: fewer than 100 writes were acknowledged within $patience s"
     sleep 0.1
   done
 }
@@ -92,7 +92,8 @@ end_writing() {
   wait $writer
 }
 
-# Each master of a cluster is asked for all keys: following redirections takes a connection each, which is too slow with TLS.
+# Reads the keys from the master. In a cluster, every master is queried for all keys, because following each redirection opens a new
+# connection, which is too slow with TLS.
 read_checked() {
   local one
   for one in "${servers[@]}"; do
@@ -102,14 +103,14 @@ read_checked() {
   done
 }
 
-# Whatever has been acknowledged so far is there, while more of it may come.
+# Verifies all writes acknowledged so far. The writer may still be running.
 check_writes() {
   local lost count
   sort "$world/acknowledged" >"$world/checked"
   count=$(wc -l <"$world/checked")
   lost=$(read_checked | grep -xE '[0-9]+' | sort | comm -13 - "$world/checked" | wc -l)
-  [ "$lost" = 0 ] || end "$1: $lost of $count acknowledged writes are lost"
-  printf '%-16s %-28s whole after %5s ms, all %s acknowledged writes are there\n' "$topology" "$1" "$took" "$count"
+  [ "$lost" = 0 ] || end "$1: $lost of $count acknowledged writes were lost"
+  printf '%-16s %-28s ready after %5s ms, all %s acknowledged writes verified\n' "$topology" "$1" "$took" "$count"
 }
 
 make_world
@@ -136,7 +137,7 @@ await_writes 'master killed'
 end_writing
 check_writes 'master killed'
 
-# restart_all EVENT KEY: one after the other, while a client writes from that key on.
+# restart_all EVENT KEY: restarts the machines one at a time while a client writes keys starting at KEY.
 restart_all() {
   local began machine
   begin_writing "$2"
@@ -149,7 +150,7 @@ restart_all() {
   took=$(($(milliseconds) - began))
   end_writing
 }
-# go_on EVENT KEY: a client that comes after it writes too.
+# go_on EVENT KEY: checks that a new client can write after the event, using keys starting at KEY.
 go_on() {
   begin_writing "$2"
   await_writes "$1"
@@ -159,7 +160,7 @@ restart_all 'rolling restart' 2000000
 go_on 'rolling restart' 2200000
 check_writes 'rolling restart'
 
-# The client goes on with the former password meanwhile.
+# Change the password with a rolling restart. The client keeps using the old password until the restart is complete.
 REDIS_PASSWORD=changed
 restart_all 'new password' 2500000
 REDISCLI_AUTH=$REDIS_PASSWORD
@@ -169,10 +170,11 @@ check_writes 'new password'
 for machine in "${machines[@]}"; do end_machine "$machine" KILL; done
 move_network 10.41.0
 for machine in "${machines[@]}"; do start "$machine"; done
-await 'all addresses new' "${machines[@]}"
-check_writes 'all addresses new'
+await 'all addresses changed' "${machines[@]}"
+check_writes 'all addresses changed'
 
-# Sentinels that are back long before the names of their servers lead anywhere note what no sentinel starts with, and only the next start shows it.
+# A sentinel that starts before its servers' host names resolve can save a configuration that it can't load. That only shows up on the next
+# start, so run this scenario twice.
 if [ ${#machines[@]} -gt ${#servers[@]} ]; then
   for round in first second; do
     for machine in "${machines[@]}"; do end_machine "$machine" TERM; done
@@ -188,13 +190,13 @@ lost=$(master)
 end_machine "$lost" KILL
 lose_volume "$lost"
 start "$lost"
-await 'volume of the master lost' "${machines[@]}"
-check_writes 'volume of the master lost'
+await 'master volume lost' "${machines[@]}"
+check_writes 'master volume lost'
 
-# A Redis Cluster is refused for Azure.
+# The remaining scenario is specific to Azure, where publishing a Redis Cluster isn't supported.
 ! grep -q '^masters=' "$published/$topology.sh" || exit 0
 
-# Azure Container Apps starts the new revision of a node on the folder of the former one, and that one again when it has ended.
+# Azure Container Apps starts a node's new revision on the same volume as the old revision, and restarts the old revision when it exits.
 replaced=${servers[0]}
 end_machine "$replaced" TERM
 start_machine "$replaced" "${script_of[$replaced]}" "$replaced" first
@@ -210,6 +212,6 @@ start_machine "$replaced" "${script_of[$replaced]}" former first
 await 'replaced by a new revision' successor "${servers[@]:1}"
 took=$(($(milliseconds) - began))
 end_writing
-[ -z "$(ask "$(address_of "$replaced")" ping)" ] || end "two servers run on the data of $replaced"
+[ -z "$(ask "$(address_of "$replaced")" ping)" ] || end "two servers are using the data directory of $replaced"
 servers=("${servers[@]:1}" "$(address_of successor)")
 check_writes 'replaced by a new revision'

@@ -1,9 +1,10 @@
-# A world of machines for published nodes, each with an address, a root and processes of its own, as containers have them. Sourced inside
-# 'unshare --mount --net --pid', so that all of it ends with the shell that made it. Needs root, and no container engine.
-#   published   the folder that 'aspire publish' wrote for Docker Compose
-#   server      the folder of RaftNode's program
-#   world       a folder for the state of the machines
-#   certificates  where nodes have TLS: the folder of key.pem and of the self-signed certificate.pem
+# Simulates machines for published nodes. Like a container, each machine has its own IP address, root directory and PID namespace. Source
+# this file inside 'unshare --mount --net --pid', so that everything is cleaned up when the shell exits. Requires root, but no container
+# engine. The caller sets these variables:
+#   published     the Docker Compose output directory of 'aspire publish'
+#   server        the directory that contains the RaftNode executable
+#   world         a directory for the state of the machines
+#   certificates  optional; enables TLS with the key.pem and self-signed certificate.pem in this directory
 
 network=10.40.0
 export REDISCLI_AUTH=pass REDIS_PASSWORD='pass' PEER_SECRET='secret'
@@ -11,7 +12,7 @@ export REDISCLI_AUTH=pass REDIS_PASSWORD='pass' PEER_SECRET='secret'
 cli=(redis-cli) tls_variables=()
 if [ -n "${certificates-}" ]; then
   cli+=(--tls --cacert "$certificates/certificate.pem")
-  # Each file comes in another of the forms that nodes take.
+  # Pass each file in a different supported encoding: Base64, plain PEM, and wrapped Base64 of a PEM file with a BOM and CRLF.
   tls_variables=("TLS_KEY=$(base64 -w0 "$certificates/key.pem")" "TLS_CERTIFICATE=$(cat "$certificates/certificate.pem")"
     "TLS_AUTHORITY=$(sed '1s/^/\xef\xbb\xbf/; s/$/\r/' "$certificates/certificate.pem" | base64)")
 fi
@@ -29,7 +30,7 @@ make_world() {
   ip address add $network.254/24 dev bridge
 }
 
-# make_machine NAME NUMBER: a machine that has all programs of this one.
+# make_machine NAME NUMBER: creates a machine that shares the host's installed programs. NUMBER is the last octet of its IP address.
 make_machine() {
   local root=$world/$1/root directory
   ip netns add "$1"
@@ -49,8 +50,8 @@ make_machine() {
 
 address_of() { echo "$network.$(cat "$world/$1/number")"; }
 
-# start_machine NAME SCRIPT [NODE [REVISION]]: at the address of the present network, as the node of its name unless another is given. A
-# machine that does not run has no name.
+# start_machine NAME SCRIPT [NODE [REVISION]]: starts a machine on the current network. NODE is its host name and defaults to NAME. The host
+# name resolves only while the machine is running.
 start_machine() {
   local address node=${3-$1}
   address=$(address_of "$1")
@@ -66,7 +67,7 @@ start_machine() {
   echo $! >"$world/$1/pid"
 }
 
-# end_machine NAME SIGNAL: TERM asks it to end, as whoever stops a container does; KILL is a loss of power.
+# end_machine NAME SIGNAL: stops a machine. TERM requests a graceful shutdown, like 'docker stop', and KILL simulates a crash.
 end_machine() {
   local outer
   outer=$(cat "$world/$1/pid")
@@ -74,14 +75,14 @@ end_machine() {
   await_end "$1"
 }
 
-# await_end NAME: until the machine has ended by itself.
+# await_end NAME: waits for a machine to exit, and then removes its host name.
 await_end() {
   wait "$(cat "$world/$1/pid")" 2>/dev/null
   sed "/^$(address_of "$1") /d" "$world/hosts" >"$world/hosts.new"
   cat "$world/hosts.new" >"$world/hosts"
 }
 
-# share_volume NAME OTHER: gives a machine the volume of another one.
+# share_volume NAME OTHER: mounts the data volume of machine OTHER in machine NAME.
 share_volume() {
   umount "$world/$1/root/data"
   mount --bind "$world/$2/data" "$world/$1/root/data"
@@ -89,7 +90,7 @@ share_volume() {
 
 lose_volume() { find "$world/$1/data" -mindepth 1 -delete; }
 
-# on NAME SCRIPT ARGUMENT: runs the script in the machine as a health check does.
+# on NAME SCRIPT ARGUMENT: runs a script inside a machine, the way a container health check does.
 on() {
   local root=$world/$1/root
   ip netns exec "$1" chroot "$root" env -i PATH=/usr/bin:/bin "NODE=$1" "REDIS_PASSWORD=$REDIS_PASSWORD" "PEER_SECRET=$PEER_SECRET" \

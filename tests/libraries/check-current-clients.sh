@@ -9,7 +9,7 @@ cd "$(dirname "$0")"
 
 need_dotnet
 if ! python3 -c "import redis.cache" 2>/dev/null; then
-  has micromamba || fail "redis-py 5.1 or later is missing: install it for python3, or install micromamba, and run this again."
+  has micromamba || fail "redis-py 5.1 or later is missing: install it for python3, or install micromamba, and try again."
   environment=$repository/artifacts/redis-py
   [ -d "$environment" ] || micromamba create --quiet --yes --prefix "$environment" --channel conda-forge redis-py
   PATH=$environment/bin:$PATH

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Hands the lead of a Raft group over and ends its leader, under 1,000 requests a second of unchanged clients. No request may fail.
-#   tests/libraries/check-handovers.sh                                StackExchange.Redis 2 and 3, ioredis and node-redis
-#   tests/libraries/check-handovers.sh python3 python/_handover.py    another client; this one needs redis-py 7
+# Transfers the leadership of a Raft group and shuts down its leader while unmodified clients send 1,000 requests per second. The check
+# fails if any request fails.
+#   tests/libraries/check-handovers.sh                                tests StackExchange.Redis 2 and 3, ioredis and node-redis
+#   tests/libraries/check-handovers.sh python3 python/_handover.py    tests another client; this example requires redis-py 7
 set -euo pipefail
 cd "$(dirname "$0")"
 . ../../scripts/prerequisites.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Uses libraries that keep something in Redis, as their own documentation shows, against a RaftNode server and against a Raft group whose leader is
-# killed meanwhile. Prints a table, and 'N passed, N failed' at last.
-#   tests/libraries/check-libraries.sh [NAME...]      all of them unless named
+# Tests third-party libraries that store data in Redis, each used as its documentation describes. Each runs against a standalone RaftNode
+# and against a Raft group whose leader is killed during the test. Prints a table of results, followed by 'N passed, N failed'.
+#   tests/libraries/check-libraries.sh [NAME...]      the default is all libraries
 set -euo pipefail
 cd "$(dirname "$0")"
 . ../../scripts/prerequisites.sh
@@ -13,5 +13,5 @@ install redis-cli redis-tools
 (cd node && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
 build "$PWD/Libraries"
 
-# The packages of Debian are those of its own Python.
+# Put the system Python first on the PATH, because Debian's Python packages are installed for that interpreter.
 PATH=/usr/bin:$PATH dotnet Libraries/bin/Release/net10.0/Libraries.dll "$PWD" "$@"

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Runs the examples of RaftNodeServer and RaftNodeGroup from the test kit's README in a new project without Aspire's SDK.
-#   check-in-process.sh FOLDER REFERENCE [FEED]      REFERENCE is the element by which the project refers to the test kit
+# Runs the RaftNodeServer and RaftNodeGroup examples from the test kit's README in a new project that doesn't use the Aspire SDK.
+#   check-in-process.sh DIRECTORY REFERENCE [FEED]      REFERENCE is the MSBuild item that references the test kit
 set -euo pipefail
 repository=$(cd "$(dirname "$0")/../.." && pwd)
 . "$repository/scripts/prerequisites.sh"
 mkdir -p "$1"
 cd "$1"
 
-# example TEXT: the block of code that has the text.
+# example TEXT: prints the C# code block in the README that contains TEXT.
 example() { awk -v text="$1" '/^```/ { if (inside && index(code, text)) printf "%s", code; inside = /csharp/; code = ""; next } { code = code $0 "\n" }' "$repository/Testing/README.md" | grep .; }
 server=$(example RaftNodeServer.StartAsync)
 group=$(example RaftNodeGroup.StartAsync)
@@ -42,6 +42,6 @@ public class Tests
     [Fact] public async Task Group() { $group }
 }
 CODE
-dotnet test --configuration Release --nologo --verbosity quiet --logger 'console;verbosity=minimal' || fail 'Servers in the process: a test failed.'
-! grep -E '"(AWSSDK|Azure\.Storage)' obj/project.assets.json || fail 'Servers in the process: the test kit brings the clients of cloud stores.'
-printf 'Servers in the process: passed\n'
+dotnet test --configuration Release --nologo --verbosity quiet --logger 'console;verbosity=minimal' || fail 'In-process servers: a test failed.'
+! grep -E '"(AWSSDK|Azure\.Storage)' obj/project.assets.json || fail 'In-process servers: the test kit must not depend on the cloud storage SDKs.'
+printf 'In-process servers: passed\n'

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Uses the packages as people do who never work in this repository. The programs that the READMEs of the packages show run in new solutions
-# elsewhere: an AppHost starts a Sentinel topology, a cluster and a Raft group, and an API writes to them and reads. A test kills the master that
-# the API writes to. The packages come from a folder, once for each version of Aspire; at last the solution has this repository as a submodule,
-# with what is committed. For each version of Aspire, check-upgrade.sh also moves an existing solution to each topology.
-#   tests/packages/check-packages.sh [ASPIRE_VERSION...]      all supported versions unless named
+# Tests the NuGet packages from a consumer's point of view, by running the README examples in new solutions outside this repository. An
+# AppHost starts a Sentinel topology, a cluster and a Raft group, an API reads and writes to them, and a test kills the API's master.
+#
+# For each version of Aspire, the packages are installed from a local feed, and check-upgrade.sh migrates an existing solution to each
+# topology. Finally, the examples are built with this repository's last commit as a Git submodule.
+#   tests/packages/check-packages.sh [ASPIRE_VERSION...]      the default is all supported versions
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -16,7 +17,7 @@ install curl curl
 repository=$PWD
 work=$(mktemp -d)
 feed=$work/feed
-# A version of its own: NuGet keeps what it has once unpacked.
+# Use a unique version, because NuGet would otherwise reuse the cached packages from an earlier run.
 version=0.0.1-check$(date +%s)
 program=
 
@@ -30,7 +31,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-# start FOLDER COMMAND...: runs the program whose answers are expected next.
+# start DIRECTORY COMMAND...: starts the process under test in the background.
 start() {
   (cd "$1" && exec "${@:2}") >"$work/log" 2>&1 &
   program=$!
@@ -41,14 +42,14 @@ end_program() {
   program=
 }
 
-# expect PATTERN COMMAND...: the command answers so before the deadline, or this ends with what the program has said.
+# expect PATTERN COMMAND...: retries the command until its output matches. Prints the log and exits on timeout or if the process has exited.
 expect() {
   local pattern=$1 answer=
   shift
   until answer=$("$@" 2>/dev/null) && [[ $answer == $pattern ]]; do
     if [ $SECONDS -ge $deadline ] || ! kill -0 "$program" 2>/dev/null; then
       tail -n 40 "$work/log" >&2
-      fail "$name: failed: '$*' answered '$answer' and not '$pattern'."
+      fail "$name: failed: '$*' returned '$answer' instead of '$pattern'."
     fi
     sleep 0.2
   done
@@ -62,10 +63,11 @@ free_port() {
   printf '%s' "$port"
 }
 
-# The first program that a README shows.
+# Prints the first C# code block in a project's README.
 code_of() { sed -n '/^```csharp/,/^```/ { /^```$/q; /^```/!p }' "$repository/$1/README.md"; }
 
-# new_solution FOLDER ASPIRE CLIENT HOSTING TESTING: the last three are how its projects refer to RedisLib, the hosting package and the test kit.
+# new_solution DIRECTORY ASPIRE_VERSION CLIENT HOSTING TESTING: creates a solution from the README examples. The last three arguments are
+# the MSBuild items that reference RedisLib, the hosting package and the test kit.
 new_solution() {
   local folder=$1 aspire=$2 client=$3 hosting=$4 testing=$5
   mkdir -p "$folder/Shop/Properties" "$folder/AppHost" "$folder/Shop.Tests"
@@ -97,7 +99,7 @@ PROJECT
   cat >"$folder/Shop/Properties/launchSettings.json" <<PROFILE
 { "profiles": { "http": { "commandName": "Project", "applicationUrl": "http://localhost:$port" } } }
 PROFILE
-  # Another client says what HybridCache has left in the topology: its first level would answer without one.
+  # Use a second client to check that HybridCache wrote to Redis, because its in-memory cache could serve the value on its own.
   {
     code_of RedisLib | sed '/^app.Run/d'
     cat <<'CODE'
@@ -126,7 +128,7 @@ CODE
   </ItemGroup>
 </Project>
 PROJECT
-  # Nobody looks at a dashboard here.
+  # Disable the dashboard, which this check doesn't use.
   code_of Hosting | sed -e "$adapt" \
     -e 's|CreateBuilder(args)|CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true, AllowUnsecuredTransport = true })|' \
     >"$folder/AppHost/Program.cs"
@@ -143,7 +145,7 @@ PROJECT
   </ItemGroup>
 </Project>
 PROJECT
-  # This shop keeps its orders in a topology of their own, and does not start without the other two.
+  # Adapt the README's test to this API, which stores orders in a separate topology and needs the other two topologies to start.
   {
     cat <<'CODE'
 using RedisTopologies.Testing;
@@ -165,10 +167,10 @@ CODE
   (cd "$folder" && dotnet new sln --name Shop && dotnet sln add Shop AppHost Shop.Tests) >/dev/null
 }
 
-# check_solution FOLDER: builds the solution, starts its AppHost, uses its API and runs its test.
+# check_solution DIRECTORY: builds the solution, starts its AppHost, calls its API and runs its test.
 check_solution() {
   build "$1"/Shop.sln*
-  # Not 'dotnet run': from Aspire 17 on that starts the Aspire command line tool, which has its own ideas of certificates and folders.
+  # Avoid 'dotnet run'. In Aspire 17 and later it launches the Aspire CLI, which manages its own certificates and directories.
   start "$1/AppHost" dotnet bin/Release/net10.0/AppHost.dll
   local deadline=$((SECONDS + 300)) api=http://localhost:$port
   expect 200 curl --silent --max-time 10 --output /dev/null --write-out '%{http_code}' --request POST "$api/orders/7?item=pen"
@@ -210,7 +212,7 @@ done
 name='This repository as a submodule'
 folder=$work/submodule
 git init --quiet "$folder"
-# Git clones submodules from folders only when it is told so.
+# By default, Git doesn't allow submodules to be cloned from local paths.
 git -C "$folder" -c protocol.file.allow=always submodule --quiet add "$repository" redis-topologies
 new_solution "$folder" 13.6.5 \
   '<ProjectReference Include="../redis-topologies/RedisLib/RedisLib.csproj" />' \

@@ -2,7 +2,7 @@
 # Checks that one added call moves an existing Aspire solution from AddRedis to a topology. The solution in upgrade/ has apps that use
 # Aspire.StackExchange.Redis, Orleans, ioredis, node-redis and redis-py. Each app writes before, during and after a failover.
 # check-packages.sh runs this script with the Aspire CLI of the same version on the PATH.
-#   tests/packages/check-upgrade.sh FEED PACKAGE_VERSION ASPIRE_VERSION [SCENARIO...]      all scenarios unless named
+#   tests/packages/check-upgrade.sh FEED PACKAGE_VERSION ASPIRE_VERSION [SCENARIO...]      the default is all scenarios
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -185,7 +185,7 @@ survive() {
   done
 }
 
-# check EXPRESSION EVENT...
+# check EXPRESSION EVENT...: starts the solution with the expression, writes the initial keys and then triggers each event.
 check() {
   local event
   start "$1"

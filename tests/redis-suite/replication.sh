@@ -1,25 +1,28 @@
-# Adapts the copy of the suite in $folder to servers that replicate without a child process. run.sh reads this file.
+# Patches the copy of the Redis test suite in $folder for RaftNode, which replicates without forking. Sourced by run.sh.
 
-# A test's first server is the outer one, which is the master in most units. In the places 'outer' and 'inner' the others are redis-server.
+# Set NESTING to 'outer' for a test's first server, which is usually the master, and to 'inner' for the others. With --on outer or --on
+# inner, only the matching servers run RaftNode, and the rest run redis-server.
 sed -i '/^proc spawn_server /a set ::env(NESTING) [expr {[llength $::servers] ? "inner" : "outer"}]' "$folder/tests/support/server.tcl"
 
-# These settings choose how redis-server moves a snapshot and treats a failed command. RaftNode has one way, and refuses them.
+# These settings control how redis-server transfers snapshots and handles replication errors. RaftNode rejects them, so ignore the error.
 sed -i -E 's/^( *)(.* config set (repl-diskless-[a-z-]+|propagation-error-behavior) [^;]*)$/\1catch {\2}/' \
   "$folder"/tests/integration/replication*.tcl
 sed -i '/config set repl-diskless-sync/d' "$folder/tests/integration/redis-cli.tcl"
 
-# These tests only need a server in the role of a replica. Another program may listen at their ports, and port 0 is never dialled.
+# These tests only need the server to be a replica. Use port 0, which RaftNode never connects to, because another process could be listening
+# on the original ports.
 sed -i -E 's/replicaof (127.0.0.1 1|localhost 9999|localhsot 0)$/replicaof 127.0.0.1 0/' "$folder"/tests/unit/{multi,scripting,functions}.tcl
 
-# Two of the four combinations of the diskless settings cover each way of redis-server, and RaftNode's one.
+# Run only two of the four combinations of the diskless settings. Together they still cover each value of both settings.
 sed -i -E 's/foreach sdl \{disabled swapdb\}/foreach sdl [expr {$mdl ? "swapdb" : "disabled"}]/' "$folder"/tests/integration/replication*.tcl
 
-# These blocks need a master whose child process can be slowed down or watched, also between their tests. not-expected.txt names the tests.
+# Tag the blocks that slow down or monitor the master's child process, so that run.sh can skip them. They also do that between tests, so
+# skipping individual tests isn't enough. not-expected.txt lists the affected tests.
 sed -i '423s/repl /repl fork /; 519s/repl /repl fork /; 821s/repl /repl fork /; 1210s/repl /repl fork /' \
   "$folder/tests/integration/replication.tcl"
 sed -i '/^start_server {tags/s/repl /repl inner-fork /' "$folder/tests/integration/replication-buffer.tcl"
 
-# These lines know the words of redis-server's log. The rest of their tests runs.
+# Patch or remove the assertions that depend on redis-server's log messages. The rest of each test still runs.
 sed -i 's/Unable to AUTH to MASTER/WRONGPASS/' "$folder/tests/unit/auth.tcl"
 sed -i '/count_log_message/d' "$folder/tests/integration/failover.tcl"
 sed -i '/asks for synchronization but with a wrong offset/d' "$folder/tests/integration/replication.tcl"

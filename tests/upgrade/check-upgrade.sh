@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Upgrades a Raft group from a released commit to this checkout, one node at a time and under load. It then checks that every
-# acknowledged write is stored exactly once, and that the backup restores both from before and from after the upgrade.
-#   tests/upgrade/check-upgrade.sh [COMMIT | FOLDER_OF_A_BUILT_RAFTNODE]    the default is the latest release
+# acknowledged write is stored exactly once, and that the backup can be restored to points before and after the upgrade.
+#   tests/upgrade/check-upgrade.sh [COMMIT | RAFTNODE_BUILD_DIRECTORY]    the default is the latest release
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -117,5 +117,5 @@ wait_until '[[ $(ask 0 RAFT.BACKUP) == [0-9]* ]]'
 restore 3
 check_lists 3
 restore 4 --until "$moment"
-[ "$(ask 4 EXISTS hash)" = 0 ] || fail 'The restore to a time before the upgrade has a later write'
+[ "$(ask 4 EXISTS hash)" = 0 ] || fail 'The restore to a time before the upgrade contains a later write'
 echo "Upgraded from $release: $(acknowledged) acknowledged writes are stored once each, and both restores are complete."

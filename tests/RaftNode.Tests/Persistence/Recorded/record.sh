@@ -1,5 +1,6 @@
 #!/bin/bash
-# Has a server write its files for RecordedServerTests: record.sh PATH-OF-SERVER NAME gives NAME.tar.gz beside this script.
+# Records the files that a Redis or Valkey server writes, as test data for RecordedServerTests.
+#   record.sh SERVER_PATH NAME    writes NAME.tar.gz next to this script
 set -euo pipefail
 server=$(realpath "${1:?the path of redis-server or valkey-server}") name=${2:?a name, such as redis-8.8.0}
 here=$(dirname "$(realpath "$0")") work=$(mktemp -d)
@@ -31,7 +32,7 @@ for _ in {1..100}; do [[ $(ask ping 2>&1) == PONG ]] && break; sleep 0.1; done
 cp dump.rdb out/snapshot
 for key in $(ask keys '*'); do ask dump "$key" | head -c -1 > "out/payloads/$key"; done
 
-# Every setting that the server has, and then the file as CONFIG REWRITE has left it.
+# Save all of the server's settings, followed by the configuration file that CONFIG REWRITE produced.
 { ask config get '*' | paste - - | sed 's/\t\(.*\)/ "\1"/' | sort; cat redis.conf; } | grep -v '^dir ' > out/redis.conf
 ask --eval "$here/facts.lua" > out/facts
 ask debug digest > out/digest
