@@ -1,0 +1,117 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+env:
+  DOTNET_CLI_TELEMETRY_OPTOUT: 1
+  DOTNET_NOLOGO: 1
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  linux:
+    name: Linux
+    # Ubuntu 24.04 ships Redis 7.0.15, the version that the conformance tests compare RaftNode with.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+
+      # ./test runs the container tests whenever it finds an engine, but building their images requires root.
+      - name: Disable the container engines
+        run: |
+          sudo systemctl stop docker.socket docker.service
+          sudo rm -f /usr/bin/podman /usr/local/bin/podman
+
+      # ./test installs missing tools with sudo and apt. These three need different handling on Ubuntu.
+      - name: Install prerequisites
+        run: |
+          # The package starts a Redis service, but the tests start their own servers.
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends redis-server
+          sudo systemctl stop redis-server
+
+          # Use the runner's Compose plugin instead of Ubuntu's Compose 1 package.
+          printf '#!/bin/sh\nexec docker compose "$@"\n' | sudo tee /usr/local/bin/docker-compose >/dev/null
+          sudo chmod +x /usr/local/bin/docker-compose
+
+          # Ubuntu provides Chromium only as a snap. Fall back to Chrome if the runner has no Chromium.
+          command -v chromium || sudo ln -s /usr/bin/google-chrome /usr/bin/chromium
+
+      - name: Build and test
+        run: .ci/run
+
+  # These jobs run only the tests that don't need redis-server, a shell, POSIX signals, /proc or /dev.
+  portable:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: Windows, os: windows-latest }
+          - { name: macOS, os: macos-latest }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+
+      - name: Build
+        id: build
+        run: dotnet build aspire.sln --configuration Release
+
+      # TlsFileFormatTests runs openssl in a shell, and the connect timeout test relies on how Linux handles a full accept queue.
+      - name: Test RedisLib
+        env:
+          FILTER: >-
+            Duration!=Long
+            & FullyQualifiedName!~.TlsFileFormatTests.
+            & FullyQualifiedName!~.A_peer_that_does_not_even_accept_is_given_up_after_the_connect_timeout
+        run: dotnet test tests/RedisLib.Tests -c Release --no-build --filter "$FILTER"
+
+      # FolderDiskTests writes to /dev/full.
+      - name: Test RaftNode
+        if: ${{ !cancelled() && steps.build.outcome == 'success' }}
+        env:
+          FILTER: >-
+            Duration!=Long
+            & FullyQualifiedName!~.FolderDiskTests.
+            & (FullyQualifiedName~RaftNode.Tests.Commands.
+            | FullyQualifiedName~RaftNode.Tests.Store.
+            | FullyQualifiedName~RaftNode.Tests.Raft.Core.
+            | FullyQualifiedName~RaftNode.Tests.Raft.Host.
+            | FullyQualifiedName~RaftNode.Tests.Raft.Wal.
+            | FullyQualifiedName~RaftNode.Tests.Persistence.Aof.
+            | FullyQualifiedName~RaftNode.Tests.Persistence.Snapshots.
+            | FullyQualifiedName~RaftNode.Tests.Persistence.Files.DataFilesTests.)
+        run: dotnet test tests/RaftNode.Tests -c Release --no-build --filter "$FILTER"
+
+      - name: Run the simulation tests
+        if: ${{ !cancelled() && steps.build.outcome == 'success' }}
+        env:
+          FILTER: Duration!=Long
+        run: dotnet test tests/Simulation.Tests -c Release --no-build --filter "$FILTER"
