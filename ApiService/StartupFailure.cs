@@ -3,10 +3,13 @@ using RedisLib;
 
 namespace ApiService;
 
-/// <summary>Explains in one line a start-up failure that the operator can correct.</summary>
+/// <summary>Formats one-line error messages for startup failures that the operator can fix.</summary>
 internal static class StartupFailure
 {
-    /// <summary>The line, or null for a failure that is not a setting's and deserves its stack trace.</summary>
+    /// <summary>
+    /// Returns a one-line message for a configuration error, or <see langword="null"/> for any other exception, which should be reported
+    /// with its stack trace.
+    /// </summary>
     public static string? Explain(Exception failure) => failure switch
     {
         RedisConfigurationException configuration => configuration.Message,

@@ -4,19 +4,21 @@ using Microsoft.Extensions.Hosting;
 
 namespace AppHost;
 
-/// <summary>Prints the address of the API, the moment when everything is healthy, and the start of the shutdown.</summary>
+/// <summary>
+/// Prints status messages to the terminal: the API's URL, a message when all resources are healthy, and a message when shutdown begins.
+/// </summary>
 internal sealed class Announcements(
     DistributedApplicationModel model,
     ResourceNotificationService notifications,
     ResourceLoggerService logs,
     IHostApplicationLifetime lifetime) : BackgroundService
 {
-    /// <summary>The time in which the console log of a program that has ended arrives here.</summary>
+    /// <summary>The time to wait for the remaining console output of a process that has exited.</summary>
     private static readonly TimeSpan LogPatience = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Set by <c>./run</c>, in milliseconds of Unix time: it builds first and then becomes the AppHost, so that the process
-    /// itself is older than the AppHost.
+    /// The environment variable in which <c>./run</c> passes the AppHost's start time, in Unix milliseconds. The script builds first and
+    /// then calls <c>exec</c>, so the process start time would include the build.
     /// </summary>
     private const string StartVariable = "APPHOST_STARTED_AT";
 
@@ -53,7 +55,10 @@ internal sealed class Announcements(
         Terminal.Say($"Ready: {string.Join(", ", topologies)} ({elapsed.TotalSeconds:0.0} s from start)");
     }
 
-    /// <summary>A program that cannot start is never healthy. The reason is in its console log, which only the dashboard shows.</summary>
+    /// <summary>
+    /// Prints a project's last error when the project exits. Otherwise, the cause of a failed start would be visible only in the
+    /// dashboard's console log.
+    /// </summary>
     private async Task TellOfEndAsync(ProjectResource project, CancellationToken cancellationToken)
     {
         await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.TerminalStates, cancellationToken);
@@ -76,10 +81,10 @@ internal sealed class Announcements(
         }
         catch (OperationCanceledException)
         {
-            // No further lines will come.
+            // The timeout elapsed, so use the lines received so far.
         }
 
-        // A console log begins each line with its time.
+        // Strip the timestamp that prefixes each console log line.
         return last?.Split(' ', 2) is [var time, var text] && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out _)
             ? text
             : last;

@@ -2,14 +2,20 @@ using Microsoft.Extensions.Configuration;
 
 namespace AppHost;
 
-/// <summary>Gives the API its topologies and its settings.</summary>
+/// <summary>Provides extension methods that pass the topologies and Redis settings to the API project.</summary>
 internal static class ApiExtensions
 {
-    /// <summary>The settings below <c>Redis</c> that go to the API. Addresses, passwords and TLS come from the topologies.</summary>
+    /// <summary>
+    /// The settings in the <c>Redis</c> section that are forwarded to the API. Addresses, passwords and TLS settings come from the topology
+    /// resources instead.
+    /// </summary>
     private static readonly string[] Forwarded =
         ["Mode", "Client", "NearCache", "ReadFrom", "ClientName", "ConnectTimeout", "CommandTimeout", "OperationTimeout"];
 
-    /// <summary>Gives the API each topology that runs, and the reason for each one that doesn't.</summary>
+    /// <summary>
+    /// Adds a reference from the API to each topology that will start. For every other topology, passes the reason in an environment
+    /// variable.
+    /// </summary>
     public static IResourceBuilder<ProjectResource> WithTopologies(this IResourceBuilder<ProjectResource> api, TopologyList topologies)
     {
         foreach (var (name, redis, problem) in topologies.All)
@@ -20,10 +26,14 @@ internal static class ApiExtensions
         return api;
     }
 
-    /// <summary>Forwards the client's settings, for all topologies (<c>Redis:NearCache</c>) or one (<c>Redis:raft:NearCache</c>).</summary>
+    /// <summary>
+    /// Forwards Redis client settings to the API. A setting can apply to all topologies (<c>Redis:NearCache</c>) or to one
+    /// (<c>Redis:raft:NearCache</c>).
+    /// </summary>
     public static IResourceBuilder<ProjectResource> WithRedisSettings(this IResourceBuilder<ProjectResource> api, string defaultMode)
     {
-        // Keys ignore letter case and variables do not, so a default must not stand beside another spelling of its key.
+        // Configuration keys are case-insensitive but environment variables aren't. Ignore case so that a user's setting replaces the
+        // default.
         var settings = new SortedDictionary<string, string>(StringComparer.OrdinalIgnoreCase)
         {
             ["Redis:Mode"] = defaultMode,

@@ -1,14 +1,14 @@
 namespace AppHost;
 
-/// <summary>
-/// Has .NET compile methods for speed only once a program has done nothing new for five seconds. Twenty programs start at once here, and
-/// what each recompiles meanwhile (after a tenth of a second, by default) takes a third of the processors' time from the start of the
-/// others.
-/// </summary>
+/// <summary>Delays tiered JIT recompilation in child processes until their startup activity has been quiet for five seconds.</summary>
+/// <remarks>
+/// About 20 processes start at the same time. With the default delay of 100 ms, recompilation uses about a third of the CPU time during
+/// startup.
+/// </remarks>
 internal static class DeferredRecompilation
 {
     /// <summary>
-    /// Applies to the programs that the orchestrator starts, which inherit the variable. Its value is hexadecimal, in milliseconds.
+    /// Sets the environment variable that the orchestrator's child processes inherit. The value is in milliseconds, in hexadecimal.
     /// </summary>
     public static void Apply() => Environment.SetEnvironmentVariable("DOTNET_TC_CallCountingDelayMs", "1388");
 }

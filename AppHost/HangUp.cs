@@ -5,11 +5,12 @@ using Microsoft.Extensions.Hosting;
 namespace AppHost;
 
 /// <summary>
-/// Handles a closed terminal or a lost connection. A host shuts down in order for other signals only, and SIGHUP would kill it.
+/// Handles SIGHUP, which is sent when the terminal closes or a remote session disconnects. The .NET host doesn't handle this signal, so it
+/// would otherwise exit without a graceful shutdown.
 /// </summary>
 internal static class HangUp
 {
-    /// <summary>Ends the application in order on SIGHUP, until the result is disposed of.</summary>
+    /// <summary>Registers a SIGHUP handler that shuts down the application gracefully. Dispose the result to remove the handler.</summary>
     public static IDisposable Ends(DistributedApplication application)
     {
         var lifetime = application.Services.GetRequiredService<IHostApplicationLifetime>();

@@ -10,7 +10,7 @@ try
     var builder = DistributedApplication.CreateBuilder(args);
     var topologies = new TopologyList(builder, "master-replica", "sentinel", "cluster", "raft");
 
-    // One call turns Aspire's AddRedis into a topology. --Topologies:Enabled=sentinel,raft starts only those two.
+    // A single call turns Aspire's AddRedis resource into a topology. To start only some, pass --Topologies:Enabled=sentinel,raft.
     topologies.Add("master-replica", name => builder.AddRedis(name).WithReplication(topologies.Configure));
     topologies.Add("sentinel", name => builder.AddRedis(name).WithSentinel(topologies.Configure));
     topologies.Add("cluster", name => builder.AddRedis(name).WithCluster(topologies.Configure));
@@ -20,12 +20,12 @@ try
         topologies.Add(builder.AddRaftNodeServer(TopologyList.SingleServer));
     }
 
-    // Without a proxy, whose share of each request would be measured as the API's.
+    // Disable Aspire's proxy so that its overhead isn't included in measurements of the API's latency.
     builder.AddProject<Projects.ApiService>("api", launchProfileName: null)
         .WithHttpEndpoint(port: Settings.ApiPort(builder), isProxied: false)
         .WithExternalHttpEndpoints()
         .WithHttpHealthCheck("/health")
-        // Milliseconds. The dashboard is on this machine, and one that is gone must not hold up the end of the API for ten seconds.
+        // Use a 1-second export timeout. The default of 10 seconds would delay the API's shutdown if the dashboard has already exited.
         .WithEnvironment("OTEL_EXPORTER_OTLP_TIMEOUT", "1000")
         .WithRedisSettings(topologies.DefaultMode)
         .WithTopologies(topologies);
@@ -33,7 +33,7 @@ try
     builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Settings.ShutdownTimeout);
     builder.Services.AddHostedService<Announcements>();
 
-    // A start that the user interrupts needs no explanation.
+    // Suppress the host's startup failure log when the user interrupts startup.
     IHostApplicationLifetime? lifetime = null;
     builder.Services.AddLogging(logging => logging.AddFilter(
         "Microsoft.Extensions.Hosting.Internal.Host",
@@ -47,7 +47,7 @@ try
     }
     catch (OperationCanceledException) when (lifetime.ApplicationStopping.IsCancellationRequested)
     {
-        // It was ended before all had started.
+        // The application was stopped before startup completed.
     }
 
     Terminal.Say("Ended");

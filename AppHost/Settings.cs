@@ -3,19 +3,20 @@ using System.Net.NetworkInformation;
 
 namespace AppHost;
 
-/// <summary>The settings of this application that are not those of a topology.</summary>
+/// <summary>Reads the AppHost settings that aren't specific to a topology.</summary>
 internal static class Settings
 {
     /// <summary>
-    /// Twice what the orchestrator gives a program that ignores its signal. An orchestrator that was killed is waited for that long.
+    /// The host's shutdown timeout, twice as long as the orchestrator waits for a process to exit after signaling it. If the orchestrator
+    /// was killed, shutdown takes the full timeout.
     /// </summary>
     public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
     private const int DefaultApiPort = 5180;
     private const int HighestPort = 65_535;
 
-    /// <summary>Returns the port at which the API listens.</summary>
-    /// <exception cref="DistributedApplicationException">The setting is not a port, or the port is in use.</exception>
+    /// <summary>Returns the port that the API listens on.</summary>
+    /// <exception cref="DistributedApplicationException">The setting is not a valid port, or the port is in use.</exception>
     public static int ApiPort(IDistributedApplicationBuilder builder)
     {
         var text = builder.Configuration[nameof(ApiPort)];
@@ -33,7 +34,9 @@ internal static class Settings
             : port;
     }
 
-    /// <summary>Whether a single RaftNode server runs beside the topologies: the setting <c>RaftNode</c>.</summary>
+    /// <summary>
+    /// Determines whether to run a standalone RaftNode server alongside the topologies, based on the <c>RaftNode</c> setting.
+    /// </summary>
     /// <exception cref="DistributedApplicationException">The setting is neither <c>true</c> nor <c>false</c>.</exception>
     public static bool RunsRaftNode(IDistributedApplicationBuilder builder, bool unlessSet)
     {

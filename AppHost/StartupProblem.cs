@@ -2,19 +2,22 @@ using Microsoft.Extensions.Options;
 
 namespace AppHost;
 
-/// <summary>Describes in one line a problem that the user can put right.</summary>
+/// <summary>Formats one-line error messages for startup failures that the user can fix.</summary>
 internal static class StartupProblem
 {
     private const string WhatToInstall =
         "Install the Aspire CLI (https://aspire.dev) and build again, or set ASPIRE_DCP_PATH (the folder of dcp) and ASPIRE_DASHBOARD_PATH "
         + "(the file aspire-managed).";
 
-    /// <summary>The line, or null for a failure that deserves its stack trace.</summary>
+    /// <summary>
+    /// Returns a one-line message for a known startup failure, or <see langword="null"/> if the exception should be reported with its stack
+    /// trace.
+    /// </summary>
     public static string? Describe(Exception problem) => problem switch
     {
         DistributedApplicationException => problem.Message,
 
-        // Aspire's packages report a missing orchestrator or dashboard this way.
+        // Aspire throws these exceptions when it can't find the orchestrator or the dashboard.
         OptionsValidationException options => $"{string.Join(' ', options.Failures)} {WhatToInstall}",
         FileNotFoundException => $"{problem.Message} {WhatToInstall}",
         _ => null,

@@ -1,6 +1,6 @@
 namespace AppHost;
 
-/// <summary>Writes to the user's terminal, unless that has been closed.</summary>
+/// <summary>Writes messages to the console, ignoring errors if the terminal has been closed.</summary>
 internal static class Terminal
 {
     public static void Say(string line) => Write(Console.Out, line);
@@ -15,7 +15,7 @@ internal static class Terminal
         }
         catch (IOException)
         {
-            // A closed terminal takes no more lines; that must not break off the end of what runs.
+            // Writing fails if the terminal has been closed. Ignore the error so that shutdown can continue.
         }
     }
 }

@@ -2,21 +2,21 @@ using Microsoft.Extensions.Configuration;
 
 namespace AppHost;
 
-/// <summary>The topologies of this application, configured from the <c>Topologies</c> section.</summary>
+/// <summary>Holds the application's topologies, which are configured in the <c>Topologies</c> section.</summary>
 internal sealed class TopologyList
 {
-    /// <summary>The name of the optional single server, which the setting <c>RaftNode</c> turns on.</summary>
+    /// <summary>The resource name of the optional standalone server, which is enabled by the <c>RaftNode</c> setting.</summary>
     public const string SingleServer = "raft-node";
 
-    /// <summary>The setting that lists the topologies to start, separated by commas. By default, all of them start.</summary>
+    /// <summary>The key of the setting that lists the topologies to start, separated by commas. By default, all topologies start.</summary>
     private const string EnabledKey = "Enabled";
 
     private readonly IConfigurationSection _section;
     private readonly string[] _enabled;
     private readonly List<Entry> _entries = [];
 
-    /// <summary>Reads and validates the section.</summary>
-    /// <exception cref="DistributedApplicationException">A setting names a topology that isn't in <paramref name="names"/>.</exception>
+    /// <summary>Reads and validates the <c>Topologies</c> configuration section.</summary>
+    /// <exception cref="DistributedApplicationException">A setting refers to a topology that isn't in <paramref name="names"/>.</exception>
     public TopologyList(IDistributedApplicationBuilder builder, params string[] names)
     {
         _section = builder.Configuration.GetSection("Topologies");
@@ -41,19 +41,22 @@ internal sealed class TopologyList
 
     public IReadOnlyList<Entry> All => _entries;
 
-    /// <summary>The mode of the API's routes that name no topology: Sentinel if it runs, otherwise the first topology that does.</summary>
+    /// <summary>
+    /// Gets the mode for API routes that don't specify a topology. This is Sentinel if it is available, or else the mode of the first
+    /// available topology.
+    /// </summary>
     public string DefaultMode => _entries.Where(entry => entry.Problem is null).OrderBy(entry => entry.Name != "sentinel")
         .Select(entry => entry.Redis!.AsTopology().Resource.Mode).FirstOrDefault().ToString();
 
-    /// <summary>Whether the topology is enabled, but this machine can't run it.</summary>
+    /// <summary>Determines whether a topology is enabled but can't run on this machine.</summary>
     public bool HasStartProblem(string name) =>
         _entries.Exists(entry => entry.Name == name && entry is { Redis: not null, Problem: not null });
 
-    /// <summary>Applies a topology's section and adds the redis-cli prompt.</summary>
+    /// <summary>Applies a topology's configuration section and enables the redis-cli REPL.</summary>
     public void Configure<T>(IResourceBuilder<T> topology)
         where T : RedisTopologyResource => topology.WithConfiguration(_section.GetSection(topology.Resource.Name)).WithRepl();
 
-    /// <summary>Adds a topology unless it is disabled.</summary>
+    /// <summary>Adds a topology to the application, or records that it is disabled.</summary>
     public void Add(string name, Func<string, IResourceBuilder<RedisResource>> add) => _entries.Add(
         _enabled.Length == 0 || _enabled.Contains(name, StringComparer.OrdinalIgnoreCase)
             ? EntryOf(add(name))
@@ -68,9 +71,9 @@ internal sealed class TopologyList
     private static Entry EntryOf(IResourceBuilder<RedisResource> redis) =>
         new(redis.Resource.Name, redis, redis.AsTopology().Resource.StartProblem);
 
-    /// <summary>A topology of the application.</summary>
-    /// <param name="Name">The name.</param>
+    /// <summary>Describes one of the application's topologies.</summary>
+    /// <param name="Name">The topology name.</param>
     /// <param name="Redis">The resource, or null if the topology is disabled.</param>
-    /// <param name="Problem">The reason why it doesn't start, or null.</param>
+    /// <param name="Problem">The reason the topology won't start, or null if it will.</param>
     internal sealed record Entry(string Name, IResourceBuilder<RedisResource>? Redis, string? Problem);
 }

@@ -1,16 +1,19 @@
 namespace RedisLib.Resp;
 
-/// <summary>Reads the arguments of a command that this library has encoded, one after the other. It checks nothing.</summary>
+/// <summary>
+/// Reads the arguments of a RESP-encoded command sequentially. The input must have been encoded by this library, because it isn't
+/// validated.
+/// </summary>
 internal ref struct ArgumentReader(ReadOnlySpan<byte> encoded)
 {
     private ReadOnlySpan<byte> _rest = encoded;
 
-    /// <summary>Skips some arguments and returns the next one.</summary>
+    /// <summary>Skips the specified number of arguments and returns the next one.</summary>
     public ReadOnlySpan<byte> Read(int skipped = 0)
     {
         while (true)
         {
-            // $3\r\nkey\r\n
+            // Each argument is a bulk string, such as $3\r\nkey\r\n.
             var (at, length) = (1, 0);
             while (_rest[at] != '\r')
             {

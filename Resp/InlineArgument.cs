@@ -2,16 +2,19 @@ using System.Globalization;
 
 namespace RedisLib.Resp;
 
-/// <summary>Splits a line into arguments by the rules of redis-cli and of inline requests: blanks separate, quotes hold together.</summary>
+/// <summary>
+/// Parses the arguments of an inline command using the same rules as redis-cli. Arguments are separated by whitespace and can be quoted.
+/// </summary>
 internal static class InlineArgument
 {
-    /// <summary>
-    /// Reads the next argument and undoes its quotes and escapes in place, where they only ever make it shorter.
-    /// </summary>
-    /// <param name="line">The line; it is changed.</param>
-    /// <param name="at">The position to go on from; at the end of the line when there is no more argument.</param>
-    /// <param name="piece">The place of the argument in the changed line.</param>
-    /// <returns>False at the end of the line, and, short of it, when quotes do not balance.</returns>
+    /// <summary>Reads the next argument, removing its quotes and decoding its escape sequences in place.</summary>
+    /// <param name="line">The line to parse. Its contents are modified.</param>
+    /// <param name="at">The current position. It is set to the end of the line when there are no more arguments.</param>
+    /// <param name="piece">The location of the decoded argument in <paramref name="line"/>.</param>
+    /// <returns>
+    /// <see langword="false"/> if there are no more arguments or the quotes are unbalanced. In the latter case, <paramref name="at"/> is
+    /// before the end of the line.
+    /// </returns>
     public static bool TryRead(Span<byte> line, ref int at, out RespRequest.Piece piece)
     {
         piece = default;
@@ -55,7 +58,10 @@ internal static class InlineArgument
         return true;
     }
 
-    /// <summary>"..." with \n, \r, \t, \b, \a, \x41, and any other character for itself after a backslash.</summary>
+    /// <summary>
+    /// Reads a double-quoted string. Supports the escape sequences <c>\n</c>, <c>\r</c>, <c>\t</c>, <c>\b</c>, <c>\a</c> and <c>\xHH</c>.
+    /// Any other escaped character is taken literally.
+    /// </summary>
     private static bool TryReadQuoted(Span<byte> line, ref int at, ref int write)
     {
         at++;
@@ -81,7 +87,7 @@ internal static class InlineArgument
         return IsClosed(line, ref at);
     }
 
-    /// <summary>'...' with \' alone.</summary>
+    /// <summary>Reads a single-quoted string. The only supported escape sequence is <c>\'</c>.</summary>
     private static bool TryReadPlainQuoted(Span<byte> line, ref int at, ref int write)
     {
         at++;
@@ -94,7 +100,7 @@ internal static class InlineArgument
         return IsClosed(line, ref at);
     }
 
-    /// <summary>Steps over the closing quote, behind which a blank or the end must come.</summary>
+    /// <summary>Consumes the closing quote and checks that it is followed by whitespace or the end of the line.</summary>
     private static bool IsClosed(Span<byte> line, ref int at) => at < line.Length && (++at == line.Length || IsBlank(line[at]));
 
     private static byte Unescape(byte character) => character switch

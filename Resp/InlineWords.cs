@@ -3,14 +3,15 @@ using System.Diagnostics.CodeAnalysis;
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Splits a line into words by the rules of redis-cli, of inline requests and of redis.conf: blanks separate, quotes hold together.
+/// Splits a line into words using the rules of redis-cli, inline commands and redis.conf. Words are separated by whitespace and can be
+/// quoted.
 /// </summary>
 public static class InlineWords
 {
-    /// <summary>Splits a line.</summary>
-    /// <param name="line">The line without its end; it is not changed.</param>
-    /// <param name="words">The words without their quotes and escapes.</param>
-    /// <returns>False when quotes do not balance.</returns>
+    /// <summary>Splits a line into words.</summary>
+    /// <param name="line">The line to split, without its line terminator.</param>
+    /// <param name="words">The words, with quotes removed and escape sequences decoded.</param>
+    /// <returns><see langword="true"/> on success, or <see langword="false"/> if the quotes are unbalanced.</returns>
     public static bool TrySplit(ReadOnlySpan<byte> line, [NotNullWhen(true)] out IReadOnlyList<byte[]>? words)
     {
         var text = line.ToArray().AsSpan();

@@ -3,19 +3,22 @@ using System.Runtime.Versioning;
 
 namespace RedisLib.Resp;
 
-/// <summary>
-/// Buffers for long values. The system gives their memory as it is filled, in large pages where it has them: half a gigabyte at once, page
-/// by page, holds a thread up for a second in many a virtual machine.
-/// </summary>
+/// <summary>Allocates buffers for large values, using transparent huge pages on Linux.</summary>
+/// <remarks>
+/// The operating system commits the memory as it is written. With regular pages, the page faults for a 512 MB buffer can block a thread for
+/// a second on some virtual machines.
+/// </remarks>
 public static partial class LongBuffer
 {
-    /// <summary>Shorter ones have no large page in them, in bytes.</summary>
+    /// <summary>
+    /// The minimum buffer size, in bytes, for which huge pages are requested. A smaller buffer might not contain an aligned huge page.
+    /// </summary>
     private const int LeastBytes = 4 << 20;
 
-    /// <summary>MADV_HUGEPAGE of Linux.</summary>
+    /// <summary>The value of the Linux <c>MADV_HUGEPAGE</c> constant.</summary>
     private const int PreferLargePages = 14;
 
-    /// <summary>Returns a buffer of unknown content.</summary>
+    /// <summary>Allocates an uninitialized buffer of the specified size.</summary>
     public static byte[] Allocate(int bytes)
     {
         var buffer = GC.AllocateUninitializedArray<byte>(bytes);
@@ -32,7 +35,7 @@ public static partial class LongBuffer
     {
         fixed (byte* first = memory)
         {
-            // A system without large pages returns an error and uses small ones.
+            // Ignore the result. If huge pages aren't supported, madvise fails and regular pages are used.
             var start = ((nint)first + Environment.SystemPageSize - 1) & -Environment.SystemPageSize;
             _ = Advise(start, (nuint)Math.Max(0, (nint)first + memory.Length - start), PreferLargePages);
         }

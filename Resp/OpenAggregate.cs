@@ -1,18 +1,23 @@
 namespace RedisLib.Resp;
 
-/// <summary>An aggregate while its items come in. A mutable struct: it lives in the reader's own stack and is used by reference.</summary>
+/// <summary>
+/// Accumulates the elements of a partially read RESP aggregate. This is a mutable struct, so it must be accessed by reference.
+/// </summary>
 internal struct OpenAggregate
 {
-    /// <summary>The expected count of an aggregate whose end is marked instead.</summary>
+    /// <summary>The expected count used for a streamed aggregate, which ends with a terminator instead of declaring its length.</summary>
     public const int Streamed = -1;
 
-    /// <summary>Items allocated before any has come: a count alone must not make us allocate millions.</summary>
+    /// <summary>
+    /// The maximum initial capacity, in elements. This prevents a large count in the header from causing a large allocation before any data
+    /// arrives.
+    /// </summary>
     private const int FirstItems = 64;
 
     private RespValue[] _items;
     private int _expected;
 
-    /// <summary>The aggregate's type; Null stands for an attribute.</summary>
+    /// <summary>Gets the aggregate type. <see cref="RespType.Null"/> represents a RESP3 attribute.</summary>
     public RespType Type { get; private set; }
 
     public int Count { get; private set; }
@@ -42,7 +47,7 @@ internal struct OpenAggregate
         _items[Count++] = item;
     }
 
-    /// <summary>The whole aggregate; an attribute leaves null.</summary>
+    /// <summary>Returns the completed aggregate, or the null value for an attribute.</summary>
     public RespValue Close()
     {
         var items = _items.Length == Count ? _items : _items[..Count];

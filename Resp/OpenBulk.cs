@@ -2,12 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace RedisLib.Resp;
 
-/// <summary>A length-prefixed string while its bytes come in.</summary>
+/// <summary>Accumulates the bytes of a partially read bulk string.</summary>
 internal sealed class OpenBulk
 {
     /// <summary>
-    /// The memory that is allocated before any byte has come: a length alone must not make us allocate 512 MB. Beyond it, the buffer
-    /// doubles as bytes arrive.
+    /// The maximum initial buffer size, in bytes. The buffer doubles as data arrives, so that a large length in the header can't cause a
+    /// 512 MB allocation by itself.
     /// </summary>
     private const int FirstBytes = 64 * 1024;
 
@@ -20,7 +20,7 @@ internal sealed class OpenBulk
 
     public RespType Type { get; private set; }
 
-    /// <summary>Starts a string of the given length.</summary>
+    /// <summary>Starts reading a bulk string of the specified length.</summary>
     public void Open(RespType type, int length)
     {
         Type = type;
@@ -31,8 +31,11 @@ internal sealed class OpenBulk
         IsOpen = true;
     }
 
-    /// <summary>Takes in the available bytes of the string and its line end.</summary>
-    /// <returns>Whether the string is complete; if not, <paramref name="isEndedWell"/> is false when its line end is wrong.</returns>
+    /// <summary>Consumes the available bytes of the string and its trailing CRLF.</summary>
+    /// <returns>
+    /// <see langword="true"/> if the string is complete. Otherwise, <paramref name="isEndedWell"/> is <see langword="false"/> if the
+    /// terminator is invalid.
+    /// </returns>
     public bool TryFill(ref ReadOnlySpan<byte> unread, [NotNullWhen(true)] out byte[]? content, out bool isEndedWell)
     {
         while (_filled < _length && !unread.IsEmpty)

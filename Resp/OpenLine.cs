@@ -1,6 +1,6 @@
 namespace RedisLib.Resp;
 
-/// <summary>The beginning of a line whose end has not come yet. At most as long as the limit of a line.</summary>
+/// <summary>Buffers a partially received line until its terminator arrives. The caller enforces the maximum line length.</summary>
 internal sealed class OpenLine
 {
     private byte[] _bytes = [];
@@ -20,7 +20,10 @@ internal sealed class OpenLine
         Length += piece.Length;
     }
 
-    /// <summary>The whole line; valid until the next <see cref="Append"/>. A line that came in one piece is not copied.</summary>
+    /// <summary>
+    /// Returns the complete line, which is valid until the next call to <see cref="Append"/>. A line that arrived in a single chunk is not
+    /// copied.
+    /// </summary>
     public ReadOnlySpan<byte> Complete(ReadOnlySpan<byte> lastPiece)
     {
         if (Length == 0)

@@ -1,17 +1,17 @@
 namespace RedisLib.Resp;
 
-/// <summary>The lines that lead a length-prefixed value: a type byte, a number, <c>\r\n</c>.</summary>
+/// <summary>Writes RESP headers, which consist of a type byte, a number and <c>\r\n</c>.</summary>
 internal static class RespHeader
 {
     public const int LineEndLength = 2;
 
-    /// <summary>The longest header: type byte, 20 characters of a 64-bit number, line end.</summary>
+    /// <summary>The maximum length of a header in bytes: the type byte, up to 20 characters for a 64-bit integer, and CRLF.</summary>
     public const int MaxLength = 1 + 20 + LineEndLength;
 
     /// <summary>Returns the number of bytes that <see cref="Write"/> writes.</summary>
     public static int Size(long number) => 1 + RespNumbers.CountDigits(number) + LineEndLength;
 
-    /// <summary>Writes <c>$5\r\n</c> and its like, and answers how many bytes that took.</summary>
+    /// <summary>Writes a header such as <c>$5\r\n</c> and returns the number of bytes written.</summary>
     public static int Write(Span<byte> target, byte type, long number)
     {
         target[0] = type;

@@ -1,28 +1,41 @@
 namespace RedisLib.Resp;
 
-/// <summary>The input limits of a reader, so that a hostile or broken peer can neither exhaust memory nor the stack.</summary>
+/// <summary>
+/// Defines the input limits for RESP readers, which prevent a malicious or faulty peer from exhausting memory or the stack.
+/// </summary>
 public sealed record RespLimits
 {
-    /// <summary>Limits for the replies of a Redis server.</summary>
+    /// <summary>Gets the default limits, which are suitable for reading replies from a Redis server.</summary>
     public static RespLimits Default { get; } = new();
 
-    /// <summary>The longest string, 512 MB: the same as Redis's own <c>proto-max-bulk-len</c>.</summary>
+    /// <summary>
+    /// Gets the maximum length of a bulk string, in bytes. The default is 512 MB, the same as <c>proto-max-bulk-len</c> in Redis.
+    /// </summary>
     public int MaxBulkBytes { get; init; } = 512 * 1024 * 1024;
 
-    /// <summary>The longest line (simple string, error, number, header), 64 KB: Redis's own limit of an inline request.</summary>
+    /// <summary>
+    /// Gets the maximum length of a line (a simple string, error, number or header), in bytes. The default is 64 KB, the same as the Redis
+    /// limit for inline commands.
+    /// </summary>
     public int MaxLineBytes { get; init; } = 64 * 1024;
 
-    /// <summary>The most items of one aggregate, 16 million: more than KEYS or SMEMBERS answers in any sane use.</summary>
+    /// <summary>
+    /// Gets the maximum number of elements in an aggregate. The default is about 16 million, which exceeds any reasonable KEYS or SMEMBERS
+    /// reply.
+    /// </summary>
     public int MaxAggregateItems { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>The most bytes of one whole value, 1 GB: an aggregate larger than that comes from a mistaken request.</summary>
+    /// <summary>Gets the maximum total size of a top-level value, in bytes, including nested values. The default is 1 GB.</summary>
     public long MaxValueBytes { get; init; } = 1024L * 1024 * 1024;
 
-    /// <summary>The deepest nesting: Redis answers 4 to 5 deep (COMMAND DOCS), scripts a little more.</summary>
+    /// <summary>
+    /// Gets the maximum nesting depth. The default is 64. Built-in replies such as COMMAND DOCS are nested only a few levels deep.
+    /// </summary>
     public int MaxDepth { get; init; } = 64;
 
     /// <summary>
-    /// The word by which the error calls a length of a request beyond its limit, <c>invalid</c> or the reason for the limit.
+    /// Gets the word that starts the protocol error when a length in a request exceeds its limit, as in <c>invalid bulk length</c>. The
+    /// default is <c>invalid</c>.
     /// </summary>
     public string ExcessName { get; init; } = "invalid";
 }

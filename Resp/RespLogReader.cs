@@ -1,24 +1,28 @@
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Reads requests that a server has written to a log: arrays of bulk strings and nothing else, between them comments, lines that begin
-/// with <c>#</c>. Clients may send much that a log never holds.
+/// Reads commands from a log such as an append-only file. Unlike client input, a log can contain only arrays of bulk strings and comment
+/// lines that start with <c>#</c>.
 /// </summary>
 public sealed class RespLogReader
 {
-    /// <summary>Longer than any line that holds a number, or a comment as servers write it.</summary>
+    /// <summary>The maximum length of a header or comment line, in bytes.</summary>
     private const int MaxLineBytes = 1024;
 
     private RespRequest.Piece[] _pieces = new RespRequest.Piece[8];
 
-    /// <summary>Reads the next request.</summary>
-    /// <param name="log">A part of the log.</param>
-    /// <param name="start">The position of the request, or of comments before it.</param>
-    /// <param name="end">The position at which the part ends.</param>
-    /// <param name="request">The request; it looks into the part, and is valid until the next call.</param>
-    /// <param name="next">The position after the request; without one, the position of the incomplete rest, comments passed over.</param>
-    /// <returns>Whether there is one, all of it.</returns>
-    /// <exception cref="RespProtocolException">The bytes are no request; the offset counts from the beginning of the part.</exception>
+    /// <summary>Reads the next request from a log.</summary>
+    /// <param name="log">The buffer that contains part of the log.</param>
+    /// <param name="start">The offset of the request, or of any comments that precede it.</param>
+    /// <param name="end">The offset at which the valid data ends.</param>
+    /// <param name="request">The request. It references <paramref name="log"/> and is valid until the next call.</param>
+    /// <param name="next">
+    /// The offset after the request. If the request is incomplete, the offset of the remaining data after any complete comments.
+    /// </param>
+    /// <returns><see langword="true"/> if a complete request was read; otherwise, <see langword="false"/>.</returns>
+    /// <exception cref="RespProtocolException">
+    /// The data is not a valid request. The reported offset is relative to the start of <paramref name="log"/>.
+    /// </exception>
     public bool TryRead(byte[] log, int start, int end, out RespRequest request, out int next)
     {
         ArgumentNullException.ThrowIfNull(log);
@@ -82,7 +86,7 @@ public sealed class RespLogReader
         return true;
     }
 
-    /// <summary>Reads <c>*3\r\n</c> or <c>$3\r\n</c>.</summary>
+    /// <summary>Reads an array or bulk string header, such as <c>*3\r\n</c> or <c>$3\r\n</c>.</summary>
     private static bool TryReadNumber(byte[] log, byte type, ref int at, int end, out int number)
     {
         number = 0;
@@ -125,7 +129,10 @@ public sealed class RespLogReader
         return length >= 0;
     }
 
-    /// <summary>Whether a byte is there yet; it has to be the right one then.</summary>
+    /// <summary>
+    /// Checks for the expected byte at an offset. Returns <see langword="false"/> if the offset is past the end of the data, and throws if
+    /// the byte doesn't match.
+    /// </summary>
     private static bool TryMatch(byte[] log, byte expected, long at, int end) =>
         at < end && (log[at] == expected
             ? true

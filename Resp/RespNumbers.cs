@@ -4,15 +4,15 @@ using System.Globalization;
 
 namespace RedisLib.Resp;
 
-/// <summary>Numbers as RESP writes them.</summary>
+/// <summary>Formats and parses numbers in RESP format.</summary>
 internal static class RespNumbers
 {
     private static readonly SearchValues<byte> DoubleCharacters = SearchValues.Create("0123456789+-.eE"u8);
 
-    /// <summary>Room for the longest integer and the longest shortest-form double with sign and exponent.</summary>
+    /// <summary>The buffer size, in bytes, that is large enough for any formatted integer or double.</summary>
     public const int MaxLength = 32;
 
-    /// <summary>The shortest decimal form that reads back to the same double; <c>inf</c>, <c>-inf</c>, <c>nan</c>.</summary>
+    /// <summary>Formats a double as the shortest string that round-trips, or as <c>inf</c>, <c>-inf</c> or <c>nan</c>.</summary>
     public static string Format(double number) => number switch
     {
         double.PositiveInfinity => "inf",
@@ -21,7 +21,9 @@ internal static class RespNumbers
         _ => number.ToString("R", CultureInfo.InvariantCulture),
     };
 
-    /// <summary>Writes the characters of <see cref="Format(double)"/>; the target has room for them.</summary>
+    /// <summary>
+    /// Writes the same text as <see cref="Format(double)"/> and returns the number of bytes written. The target must be large enough.
+    /// </summary>
     public static int Format(double number, Span<byte> target)
     {
         if (!double.IsFinite(number))
@@ -35,7 +37,7 @@ internal static class RespNumbers
         return written;
     }
 
-    /// <summary>Writes the decimal digits; the target has room for them.</summary>
+    /// <summary>Writes an integer in decimal and returns the number of bytes written. The target must be large enough.</summary>
     public static int Format(long number, Span<byte> target)
     {
         _ = Utf8Formatter.TryFormat(number, target, out var written);
@@ -54,7 +56,9 @@ internal static class RespNumbers
         return count;
     }
 
-    /// <summary>Reads a length as redis-server does in requests, where neither <c>+1</c>, <c>01</c> nor <c>-0</c> is one.</summary>
+    /// <summary>
+    /// Parses a length in a request as strictly as redis-server does, rejecting forms such as <c>+1</c>, <c>01</c> and <c>-0</c>.
+    /// </summary>
     public static bool TryParseLength(ReadOnlySpan<byte> text, out long number)
     {
         number = 0;
@@ -62,7 +66,7 @@ internal static class RespNumbers
             && TryParse(text, out number);
     }
 
-    /// <summary>Reads a signed 64-bit integer that fills the whole text; a leading <c>+</c> is allowed.</summary>
+    /// <summary>Parses the entire text as a signed 64-bit integer. A leading <c>+</c> is allowed.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out long number)
     {
         var isNegative = text is [(byte)'-', ..];
@@ -89,7 +93,7 @@ internal static class RespNumbers
         return magnitude <= (isNegative ? (ulong)long.MaxValue + 1 : long.MaxValue);
     }
 
-    /// <summary>Reads a double that fills the whole text, <c>inf</c>, <c>-inf</c> and <c>nan</c> included.</summary>
+    /// <summary>Parses the entire text as a double, including <c>inf</c>, <c>-inf</c> and <c>nan</c>.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
     {
         if (text.SequenceEqual("inf"u8) || text.SequenceEqual("+inf"u8))
@@ -110,7 +114,7 @@ internal static class RespNumbers
             return true;
         }
 
-        // Only digits, signs, a point and an exponent: .NET would also take blanks and its own names for infinity.
+        // Allow only digits, signs, a decimal point and an exponent. double.TryParse would also accept whitespace and "Infinity".
         number = 0;
         return !text.IsEmpty && !text.ContainsAnyExcept(DoubleCharacters)
             && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out number);

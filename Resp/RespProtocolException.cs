@@ -1,13 +1,13 @@
 namespace RedisLib.Resp;
 
-/// <summary>The peer sent bytes that are not RESP, or more than the limits allow. The stream cannot be read any further.</summary>
-/// <param name="problem">The problem, as a sentence without the offset.</param>
-/// <param name="offset">The number of bytes of the stream before the value, or the item of an aggregate, at fault.</param>
+/// <summary>The exception that is thrown when a peer sends invalid RESP or exceeds a limit. The stream can't be read any further.</summary>
+/// <param name="problem">A description of the error, without the offset.</param>
+/// <param name="offset">The byte offset in the stream of the invalid value or aggregate element.</param>
 public sealed class RespProtocolException(string problem, long offset) : Exception($"{problem} (at byte {offset} of the stream)")
 {
-    /// <summary>The fault, as a sentence without the offset.</summary>
+    /// <summary>Gets the description of the error, without the offset.</summary>
     public string Problem { get; } = problem;
 
-    /// <summary>The number of bytes of the stream before the place at fault.</summary>
+    /// <summary>Gets the byte offset in the stream at which the error occurred.</summary>
     public long Offset { get; } = offset;
 }

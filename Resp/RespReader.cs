@@ -3,11 +3,13 @@ using System.Buffers;
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Reads RESP2 and RESP3 values out of a stream of bytes that comes in pieces of any size. Everything given is taken in: an incomplete
-/// value is kept inside, so no byte is looked at twice and a value of any size costs time linear in its length. Attributes are read and
-/// dropped. Not safe for concurrent use.
+/// Incrementally parses RESP2 and RESP3 values from a byte stream that arrives in chunks of any size. This class is not thread-safe.
 /// </summary>
-/// <param name="limits">The input limits, or null for <see cref="RespLimits.Default"/>.</param>
+/// <remarks>
+/// Incomplete values are buffered internally, so no input is parsed twice and parsing takes linear time. RESP3 attributes are parsed and
+/// discarded.
+/// </remarks>
+/// <param name="limits">The input limits, or <see langword="null"/> to use <see cref="RespLimits.Default"/>.</param>
 public sealed class RespReader(RespLimits? limits = null)
 {
     private readonly RespLimits _limits = limits ?? RespLimits.Default;
@@ -27,14 +29,18 @@ public sealed class RespReader(RespLimits? limits = null)
         Value,
     }
 
-    /// <summary>Whether the bytes taken so far end between two values.</summary>
+    /// <summary>Gets a value indicating whether the reader is at a value boundary, with no partially read value.</summary>
     public bool IsBetweenValues => _offset == _valueStart;
 
     /// <summary>Reads the next value.</summary>
-    /// <param name="unread">The bytes at hand; on return, those that belong to later values.</param>
+    /// <param name="unread">The available bytes. On return, contains the bytes that weren't consumed.</param>
     /// <param name="value">The value, if it is complete.</param>
-    /// <returns>False when all bytes were taken in and the value is not complete yet.</returns>
-    /// <exception cref="RespProtocolException">The bytes are not RESP or exceed the limits; the reader is of no more use.</exception>
+    /// <returns>
+    /// <see langword="true"/> if a value was read, or <see langword="false"/> if all bytes were consumed and more are needed.
+    /// </returns>
+    /// <exception cref="RespProtocolException">
+    /// The data is not valid RESP or exceeds the limits. The reader can't be used afterward.
+    /// </exception>
     public bool TryRead(ref ReadOnlySpan<byte> unread, out RespValue value)
     {
         while (true)
@@ -195,7 +201,10 @@ public sealed class RespReader(RespLimits? limits = null)
         return Step.Value;
     }
 
-    /// <summary>Type Null stands for an attribute: it is read like a map and leaves nothing behind.</summary>
+    /// <summary>
+    /// Starts reading an aggregate. <see cref="RespType.Null"/> represents a RESP3 attribute, which is parsed like a map and then
+    /// discarded.
+    /// </summary>
     private Step BeginAggregate(RespType type, int valuesPerItem, ReadOnlySpan<byte> text, ref RespValue value)
     {
         if (type == RespType.Array && text is [(byte)'-', (byte)'1'])
@@ -244,8 +253,8 @@ public sealed class RespReader(RespLimits? limits = null)
         return isAttribute ? Step.Header : Step.Value;
     }
 
-    /// <summary>Puts a value into the aggregate around it, and that one, if complete, into the next.</summary>
-    /// <returns>Whether <paramref name="value"/> is now a whole top-level value.</returns>
+    /// <summary>Adds a value to the innermost open aggregate, and closes each aggregate that becomes complete.</summary>
+    /// <returns><see langword="true"/> if <paramref name="value"/> is now a complete top-level value.</returns>
     private bool TryCloseAggregates(ref RespValue value)
     {
         while (_depth > 0)

@@ -1,7 +1,8 @@
 namespace RedisLib.Resp;
 
 /// <summary>
-/// A request as a client sent it: a name and arguments. It looks into the reader's buffer and is valid until the next read.
+/// Represents a client request, which consists of a command name and its arguments. The request references the reader's buffer and is valid
+/// only until the next read.
 /// </summary>
 public readonly struct RespRequest
 {
@@ -15,12 +16,14 @@ public readonly struct RespRequest
         Count = count;
     }
 
-    /// <summary>The number of strings, the name included; 0 for an empty request, which is answered by nothing.</summary>
+    /// <summary>
+    /// Gets the number of arguments, including the command name. The count is 0 for an empty request, which gets no reply.
+    /// </summary>
     public int Count { get; }
 
-    /// <summary>One of the strings of the request; the first is the command's name.</summary>
-    /// <param name="index">0 to <see cref="Count"/> - 1.</param>
-    /// <exception cref="ArgumentOutOfRangeException">There is none of that number.</exception>
+    /// <summary>Gets the argument at the specified index. Index 0 is the command name.</summary>
+    /// <param name="index">The zero-based index, which must be less than <see cref="Count"/>.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The index is out of range.</exception>
     public ReadOnlySpan<byte> this[int index]
     {
         get
@@ -31,7 +34,9 @@ public readonly struct RespRequest
         }
     }
 
-    /// <summary>Returns one of the strings as memory that others can keep a while: it is valid as long as the request.</summary>
+    /// <summary>
+    /// Returns the argument at the specified index as <see cref="ReadOnlyMemory{T}"/>. The memory is valid for as long as the request is.
+    /// </summary>
     /// <inheritdoc cref="this[int]"/>
     public ReadOnlyMemory<byte> MemoryOf(int index)
     {
@@ -39,7 +44,7 @@ public readonly struct RespRequest
         return _bytes.AsMemory(_pieces[index].Start, _pieces[index].Length);
     }
 
-    /// <summary>The length of all strings together.</summary>
+    /// <summary>Gets the total length of the command name and all arguments, in bytes.</summary>
     public long Bytes
     {
         get
@@ -54,11 +59,13 @@ public readonly struct RespRequest
         }
     }
 
-    /// <summary>The request that begins with one of the strings of this one, and is valid as long.</summary>
-    /// <param name="first">The string that is the command's name.</param>
+    /// <summary>
+    /// Returns a request that consists of the arguments from the specified index onward. It shares this request's buffer and lifetime.
+    /// </summary>
+    /// <param name="first">The index of the argument that becomes the command name.</param>
     public RespRequest From(int first) => new(_bytes, _pieces[first..Count], Count - first);
 
-    /// <summary>The same request in memory of its own, to be kept.</summary>
+    /// <summary>Creates a copy of the request that has its own buffer and remains valid after the next read.</summary>
     public RespRequest Copy()
     {
         var bytes = GC.AllocateUninitializedArray<byte>(checked((int)Bytes));
@@ -74,6 +81,6 @@ public readonly struct RespRequest
         return new RespRequest(bytes, pieces, Count);
     }
 
-    /// <summary>The place of a string in the reader's buffer.</summary>
+    /// <summary>The offset and length of an argument in the request buffer.</summary>
     internal readonly record struct Piece(int Start, int Length);
 }

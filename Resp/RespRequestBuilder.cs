@@ -1,12 +1,12 @@
 namespace RedisLib.Resp;
 
-/// <summary>Puts requests together from their strings, one after the other in the same buffer.</summary>
+/// <summary>Builds requests one argument at a time, reusing the same buffer for each request.</summary>
 public sealed class RespRequestBuilder
 {
     private const int FirstBytes = 1024;
     private const int FirstStrings = 16;
 
-    /// <summary>A buffer that is longer is not kept for the next request.</summary>
+    /// <summary>The maximum size, in bytes, of a buffer that is retained for the next request.</summary>
     private const int MaxKeptBytes = 1 << 20;
 
     private byte[] _bytes = new byte[FirstBytes];
@@ -14,10 +14,10 @@ public sealed class RespRequestBuilder
     private int _end;
     private int _count;
 
-    /// <summary>The strings so far, as a request that is valid until the next <see cref="Clear"/>.</summary>
+    /// <summary>Gets a request that contains the arguments added so far. It is valid until the next call to <see cref="Clear"/>.</summary>
     public RespRequest Request => new(_bytes, _pieces, _count);
 
-    /// <summary>Begins another request.</summary>
+    /// <summary>Removes all arguments so that a new request can be built.</summary>
     public void Clear()
     {
         _end = _count = 0;
@@ -27,7 +27,7 @@ public sealed class RespRequestBuilder
         }
     }
 
-    /// <summary>Adds a string.</summary>
+    /// <summary>Appends the command name or an argument to the request.</summary>
     public void Add(ReadOnlySpan<byte> text)
     {
         var end = checked(_end + text.Length);

@@ -5,47 +5,53 @@ using System.Runtime.CompilerServices;
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Reads the requests of clients: arrays of bulk strings, or inline commands as typed into a terminal. The bytes are received into its
-/// buffer and the arguments are slices of it, so nothing is copied or allocated per request. Parsing goes on where it stopped when more
-/// bytes come. Not safe for concurrent use.
+/// Incrementally parses client requests, which are either arrays of bulk strings or inline commands. This class is not thread-safe.
 /// </summary>
 /// <remarks>
-/// Calling <see cref="Release"/> when the requests that came are served lets all readers of a thread receive into one and the same buffer,
-/// which then stays in the processor's cache, and an idle connection holds no memory.
+/// Data is received directly into the reader's buffer and arguments are slices of that buffer, so nothing is copied or allocated per
+/// request. Call <see cref="Release"/> after processing the received requests. This lets all readers on a thread reuse one pooled buffer,
+/// which stays in the CPU cache, and keeps idle connections from holding a buffer.
 /// </remarks>
 /// <param name="limits">
-/// The initial input limits, or null for <see cref="RespLimits.Default"/>; an aggregate is the list of arguments.
+/// The initial input limits, or <see langword="null"/> to use <see cref="RespLimits.Default"/>. The aggregate limit applies to the number
+/// of arguments.
 /// </param>
 public sealed class RespRequestReader(RespLimits? limits = null)
 {
-    /// <summary>The room offered to a receive at least: several small requests, or a good part of a large one.</summary>
+    /// <summary>The minimum free space, in bytes, provided for a receive operation.</summary>
     private const int MinReceiveBytes = 16 * 1024;
 
     /// <summary>
-    /// The size of a shared buffer: enough for a batch of a pipelining client, and small enough for the processor's cache. A larger one is
-    /// for a large request and not kept after it.
+    /// The size of a pooled buffer, in bytes. It holds a batch of pipelined requests and still fits in the CPU cache. Larger buffers are
+    /// allocated for large requests and aren't pooled.
     /// </summary>
     private const int SharedBytes = 64 * 1024;
 
-    /// <summary>An unfinished request of up to this is copied out of a shared buffer; with a longer one the buffer stays.</summary>
+    /// <summary>
+    /// The maximum number of unread bytes that are copied out so that a pooled buffer can be released. If more bytes are unread, the reader
+    /// keeps the buffer.
+    /// </summary>
     private const int MaxCopiedBytes = MinReceiveBytes;
 
-    /// <summary>The arguments that there is room for at first, which is as many as most requests have.</summary>
+    /// <summary>The initial capacity of the argument array, which is enough for most requests.</summary>
     private const int FewPieces = 8;
 
-    /// <summary>Room for more arguments than this is for a large request and not kept after it.</summary>
+    /// <summary>The maximum capacity of the argument array that is retained after a large request.</summary>
     private const int MaxKeptPieces = 64;
 
     /// <summary>
-    /// Once this part of a long argument has come there is room for all of it. Before that the buffer only doubles: an announced length
-    /// alone reserves no memory.
+    /// The buffer grows to an argument's full declared length only after 1/16 of that length has been received. Until then it doubles, so a
+    /// client can't reserve memory just by declaring a large length.
     /// </summary>
     private const int TrustedPart = 16;
 
-    /// <summary>The longest header that <see cref="TryReadWhole"/> reads: five digits cover all that fits into a shared buffer.</summary>
+    /// <summary>
+    /// The maximum header length, in bytes, that <see cref="TryReadWhole"/> handles. It allows five digits, enough for any argument that
+    /// fits in a pooled buffer.
+    /// </summary>
     private const int MaxShortHeaderBytes = sizeof(ulong);
 
-    /// <summary><c>\r\n</c> as a little-endian number.</summary>
+    /// <summary><c>\r\n</c> as a little-endian 16-bit integer.</summary>
     private const ushort LineEnd = 0x0a0d;
 
     private const int NoLength = -1;
@@ -63,27 +69,29 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     private long _offset;
     private (int Start, int Count) _given;
 
-    /// <summary>The input limits from now on.</summary>
+    /// <summary>Gets or sets the input limits. A change applies to subsequent reads.</summary>
     public RespLimits Limits { get; set; } = limits ?? RespLimits.Default;
 
-    /// <summary>The number of bytes that have been received and not read as a request yet.</summary>
+    /// <summary>Gets the number of bytes that have been received but not yet returned as a request.</summary>
     public int UnreadBytes => _end - _start;
 
-    /// <summary>The bytes that <see cref="UnreadBytes"/> counts; valid until the next call of any method.</summary>
+    /// <summary>
+    /// Gets the bytes that have been received but not yet returned as a request. The span is valid until the next method call.
+    /// </summary>
     internal ReadOnlySpan<byte> Ahead => _buffer.AsSpan(_start, UnreadBytes);
 
-    /// <summary>The number of bytes that have been received since the beginning.</summary>
+    /// <summary>Gets the total number of bytes received.</summary>
     public long ReceivedBytesInAll => _offset + _end;
 
-    /// <summary>The number of these bytes that have been read as requests, the last one included.</summary>
+    /// <summary>Gets the total number of bytes consumed by the requests read so far, including the most recent one.</summary>
     public long ReadBytesInAll => _offset + _start;
 
-    /// <summary>The size of the buffer, in bytes.</summary>
+    /// <summary>Gets the size of the buffer, in bytes.</summary>
     public int BufferBytes => _buffer.Length;
 
     /// <summary>
-    /// Returns the memory into which the next bytes are to be received; <see cref="Advance"/> says how many came. Requests read before are
-    /// gone.
+    /// Returns the buffer to receive data into. Call <see cref="Advance"/> afterward with the number of bytes received. This method
+    /// invalidates previously read requests.
     /// </summary>
     public Memory<byte> GetBuffer()
     {
@@ -99,8 +107,8 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return _buffer.AsMemory(_end);
     }
 
-    /// <summary>Takes in the bytes received into <see cref="GetBuffer"/>.</summary>
-    /// <param name="count">The number of bytes.</param>
+    /// <summary>Notifies the reader that data was written to the buffer returned by <see cref="GetBuffer"/>.</summary>
+    /// <param name="count">The number of bytes received.</param>
     public void Advance(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
@@ -108,9 +116,11 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         _end += count;
     }
 
-    /// <summary>Reads the next request, if it is complete.</summary>
-    /// <param name="request">The request; valid until the next call of any method.</param>
-    /// <exception cref="RespProtocolException">The bytes are no request or exceed the limits; the connection is to be closed.</exception>
+    /// <summary>Reads the next request if it has been fully received.</summary>
+    /// <param name="request">The request, which is valid until the next method call.</param>
+    /// <exception cref="RespProtocolException">
+    /// The data is not a valid request or exceeds the limits. The caller should close the connection.
+    /// </exception>
     public bool TryRead(out RespRequest request)
     {
         request = default;
@@ -135,14 +145,19 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return true;
     }
 
-    /// <summary>Puts the request that was read last back, so that the next read gives it again. Nothing was received meanwhile.</summary>
+    /// <summary>
+    /// Pushes back the last request so that the next read returns it again. No data may be received between reading the request and calling
+    /// this method.
+    /// </summary>
     public void Unread()
     {
         (_start, _count) = _given;
         _expected = _count;
     }
 
-    /// <summary>Gives the buffer back, if not much in it is unread. Requests read before are gone.</summary>
+    /// <summary>
+    /// Releases the buffer unless it holds a large amount of unread data. This method invalidates previously read requests.
+    /// </summary>
     public void Release()
     {
         DropRead();
@@ -157,9 +172,12 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         }
     }
 
-    /// <summary>Skips a complete request of the common form, to look ahead. It applies no limits, and stops at any other form.</summary>
-    /// <param name="bytes">The requests; afterwards those that follow the first.</param>
-    /// <param name="argument">The string after the command's name, or empty.</param>
+    /// <summary>
+    /// Skips one complete request in order to look ahead in the input. Returns <see langword="false"/> unless the request is an array of
+    /// short bulk strings. Limits are not enforced.
+    /// </summary>
+    /// <param name="bytes">The input. On success, contains the bytes after the skipped request.</param>
+    /// <param name="argument">The first argument after the command name, or an empty span if there is none.</param>
     internal static bool TrySkip(scoped ref ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> argument)
     {
         argument = default;
@@ -182,7 +200,10 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return count > 0;
     }
 
-    /// <summary>Reads the common request in one pass: complete, short and well-formed. Any other is left to the resumable way.</summary>
+    /// <summary>
+    /// The fast path, which parses a short, complete, well-formed request in a single pass. Returns <see langword="false"/> to fall back to
+    /// the incremental parser.
+    /// </summary>
     private bool TryReadWhole()
     {
         var (pieces, limits, at) = (_pieces, Limits, _at);
@@ -207,7 +228,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return true;
     }
 
-    /// <summary>Reads <c>$3\r\nkey\r\n</c>, if it is complete.</summary>
+    /// <summary>Reads a short bulk string, such as <c>$3\r\nkey\r\n</c>, if it has been fully received.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryReadShortString(ReadOnlySpan<byte> bytes, ref int at, out RespRequest.Piece piece)
     {
@@ -222,11 +243,14 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return bytes[at - 2] == '\r' && bytes[at - 1] == '\n';
     }
 
-    /// <summary>Reads <c>$12\r\n</c> and returns its positive number, or else <see cref="NoLength"/>.</summary>
+    /// <summary>
+    /// Reads a header such as <c>$12\r\n</c> and returns its length, or <see cref="NoLength"/> if the header is incomplete or doesn't
+    /// contain a short positive number.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int ReadShortHeader(ReadOnlySpan<byte> bytes, ref int at, byte marker)
     {
-        // One load has the whole header, and its bytes are shifted out in order.
+        // Load the entire header with one 64-bit read, then shift out one byte at a time.
         if (!BinaryPrimitives.TryReadUInt64LittleEndian(bytes[at..], out var header)
             || (byte)header != marker
             || !char.IsBetween((char)(byte)(header >> 8), '1', '9'))
@@ -249,7 +273,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return number;
     }
 
-    /// <summary>Reads <c>*3\r\n</c>, or a whole inline command.</summary>
+    /// <summary>Reads the start of a request, which is either an array header such as <c>*3\r\n</c> or an entire inline command.</summary>
     private bool TryBegin()
     {
         if (!TryReadLine(out var line))
@@ -264,12 +288,12 @@ public sealed class RespRequestReader(RespLimits? limits = null)
             return true;
         }
 
-        // A negative count is an empty request, as redis-server has it.
+        // Treat a negative count as an empty request, as redis-server does.
         _expected = Math.Max(0, Number(line[1..], Limits.MaxAggregateItems, "multibulk"));
         return true;
     }
 
-    /// <summary>Reads <c>$3\r\nkey\r\n</c>.</summary>
+    /// <summary>Reads one bulk string argument, such as <c>$3\r\nkey\r\n</c>.</summary>
     private bool TryReadArgument()
     {
         if (_length == NoLength)
@@ -337,7 +361,10 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return true;
     }
 
-    /// <summary>Splits at blanks; the quotes of redis-cli ("a b", 'a b') keep them. The escapes of quotes are undone in place.</summary>
+    /// <summary>
+    /// Splits an inline command into arguments at whitespace, honoring single and double quotes as redis-cli does. Escape sequences are
+    /// decoded in place.
+    /// </summary>
     private void SplitInline(ReadOnlySpan<byte> line)
     {
         var text = _buffer.AsSpan(_lineStart, line.Length);
@@ -389,7 +416,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         _start = 0;
     }
 
-    /// <summary>A buffer for a long request.</summary>
+    /// <summary>Allocates a larger buffer for a request that doesn't fit in a pooled buffer.</summary>
     private byte[] Allocate(long least, long announced)
     {
         var doubled = Math.Max(least, _buffer.Length * 2L);
@@ -397,7 +424,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return LongBuffer.Allocate((int)Math.Min(Array.MaxLength, bytes));
     }
 
-    /// <summary>Moves the unread bytes to another buffer.</summary>
+    /// <summary>Copies the unread bytes to a new buffer and returns the old buffer to the pool if it was rented.</summary>
     private void Replace(byte[] buffer)
     {
         _buffer.AsSpan(0, _end).CopyTo(buffer);

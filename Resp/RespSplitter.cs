@@ -1,35 +1,34 @@
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Finds where RESP2 and RESP3 values end in a stream of bytes that comes in pieces of any size, so that they can be forwarded unchanged.
-/// Nothing is kept of them but the line that is incomplete. Not safe for concurrent use.
+/// Finds the boundaries of RESP2 and RESP3 values in a byte stream so that the values can be forwarded unchanged. Only an incomplete line
+/// is buffered. This class is not thread-safe.
 /// </summary>
-/// <remarks>
-/// Streamed strings and aggregates (<c>$?</c>, <c>*?</c>) are refused: they are for senders that do not know the length yet, and servers
-/// do.
-/// </remarks>
+/// <remarks>Streamed strings and aggregates (<c>$?</c>, <c>*?</c>) are rejected, because servers send the length up front.</remarks>
 public sealed class RespSplitter
 {
-    /// <summary>A line is a header, a number or a short text; errors repeat something of a request.</summary>
+    /// <summary>The maximum length of a line, in bytes. Most lines are short, but an error message can quote part of a request.</summary>
     private const int MaxLineBytes = 64 * 1024;
 
-    /// <summary>More items or bytes than this are no reply, and their sum must not overflow.</summary>
+    /// <summary>
+    /// The maximum element count or string length accepted in a header. The limit keeps the running totals from overflowing.
+    /// </summary>
     private const long MaxLength = int.MaxValue;
 
     private readonly OpenLine _line = new();
 
-    /// <summary>The number of values that are still to end until the whole one does.</summary>
+    /// <summary>The number of nested values that remain before the top-level value is complete.</summary>
     private long _valuesLeft;
 
-    /// <summary>The number of bytes of a string that are still to come, its line end included.</summary>
+    /// <summary>The number of bytes remaining in the current bulk string, including its trailing CRLF.</summary>
     private long _bytesLeft;
 
     private long _offset;
 
-    /// <summary>Goes over bytes up to the end of the value that is under way.</summary>
-    /// <param name="unread">The bytes at hand; on return, those that belong to later values.</param>
-    /// <returns>Whether the value has ended; false when all bytes belong to it and more are to come.</returns>
-    /// <exception cref="RespProtocolException">The bytes are not RESP; the splitter is of no more use.</exception>
+    /// <summary>Advances to the end of the current value.</summary>
+    /// <param name="unread">The available bytes. On return, contains the bytes that follow the value.</param>
+    /// <returns><see langword="true"/> if the end of the value was reached, or <see langword="false"/> if more bytes are needed.</returns>
+    /// <exception cref="RespProtocolException">The data is not valid RESP. The splitter can't be used afterward.</exception>
     public bool TryEnd(ref ReadOnlySpan<byte> unread)
     {
         while (!unread.IsEmpty)
@@ -80,10 +79,10 @@ public sealed class RespSplitter
         return true;
     }
 
-    /// <summary>Counts the values that a line begins or ends.</summary>
+    /// <summary>Updates the number of remaining values and bytes after reading a line.</summary>
     private void Count(byte type, ReadOnlySpan<byte> text)
     {
-        // The new value is an expected item, or the top-level value.
+        // This line starts either the top-level value or one of the remaining elements.
         var others = Math.Max(0, _valuesLeft - 1);
         switch (type)
         {
@@ -101,7 +100,7 @@ public sealed class RespSplitter
                 _valuesLeft = others + (2 * Math.Max(0, Length(text)));
                 break;
             case (byte)'|':
-                // An attribute stands before the value that it describes.
+                // Add one for the value that follows the attribute.
                 _valuesLeft = others + (2 * Math.Max(0, Length(text))) + 1;
                 break;
             default:
@@ -109,7 +108,7 @@ public sealed class RespSplitter
         }
     }
 
-    /// <summary>A length, or -1 for the null of RESP2.</summary>
+    /// <summary>Parses the length in a header. A length of -1 represents a RESP2 null.</summary>
     private long Length(ReadOnlySpan<byte> text) => RespNumbers.TryParse(text, out long length) && length is >= -1 and <= MaxLength
         ? length
         : throw new RespProtocolException("A length is not a number that a length can be", _offset);

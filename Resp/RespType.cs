@@ -1,47 +1,47 @@
 namespace RedisLib.Resp;
 
-/// <summary>The kinds of value that RESP2 and RESP3 can carry (https://redis.io/docs/latest/develop/reference/protocol-spec/).</summary>
+/// <summary>Specifies the data types of RESP2 and RESP3. See https://redis.io/docs/latest/develop/reference/protocol-spec/.</summary>
 public enum RespType : byte
 {
-    /// <summary>Nothing: RESP3 <c>_</c>, RESP2 <c>$-1</c> and <c>*-1</c>.</summary>
+    /// <summary>A null value, encoded as <c>_</c> in RESP3 and as <c>$-1</c> or <c>*-1</c> in RESP2.</summary>
     Null,
 
-    /// <summary><c>+OK</c></summary>
+    /// <summary>A simple string, such as <c>+OK</c>.</summary>
     SimpleString,
 
-    /// <summary><c>-ERR text</c></summary>
+    /// <summary>A simple error, such as <c>-ERR unknown command</c>.</summary>
     Error,
 
-    /// <summary><c>:42</c></summary>
+    /// <summary>A signed 64-bit integer, such as <c>:42</c>.</summary>
     Integer,
 
-    /// <summary><c>$5 hello</c>, streamed strings included.</summary>
+    /// <summary>A bulk string (<c>$</c>), including a RESP3 streamed string.</summary>
     BulkString,
 
-    /// <summary><c>*2 ...</c></summary>
+    /// <summary>An array of values (<c>*</c>).</summary>
     Array,
 
-    /// <summary><c>#t</c></summary>
+    /// <summary>A RESP3 Boolean, either <c>#t</c> or <c>#f</c>.</summary>
     Boolean,
 
-    /// <summary><c>,3.25</c></summary>
+    /// <summary>A RESP3 double, such as <c>,3.25</c>.</summary>
     Double,
 
-    /// <summary><c>(123456789012345678901234567890</c></summary>
+    /// <summary>A RESP3 big number, such as <c>(123456789012345678901234567890</c>.</summary>
     BigNumber,
 
-    /// <summary><c>!21 SYNTAX invalid syntax</c></summary>
+    /// <summary>A RESP3 bulk error (<c>!</c>), which is a length-prefixed error message.</summary>
     BulkError,
 
-    /// <summary><c>=15 txt:Some string</c></summary>
+    /// <summary>A RESP3 verbatim string (<c>=</c>), which starts with a format prefix such as <c>txt:</c>.</summary>
     VerbatimString,
 
-    /// <summary><c>%2 key value key value</c>; held flat, keys and values in turn.</summary>
+    /// <summary>A RESP3 map (<c>%</c>), stored as a flat list of alternating keys and values.</summary>
     Map,
 
-    /// <summary><c>~3 ...</c></summary>
+    /// <summary>A RESP3 set (<c>~</c>).</summary>
     Set,
 
-    /// <summary><c>&gt;3 ...</c>: a message that no command asked for.</summary>
+    /// <summary>A RESP3 push message (<c>&gt;</c>), which the server sends out of band rather than in reply to a command.</summary>
     Push,
 }

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace RedisLib.Resp;
 
-/// <summary>One RESP value: a scalar, or an aggregate of values. Immutable; the byte arrays inside are not copied.</summary>
+/// <summary>Represents an immutable RESP value, either a scalar or an aggregate. The underlying arrays are not copied.</summary>
 public readonly struct RespValue
 {
     private readonly object? _content;
@@ -18,25 +18,25 @@ public readonly struct RespValue
         _number = number;
     }
 
-    /// <summary>The null of a missing value: <c>_</c> in RESP3, <c>$-1</c> in RESP2.</summary>
+    /// <summary>Gets the null value, encoded as <c>_</c> in RESP3 and <c>$-1</c> in RESP2.</summary>
     public static RespValue Null => default;
 
-    /// <summary>The null of a missing array: <c>_</c> in RESP3, <c>*-1</c> in RESP2.</summary>
+    /// <summary>Gets the null array, encoded as <c>_</c> in RESP3 and <c>*-1</c> in RESP2.</summary>
     public static RespValue NullArray => new(RespType.Null, null, 1);
 
-    /// <summary>The kind of value that it is.</summary>
+    /// <summary>Gets the RESP type of the value.</summary>
     public RespType Type { get; }
 
-    /// <summary>Whether it is one of the nulls.</summary>
+    /// <summary>Gets a value indicating whether this is <see cref="Null"/> or <see cref="NullArray"/>.</summary>
     public bool IsNull => Type == RespType.Null;
 
-    /// <summary>Whether it is an error, short or long.</summary>
+    /// <summary>Gets a value indicating whether this is a simple error or a bulk error.</summary>
     public bool IsError => Type is RespType.Error or RespType.BulkError;
 
-    /// <summary>Whether it holds other values.</summary>
+    /// <summary>Gets a value indicating whether this is an array, map, set or push message.</summary>
     public bool IsAggregate => Type is RespType.Array or RespType.Map or RespType.Set or RespType.Push;
 
-    /// <summary>The first word of an error, such as <c>ERR</c> or <c>MOVED</c>; empty for anything else.</summary>
+    /// <summary>Gets the error prefix, such as <c>ERR</c> or <c>MOVED</c>, or an empty string if the value is not an error.</summary>
     public string ErrorCode
     {
         get
@@ -52,43 +52,49 @@ public readonly struct RespValue
         }
     }
 
-    /// <summary>Whether it is <see cref="NullArray"/>, which only a writer of RESP2 needs to know.</summary>
+    /// <summary>Gets a value indicating whether this is <see cref="NullArray"/>. The distinction matters only when writing RESP2.</summary>
     internal bool IsNullArray => IsNull && _number == 1;
 
-    /// <summary>The bytes of a string-like value without a copy; a verbatim string's include its <c>txt:</c>.</summary>
+    /// <summary>
+    /// Gets the bytes of a string value without copying them. For a verbatim string, this includes the format prefix, such as <c>txt:</c>.
+    /// </summary>
     internal ReadOnlySpan<byte> Content => _content is byte[] bytes ? bytes : throw WrongType("bytes");
 
-    /// <summary>A <c>+</c> string.</summary>
+    /// <summary>Creates a simple string.</summary>
     public static RespValue SimpleString(string text) => new(RespType.SimpleString, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>A <c>-</c> error; the first word of <paramref name="text"/> is its code.</summary>
+    /// <summary>Creates a simple error. The first word of <paramref name="text"/> is the error code.</summary>
     public static RespValue Error(string text) => new(RespType.Error, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>A <c>:</c> number.</summary>
+    /// <summary>Creates an integer value.</summary>
     public static RespValue Integer(long number) => new(RespType.Integer, null, number);
 
-    /// <summary>A <c>$</c> string of UTF-8 text.</summary>
+    /// <summary>Creates a bulk string from text, encoded as UTF-8.</summary>
     public static RespValue BulkString(string text) => new(RespType.BulkString, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>A <c>$</c> string; the array is kept, not copied.</summary>
+    /// <summary>Creates a bulk string that wraps the specified array without copying it.</summary>
     public static RespValue BulkString(byte[] bytes) => new(RespType.BulkString, bytes);
 
-    /// <summary>A <c>#</c> truth value.</summary>
+    /// <summary>Creates a Boolean value.</summary>
     public static RespValue Boolean(bool value) => new(RespType.Boolean, null, value ? 1 : 0);
 
-    /// <summary>A <c>,</c> number.</summary>
+    /// <summary>Creates a double value.</summary>
     public static RespValue Double(double number) => new(RespType.Double, null, BitConverter.DoubleToInt64Bits(number));
 
-    /// <summary>A string-like value of any type: simple, bulk, verbatim (<c>txt:...</c>), big number, or an error.</summary>
-    /// <exception cref="ArgumentException">The type does not hold bytes.</exception>
+    /// <summary>Creates a simple string, bulk string, verbatim string (<c>txt:...</c>), big number or error from raw bytes.</summary>
+    /// <exception cref="ArgumentException"><paramref name="type"/> is not one of these types.</exception>
     public static RespValue FromBytes(RespType type, byte[] bytes) => type
         is RespType.SimpleString or RespType.Error or RespType.BulkString
         or RespType.BigNumber or RespType.BulkError or RespType.VerbatimString
         ? new(type, bytes)
         : throw new ArgumentException($"A {type} does not hold bytes.", nameof(type));
 
-    /// <summary>An aggregate; a map's items are keys and values in turn. The array is kept, not copied.</summary>
-    /// <exception cref="ArgumentException">The type is not an aggregate, or a map has a key without a value.</exception>
+    /// <summary>
+    /// Creates an aggregate that wraps the specified array without copying it. For a map, the items are alternating keys and values.
+    /// </summary>
+    /// <exception cref="ArgumentException">
+    /// <paramref name="type"/> is not an aggregate type, or a map has an odd number of items.
+    /// </exception>
     public static RespValue Aggregate(RespType type, params RespValue[] items)
     {
         ArgumentNullException.ThrowIfNull(items);
@@ -98,7 +104,10 @@ public readonly struct RespValue
             : throw new ArgumentException($"{items.Length} values do not make a {type}.", nameof(type));
     }
 
-    /// <summary>Text of a string-like value as UTF-8; numbers as Redis writes them; a verbatim string without its format.</summary>
+    /// <summary>
+    /// Converts the value to a string. Bytes are decoded as UTF-8, numbers are formatted as in RESP, and the format prefix of a verbatim
+    /// string is removed.
+    /// </summary>
     /// <exception cref="InvalidCastException">The value is an aggregate or null.</exception>
     public string AsString() => Type switch
     {
@@ -110,7 +119,10 @@ public readonly struct RespValue
         _ => throw WrongType("a string"),
     };
 
-    /// <summary>The bytes of a string-like value, not copied unless it is a verbatim string; a number's are its digits.</summary>
+    /// <summary>
+    /// Converts the value to a byte array. Strings are returned without copying, except for verbatim strings, and numbers are returned as
+    /// text.
+    /// </summary>
     /// <exception cref="InvalidCastException">The value is an aggregate or null.</exception>
     public byte[] AsBytes() => Type switch
     {
@@ -119,8 +131,8 @@ public readonly struct RespValue
         _ => Encoding.UTF8.GetBytes(AsString()),
     };
 
-    /// <summary>A number, or a string of digits as many commands answer with.</summary>
-    /// <exception cref="InvalidCastException">The value is no whole number.</exception>
+    /// <summary>Converts an integer, a Boolean or a numeric string to a 64-bit integer.</summary>
+    /// <exception cref="InvalidCastException">The value can't be converted to an integer.</exception>
     public long AsInt64() => Type switch
     {
         RespType.Integer or RespType.Boolean => _number,
@@ -129,8 +141,8 @@ public readonly struct RespValue
         _ => throw WrongType("an integer"),
     };
 
-    /// <summary>A number, or a string that is one, <c>inf</c>, <c>-inf</c> and <c>nan</c> included.</summary>
-    /// <exception cref="InvalidCastException">The value is no number.</exception>
+    /// <summary>Converts a number or a numeric string, including <c>inf</c>, <c>-inf</c> and <c>nan</c>, to a double.</summary>
+    /// <exception cref="InvalidCastException">The value is not numeric.</exception>
     public double AsDouble() => Type switch
     {
         RespType.Double => BitConverter.Int64BitsToDouble(_number),
@@ -139,18 +151,20 @@ public readonly struct RespValue
         _ => throw WrongType("a double"),
     };
 
-    /// <summary>A truth value, or the 0 and 1 that RESP2 has for it.</summary>
-    /// <exception cref="InvalidCastException">The value is no truth value.</exception>
+    /// <summary>Converts a RESP3 Boolean, or the integer 0 or 1 used in RESP2, to a <see cref="bool"/>.</summary>
+    /// <exception cref="InvalidCastException">The value is not a Boolean, 0 or 1.</exception>
     public bool AsBoolean() => Type is RespType.Boolean or RespType.Integer && _number is 0 or 1
         ? _number == 1
         : throw WrongType("a truth value");
 
-    /// <summary>The items of an aggregate; a map's are keys and values in turn, as RESP2 has them. Null is an empty list.</summary>
+    /// <summary>
+    /// Returns the elements of an aggregate, or an empty list for null. A map is returned as alternating keys and values.
+    /// </summary>
     /// <exception cref="InvalidCastException">The value is a scalar.</exception>
     public IReadOnlyList<RespValue> AsArray() => _content as RespValue[] ?? (IsNull ? [] : throw WrongType("an array"));
 
-    /// <summary>The pairs of a map, or of an array of keys and values in turn, which is how RESP2 sends one.</summary>
-    /// <exception cref="InvalidCastException">The value is not a map, or a key is without a value.</exception>
+    /// <summary>Converts a RESP3 map, or a RESP2 array of alternating keys and values, to a dictionary.</summary>
+    /// <exception cref="InvalidCastException">The value is a scalar or has an odd number of elements.</exception>
     public IReadOnlyDictionary<string, RespValue> AsMap()
     {
         var items = AsArray();
@@ -168,7 +182,7 @@ public readonly struct RespValue
         return map;
     }
 
-    /// <summary>A form for people: text as it is, aggregates in brackets.</summary>
+    /// <summary>Returns a human-readable representation of the value, with aggregates enclosed in brackets.</summary>
     public override string ToString() => Type switch
     {
         RespType.Null => "(nil)",
@@ -176,7 +190,7 @@ public readonly struct RespValue
         _ => AsString(),
     };
 
-    /// <summary>The length of the format and its colon, <c>txt:</c>, that lead a verbatim string.</summary>
+    /// <summary>The length of a verbatim string's format prefix, such as <c>txt:</c>.</summary>
     internal const int VerbatimPrefixLength = 4;
 
     [SuppressMessage("Usage", "CA2201:Do not raise reserved exception types", Justification = "An invalid cast is just what it is.")]

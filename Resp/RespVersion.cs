@@ -1,11 +1,11 @@
 namespace RedisLib.Resp;
 
-/// <summary>The two versions of the protocol in use; the numbers are those of <c>HELLO</c>.</summary>
+/// <summary>Specifies the RESP protocol version. The numeric values match the argument of the <c>HELLO</c> command.</summary>
 public enum RespVersion
 {
-    /// <summary>Redis 1.2 and later.</summary>
+    /// <summary>RESP2, supported by Redis 1.2 and later.</summary>
     Resp2 = 2,
 
-    /// <summary>Redis 6 and later, chosen by <c>HELLO 3</c>.</summary>
+    /// <summary>RESP3, supported by Redis 6 and later and negotiated with <c>HELLO 3</c>.</summary>
     Resp3 = 3,
 }

@@ -4,50 +4,64 @@ using System.Text;
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Writes RESP into a buffer of its own, which grows as needed and is kept for the next use. The headers of RESP3 types
-/// fall back to their RESP2 form when the peer speaks RESP2. Not safe for concurrent use.
+/// Writes RESP values to a reusable buffer that grows as needed. RESP3 types are written as their RESP2 equivalents when the peer uses
+/// RESP2. This class is not thread-safe.
 /// </summary>
-/// <param name="version">The protocol that the peer speaks.</param>
+/// <param name="version">The protocol version that the peer uses.</param>
 public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
 {
-    /// <summary>Beyond this, <see cref="Clear"/> gives the buffer back: one large reply must not hold memory for ever.</summary>
+    /// <summary>
+    /// The maximum buffer size, in bytes, that <see cref="Clear"/> retains. Larger buffers are released so that one large reply doesn't
+    /// hold memory indefinitely.
+    /// </summary>
     private const int MaxKeptBytes = 1024 * 1024;
 
-    /// <summary>The garbage collector makes buffers up to this cheaply. Longer ones cost page faults and full collections.</summary>
+    /// <summary>
+    /// The largest buffer size, in bytes, that is cheap to allocate. Larger buffers cause page faults and full garbage collections, so they
+    /// are reused when possible.
+    /// </summary>
     private const int MaxCheapBytes = 64 * 1024;
 
-    /// <summary>A longer buffer is never used again: shorter replies could keep it alive.</summary>
+    /// <summary>
+    /// The maximum size, in bytes, of a released buffer that can be reused. Reusing a larger one would let much smaller replies keep it
+    /// alive.
+    /// </summary>
     private const int MaxReusedBytes = 8 * MaxKeptBytes;
 
     private const int FirstBytes = 1024;
 
-    /// <summary>The most bytes that an item takes, so that it fits into a buffer with its header and its line end.</summary>
+    /// <summary>The maximum length of a single value, in bytes, such that it fits in an array together with its header and CRLF.</summary>
     private static readonly int MaxItemBytes = Array.MaxLength - RespHeader.MaxLength - RespHeader.LineEndLength;
 
     private byte[] _buffer = new byte[FirstBytes];
     private int _count;
 
-    /// <summary>The buffer that <see cref="Clear"/> gave back. The next long reply takes it, unless it has been collected.</summary>
+    /// <summary>
+    /// A weak reference to the buffer that <see cref="Clear"/> last released. The next large reply reuses the buffer if it hasn't been
+    /// garbage collected.
+    /// </summary>
     private WeakReference<byte[]>? _givenBack;
 
-    /// <summary>The protocol that the peer speaks; HELLO changes it.</summary>
+    /// <summary>Gets or sets the protocol version that the peer uses, as negotiated by <c>HELLO</c>.</summary>
     public RespVersion Version { get; set; } = version;
 
-    /// <summary>The bytes that have been written since the last <see cref="Clear"/>.</summary>
+    /// <summary>Gets the bytes written since the last call to <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, _count);
 
-    /// <summary>The number of bytes that have been written since the last <see cref="Clear"/>.</summary>
+    /// <summary>Gets the number of bytes written since the last call to <see cref="Clear"/>.</summary>
     public int WrittenCount => _count;
 
-    /// <summary>The size of the buffer, in bytes.</summary>
+    /// <summary>Gets the size of the buffer, in bytes.</summary>
     public int Capacity => _buffer.Length;
 
     private bool IsResp3 => Version == RespVersion.Resp3;
 
-    /// <summary>Whether more was written than a buffer holds, 2 GB. <see cref="Written"/> is incomplete then.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the output exceeded the maximum buffer size of 2 GB. If so, <see cref="Written"/> is incomplete.
+    /// </summary>
     public bool IsOverflowed { get; private set; }
 
-    /// <summary>Discards the written bytes.</summary>
+    /// <summary>Discards all written bytes and resets the writer for reuse.</summary>
     public void Clear()
     {
         _count = 0;
@@ -59,8 +73,10 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary>Discards the first written bytes, so that a buffer that never gets empty does not grow for ever.</summary>
-    /// <param name="count">The number of bytes.</param>
+    /// <summary>
+    /// Removes bytes from the start of the buffer. This keeps a buffer that is never fully drained from growing indefinitely.
+    /// </summary>
+    /// <param name="count">The number of bytes to remove.</param>
     public void Drop(int count)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)count, (uint)_count, nameof(count));
@@ -68,18 +84,18 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         _count -= count;
     }
 
-    /// <summary>Discards the last written bytes.</summary>
-    /// <param name="count">The number of bytes.</param>
+    /// <summary>Removes the most recently written bytes.</summary>
+    /// <param name="count">The number of bytes to remove.</param>
     public void DropLast(int count)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)count, (uint)_count, nameof(count));
         _count -= count;
     }
 
-    /// <summary>The size of the buffer, in bytes.</summary>
+    /// <summary>Gets the size of the buffer, in bytes.</summary>
     public int BufferBytes => _buffer.Length;
 
-    /// <summary>Writes bytes that are RESP already.</summary>
+    /// <summary>Writes bytes that are already RESP-encoded.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void WriteRaw(ReadOnlySpan<byte> resp)
     {
@@ -93,13 +109,15 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         _count += resp.Length;
     }
 
-    /// <summary><c>+OK</c>. The text holds no line break.</summary>
+    /// <summary>Writes a simple string. The text must not contain line breaks.</summary>
     public void WriteSimpleString(ReadOnlySpan<byte> text) => WriteLine((byte)'+', text);
 
-    /// <summary><c>+OK</c></summary>
+    /// <summary>Writes the <c>+OK</c> reply.</summary>
     public void WriteOk() => WriteRaw("+OK\r\n"u8);
 
-    /// <summary><c>-ERR text</c>. Line breaks in the text become blanks, as they would end it.</summary>
+    /// <summary>
+    /// Writes a simple error. Line breaks in the text are replaced with spaces, because they would terminate the error early.
+    /// </summary>
     public void WriteError(ReadOnlySpan<byte> text)
     {
         WriteLine((byte)'-', text);
@@ -113,16 +131,18 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         written.Replace((byte)'\n', (byte)' ');
     }
 
-    /// <summary><c>:42</c></summary>
+    /// <summary>Writes an integer, such as <c>:42</c>.</summary>
     public void WriteInteger(long number) => WriteHeader((byte)':', number);
 
-    /// <summary><c>$5 hello</c></summary>
+    /// <summary>Writes a bulk string.</summary>
     public void WriteBulkString(ReadOnlySpan<byte> bytes) => WritePrefixed((byte)'$', bytes);
 
-    /// <summary><c>$5</c>; as many bytes are to follow, and a line end.</summary>
+    /// <summary>
+    /// Writes a bulk string header, such as <c>$5</c>. The caller must then write <paramref name="length"/> bytes followed by CRLF.
+    /// </summary>
     public void WriteBulkHeader(int length) => WriteHeader((byte)'$', length);
 
-    /// <summary><c>$5 hello</c>, the text as UTF-8.</summary>
+    /// <summary>Writes text as a UTF-8 bulk string.</summary>
     public void WriteBulkString(string text)
     {
         var length = Encoding.UTF8.GetByteCount(text);
@@ -137,31 +157,31 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         _count += RespHeader.WriteLineEnd(_buffer.AsSpan(_count));
     }
 
-    /// <summary><c>$2 42</c>, a number as the string of its digits.</summary>
+    /// <summary>Writes an integer as a bulk string of decimal digits.</summary>
     public void WriteBulkInteger(long number)
     {
         Span<byte> digits = stackalloc byte[RespNumbers.MaxLength];
         WriteBulkString(digits[..RespNumbers.Format(number, digits)]);
     }
 
-    /// <summary>The null of a missing value.</summary>
+    /// <summary>Writes a null value: <c>_</c> in RESP3, or a null bulk string in RESP2.</summary>
     public void WriteNull() => WriteRaw(IsResp3 ? "_\r\n"u8 : "$-1\r\n"u8);
 
-    /// <summary>The null of a missing array.</summary>
+    /// <summary>Writes a null array: <c>_</c> in RESP3, or <c>*-1</c> in RESP2.</summary>
     public void WriteNullArray() => WriteRaw(IsResp3 ? "_\r\n"u8 : "*-1\r\n"u8);
 
-    /// <summary><c>#t</c>; RESP2 has 1 and 0.</summary>
+    /// <summary>Writes a Boolean. In RESP2, it is written as the integer 1 or 0.</summary>
     public void WriteBoolean(bool value) =>
         WriteRaw(IsResp3 ? (value ? "#t\r\n"u8 : "#f\r\n"u8) : (value ? ":1\r\n"u8 : ":0\r\n"u8));
 
-    /// <summary><c>,3.25</c>; RESP2 has the digits as a bulk string.</summary>
+    /// <summary>Writes a double. In RESP2, it is written as a bulk string.</summary>
     public void WriteDouble(double number)
     {
         Span<byte> digits = stackalloc byte[RespNumbers.MaxLength];
         WriteDouble(digits[..RespNumbers.Format(number, digits)]);
     }
 
-    /// <summary><c>,3.25</c>, a double given by its digits; RESP2 has them as a bulk string.</summary>
+    /// <summary>Writes a double that is already formatted as text. In RESP2, it is written as a bulk string.</summary>
     public void WriteDouble(ReadOnlySpan<byte> digits)
     {
         if (IsResp3)
@@ -174,7 +194,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary><c>(123...</c>, an integer of any length given by its digits; RESP2 has them as a bulk string.</summary>
+    /// <summary>Writes a big number from its decimal digits. In RESP2, it is written as a bulk string.</summary>
     public void WriteBigNumber(ReadOnlySpan<byte> digits)
     {
         if (IsResp3)
@@ -187,7 +207,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary><c>!21 SYNTAX invalid syntax</c>; RESP2 has an error line.</summary>
+    /// <summary>Writes a bulk error. In RESP2, it is written as a simple error.</summary>
     public void WriteBulkError(ReadOnlySpan<byte> text)
     {
         if (IsResp3)
@@ -200,8 +220,8 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary><c>=15 txt:Some string</c>; RESP2 has the text alone as a bulk string.</summary>
-    /// <param name="content">Three letters of format, a colon, the text.</param>
+    /// <summary>Writes a verbatim string. In RESP2, it is written as a bulk string without the format prefix.</summary>
+    /// <param name="content">A three-letter format, a colon, and the text, such as <c>txt:Some string</c>.</param>
     public void WriteVerbatimString(ReadOnlySpan<byte> content)
     {
         if (IsResp3)
@@ -214,10 +234,10 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary><c>*2</c>; as many values are to follow.</summary>
+    /// <summary>Writes an array header. The caller must then write <paramref name="count"/> values.</summary>
     public void WriteArrayHeader(int count) => WriteHeader((byte)'*', count);
 
-    /// <summary>The lines that a HELP subcommand answers.</summary>
+    /// <summary>Writes the reply to a HELP subcommand as an array of simple strings.</summary>
     public void WriteHelp(IReadOnlyList<string> lines)
     {
         ArgumentNullException.ThrowIfNull(lines);
@@ -228,17 +248,23 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary><c>%2</c>; as many keys, each with its value, are to follow. RESP2 has an array of twice as many.</summary>
+    /// <summary>
+    /// Writes a map header. The caller must then write <paramref name="pairs"/> key-value pairs. In RESP2, the map is written as a flat
+    /// array.
+    /// </summary>
     public void WriteMapHeader(int pairs) => WriteHeader(IsResp3 ? (byte)'%' : (byte)'*', IsResp3 ? pairs : 2L * pairs);
 
-    /// <summary><c>~2</c>; RESP2 has an array.</summary>
+    /// <summary>Writes a set header, or an array header in RESP2.</summary>
     public void WriteSetHeader(int count) => WriteHeader(IsResp3 ? (byte)'~' : (byte)'*', count);
 
-    /// <summary><c>&gt;3</c>; RESP2 has an array.</summary>
+    /// <summary>Writes a push message header, or an array header in RESP2.</summary>
     public void WritePushHeader(int count) => WriteHeader(IsResp3 ? (byte)'>' : (byte)'*', count);
 
-    /// <summary><c>|1</c>; as many keys, each with its value, are to follow, then the value that they describe. RESP3 only.</summary>
-    /// <exception cref="InvalidOperationException">The peer speaks RESP2, which has no attributes.</exception>
+    /// <summary>
+    /// Writes a RESP3 attribute header. The caller must then write <paramref name="pairs"/> key-value pairs, followed by the value that
+    /// they describe.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The peer uses RESP2, which doesn't support attributes.</exception>
     public void WriteAttributeHeader(int pairs)
     {
         if (!IsResp3)
@@ -249,7 +275,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         WriteHeader((byte)'|', pairs);
     }
 
-    /// <summary>Writes a whole value, aggregates with all that is in them.</summary>
+    /// <summary>Writes a value, including any nested values.</summary>
     public void Write(RespValue value)
     {
         switch (value.Type)
@@ -380,7 +406,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
 
         if (_buffer.Length - _count < bytes)
         {
-            // Spare room lets the next items fit without a copy of the long string.
+            // Add extra capacity after a large string so that the next write doesn't have to copy it to a new buffer.
             var wanted = (long)_count + bytes + (bytes > MaxKeptBytes ? MaxKeptBytes : 0);
             var larger = wanted > MaxCheapBytes && _givenBack?.TryGetTarget(out var former) == true && former.Length >= wanted
                 ? former
@@ -390,7 +416,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary>Whether an item would never fit, and is left out.</summary>
+    /// <summary>Determines whether a value is too large for any buffer, and marks the writer as overflowed if so.</summary>
     private bool IsTooLong(int bytes)
     {
         if (bytes <= MaxItemBytes)
@@ -403,7 +429,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     }
 
     /// <summary>
-    /// Drops the written bytes, which are useless now. The caller goes on writing, so that its other effects are completed.
+    /// Marks the writer as overflowed and discards its output. This doesn't throw, so the caller can still complete its other side effects.
     /// </summary>
     private void Overflow()
     {

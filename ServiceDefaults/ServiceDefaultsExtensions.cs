@@ -7,10 +7,12 @@ using ServiceDefaults.Telemetry;
 
 namespace ServiceDefaults;
 
-/// <summary>Gives every service of this application telemetry, health endpoints and resilient outgoing HTTP.</summary>
+/// <summary>
+/// Provides extension methods that add telemetry, health endpoints and HTTP resilience to each service in the application.
+/// </summary>
 public static class ServiceDefaultsExtensions
 {
-    /// <summary>Registers telemetry, the clock, the liveness check and the resilience of outgoing HTTP.</summary>
+    /// <summary>Registers telemetry, the system <see cref="TimeProvider"/>, the liveness check and HTTP client resilience.</summary>
     public static TBuilder AddServiceDefaults<TBuilder>(this TBuilder builder)
         where TBuilder : IHostApplicationBuilder
     {
@@ -21,7 +23,7 @@ public static class ServiceDefaultsExtensions
         return builder;
     }
 
-    /// <summary>Maps <c>/health</c> (ready to serve) and <c>/alive</c> (the process answers).</summary>
+    /// <summary>Maps the <c>/health</c> readiness endpoint and the <c>/alive</c> liveness endpoint.</summary>
     public static WebApplication MapDefaultEndpoints(this WebApplication app)
     {
         app.MapHealth();

@@ -1,16 +1,15 @@
 namespace RedisTopologies.Testing;
 
 /// <summary>
-/// Aspire tells every program to send its telemetry to the dashboard, also where there is none. An exporter that looks for it holds up the
-/// end of its program for seconds.
+/// Disables telemetry export when no dashboard is running. Aspire configures the dashboard's OTLP endpoint regardless, and an exporter that
+/// can't reach it delays process exit by several seconds.
 /// </summary>
 internal static class AbsentDashboard
 {
     private const string EndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
     /// <summary>
-    /// Leaves the address out of the environment of every program, unless it is that of a dashboard which runs or one that the test has
-    /// set.
+    /// Removes the OTLP endpoint from each resource's environment, unless it refers to a running dashboard or was set by the test.
     /// </summary>
     public static void KeepProgramsFromLookingForIt(IDistributedApplicationBuilder builder) =>
         builder.Eventing.Subscribe<BeforeStartEvent>((starting, _) =>
@@ -24,7 +23,8 @@ internal static class AbsentDashboard
         });
 
     /// <summary>
-    /// The address of a dashboard that runs is a reference to its endpoint, and what a test sets is text: this one is Aspire's assumption.
+    /// Removes the OTLP endpoint if it is Aspire's default, which is a <c>HostUrl</c>. A running dashboard uses an endpoint reference
+    /// instead, and a test sets a string.
     /// </summary>
     private static void RemoveEndpoint(EnvironmentCallbackContext context)
     {

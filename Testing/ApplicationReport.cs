@@ -3,7 +3,7 @@ using System.Text;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>The state of an application as text: a line for each resource, and then their latest log lines.</summary>
+/// <summary>Formats a diagnostic report that lists the state of each resource, followed by the most recent log lines.</summary>
 internal static class ApplicationReport
 {
     public static string Write(DistributedApplicationModel model, ResourceNotificationService notifications, RecentLines lines)

@@ -3,16 +3,16 @@ using System.Net;
 namespace RedisTopologies.Testing;
 
 /// <summary>
-/// The machine's HTTP proxy, except for this machine's own addresses. .NET sends even requests for localhost to the proxy in
-/// <c>HTTP_PROXY</c> unless <c>NO_PROXY</c> lists it, and that proxy can't reach the application under test.
+/// Wraps the system HTTP proxy and bypasses it for local addresses. By default, .NET sends even localhost requests to <c>HTTP_PROXY</c>
+/// unless <c>NO_PROXY</c> excludes them, and the proxy can't reach the application under test.
 /// </summary>
 internal sealed class LoopbackBypassProxy(IWebProxy inner) : IWebProxy
 {
     public ICredentials? Credentials { get => inner.Credentials; set => inner.Credentials = value; }
 
     /// <summary>
-    /// Wraps the default proxy of the process. A narrower change isn't enough, because Aspire creates its own clients for the orchestrator
-    /// and for health checks.
+    /// Wraps the process-wide default proxy. The change must be global because Aspire creates its own HTTP clients for the orchestrator and
+    /// for health checks.
     /// </summary>
     public static void Install()
     {

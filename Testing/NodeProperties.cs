@@ -1,6 +1,6 @@
 namespace RedisTopologies.Testing;
 
-/// <summary>The properties in which the hosting package publishes the state of a node.</summary>
+/// <summary>Defines the names of the resource properties that the hosting package uses to publish a node's state.</summary>
 internal static class NodeProperties
 {
     public const string Prefix = "redis.";
@@ -9,9 +9,9 @@ internal static class NodeProperties
     public const string Paused = Prefix + "paused";
     public const string Partitioned = Prefix + "partitioned";
 
-    /// <summary>The words in place of the role of a node that has no part in its topology now.</summary>
+    /// <summary>The values of the role property that indicate that a node is currently unavailable.</summary>
     public static readonly IReadOnlyList<string> AbsentRoles = ["not answering", "paused", "partitioned"];
 
-    /// <summary>The words for a node that takes writes.</summary>
+    /// <summary>The values of the role property that indicate that a node accepts writes.</summary>
     public static readonly IReadOnlyList<string> MasterRoles = ["master", "leader"];
 }

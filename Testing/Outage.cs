@@ -2,27 +2,41 @@ using System.Globalization;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>The outcome of a caller's calls while something was broken.</summary>
+/// <summary>Describes the results of calling a service repeatedly during an injected fault.</summary>
 /// <param name="Succeeded">The number of calls that succeeded.</param>
 /// <param name="Failed">The number of calls that failed.</param>
-/// <param name="LongestGap">The longest time from the end of a call that succeeded to the end of the next such one.</param>
-/// <param name="Errors">The distinct messages of those that failed, at most twenty.</param>
+/// <param name="LongestGap">The longest interval between the completion of two consecutive successful calls.</param>
+/// <param name="Errors">Up to 20 distinct error messages from the failed calls.</param>
 public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IReadOnlyCollection<string> Errors)
 {
     private const int MaxErrors = 20;
 
-    /// <summary>Servers close connections once more when they learn of a new master, a moment after it has taken over.</summary>
+    /// <summary>
+    /// The time to keep measuring after the fault completes. Servers close connections again when they learn of the new master, shortly
+    /// after the failover.
+    /// </summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>A user's retries are slower, and a loop without a pause would take the processor from the servers.</summary>
+    /// <summary>
+    /// The delay after a failed call. It is shorter than a typical retry delay, but keeps the loop from starving the servers of CPU time.
+    /// </summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Clients give up on a connection after some seconds, and try again after some more.</summary>
+    /// <summary>
+    /// The default time to wait for a successful call. Clients can take several seconds to detect a broken connection and several more to
+    /// reconnect.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>Calls a program over and over while something breaks, and until it answers after that.</summary>
-    /// <param name="fault">Breaks something and returns when that is over, such as <see cref="TestTopology.KillMasterAsync()"/>.</param>
-    /// <param name="call">One request, such as an order. One that throws has failed, and so has one with a status of failure.</param>
+    /// <summary>
+    /// Measures an outage by sending HTTP requests repeatedly during a fault, until a request succeeds after the fault has completed.
+    /// </summary>
+    /// <param name="fault">
+    /// A delegate that injects the fault and completes when it is over, such as <see cref="TestTopology.KillMasterAsync()"/>.
+    /// </param>
+    /// <param name="call">
+    /// A delegate that sends one request. The call counts as failed if it throws or returns an unsuccessful status code.
+    /// </param>
     /// <inheritdoc cref="MeasureAsync(Func{Task}, Func{Task})" path="/exception"/>
     public static Task<Outage> MeasureAsync(Func<Task> fault, Func<Task<HttpResponseMessage>> call)
     {
@@ -34,16 +48,20 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
         });
     }
 
-    /// <summary>Does something over and over while something else breaks, and until it succeeds after that.</summary>
-    /// <param name="fault">Breaks something and returns when that is over, such as <see cref="TestTopology.KillMasterAsync()"/>.</param>
-    /// <param name="call">
-    /// The call. It has failed when it throws. Nothing is broken or counted before it has succeeded once, since a program that has just
-    /// started makes its connections then.
+    /// <summary>
+    /// Measures an outage by invoking an operation repeatedly during a fault, until it succeeds after the fault has completed.
+    /// </summary>
+    /// <param name="fault">
+    /// A delegate that injects the fault and completes when it is over, such as <see cref="TestTopology.KillMasterAsync()"/>.
     /// </param>
-    /// <exception cref="TimeoutException">The calls do not succeed any more; the message has their errors.</exception>
+    /// <param name="call">
+    /// The operation to invoke. It counts as failed if it throws. It must succeed once before the fault is injected and measurement begins,
+    /// so that initial connection time is excluded.
+    /// </param>
+    /// <exception cref="TimeoutException">No call succeeded for 30 seconds. The message includes the errors.</exception>
     public static Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call) => MeasureAsync(fault, call, Patience);
 
-    /// <summary>The same with the caller's timeout.</summary>
+    /// <summary>Measures an outage, using the specified timeout instead of the default.</summary>
     internal static async Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call, TimeSpan patience)
     {
         ArgumentNullException.ThrowIfNull(fault);
@@ -56,7 +74,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
         var settled = SettleAsync(fault);
         for (var isOver = false; !isOver && !settled.IsFaulted;)
         {
-            // A call that began before the end may owe its success to the time before the fault.
+            // Stop only on a call that started after the fault completed. An earlier call may have succeeded before the fault took effect.
             var isLast = settled.IsCompleted;
             try
             {
@@ -90,7 +108,9 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
         return new Outage(succeeded, failed, longest, errors);
     }
 
-    /// <summary>Such as <c>1204 calls succeeded and 3 failed, 1.38 s without a success: ...</c></summary>
+    /// <summary>
+    /// Returns a summary of the outage, including the call counts, the longest gap between successful calls, and the errors.
+    /// </summary>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"{Succeeded} calls succeeded and {Failed} failed, {LongestGap.TotalSeconds:0.00} s without a success: "

@@ -3,18 +3,21 @@ using System.Security.Authentication;
 namespace RedisTopologies.Testing;
 
 /// <summary>
-/// Waits until what an application starts can be used. A program without a health check counts as healthy some seconds before it listens.
+/// Waits until an application's resources are ready for requests. Aspire reports a service without a health check as healthy several
+/// seconds before it starts listening.
 /// </summary>
 internal static class ProgramReadiness
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>A program that takes connections and is still busy with its start is asked again.</summary>
+    /// <summary>
+    /// The timeout for each readiness request. The request is retried if a service accepts the connection but is still starting.
+    /// </summary>
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// A task for each resource that starts by itself, which is done when that is ready. Spare nodes and what Aspire hides wait for a
-    /// command.
+    /// Returns a task for each automatically started resource that completes when the resource is ready. Resources that require an explicit
+    /// start, such as spare nodes, are skipped.
     /// </summary>
     public static IReadOnlyList<Task> WaitForAll(
         DistributedApplicationModel model, ResourceNotificationService notifications, CancellationToken cancellationToken) =>
@@ -53,16 +56,17 @@ internal static class ProgramReadiness
         }
     }
 
-    /// <summary>Such as a program that creates tables and ends.</summary>
+    /// <summary>Determines whether a resource has exited successfully, as a database migration job would.</summary>
     private static bool HasDoneItsWork(IResource resource, ResourceNotificationService notifications) =>
         notifications.TryGetCurrentState(resource.Name, out var state) && state.Snapshot.ExitCode == 0;
 
     /// <summary>
-    /// Any response shows that the program listens. A connection alone does not, since Aspire's proxy accepts it earlier.
+    /// Polls an address until it returns any HTTP response. A successful connection isn't enough, because Aspire's proxy accepts
+    /// connections before the service is listening.
     /// </summary>
     private static async Task WaitUntilAnsweredAsync(Uri address, CancellationToken cancellationToken)
     {
-        // The response must come from the program itself, and not from the machine's proxy or the target of a redirect.
+        // Disable the system proxy and redirects so that the response comes from the service itself.
         using var client = new HttpClient(new HttpClientHandler { UseProxy = false, AllowAutoRedirect = false })
         {
             Timeout = AnswerPatience,
@@ -83,7 +87,7 @@ internal static class ProgramReadiness
         }
         catch (HttpRequestException refusal)
         {
-            // An untrusted certificate also shows that the program listens.
+            // A certificate validation error also proves that the service is listening.
             return refusal.InnerException is AuthenticationException;
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)

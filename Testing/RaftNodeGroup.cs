@@ -4,10 +4,12 @@ using RedisTopologies.Testing.InProcess;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>A Raft group of servers in this process.</summary>
+/// <summary>Represents a Raft group of RaftNode servers that run in the current process.</summary>
 public sealed class RaftNodeGroup : IAsyncDisposable
 {
-    /// <summary>Longer than a server's default, so that a machine that is busy with tests sees no unplanned election.</summary>
+    /// <summary>
+    /// The election timeout, in milliseconds. It is longer than the server's default to avoid spurious elections on a busy test machine.
+    /// </summary>
     private const int ElectionMilliseconds = 2000;
 
     private readonly List<RaftNodeServer> _members = [];
@@ -16,20 +18,20 @@ public sealed class RaftNodeGroup : IAsyncDisposable
     {
     }
 
-    /// <summary>The members, stopped ones included.</summary>
+    /// <summary>Gets the nodes in the group, including stopped nodes.</summary>
     public IReadOnlyList<RaftNodeServer> Members => _members;
 
-    /// <summary>The connection string for RedisLib and StackExchange.Redis, with the addresses of all members.</summary>
+    /// <summary>Gets a connection string for RedisLib or StackExchange.Redis that lists the addresses of all nodes.</summary>
     public string ConnectionString => string.Join(',', _members.Select(member => member.Endpoint)) + _members[0].PasswordOption;
 
-    /// <summary>The options of a connection of RedisLib.</summary>
+    /// <summary>Gets the RedisLib options for connecting to the group.</summary>
     public RedisOptions Options => _members[0].Options with { Endpoints = [.. _members.Select(member => member.Endpoint)] };
 
-    /// <summary>Starts a group, and returns when all members vote and one leads.</summary>
-    /// <param name="options">The options of each member.</param>
-    /// <param name="members">The number of members.</param>
-    /// <exception cref="ArgumentException">The options ask for no port, or the number is not that of a group.</exception>
-    /// <exception cref="InvalidOperationException">A member does not start.</exception>
+    /// <summary>Starts a Raft group and waits until it has a leader and all nodes are voters.</summary>
+    /// <param name="options">The options to apply to each node.</param>
+    /// <param name="members">The number of nodes.</param>
+    /// <exception cref="ArgumentException">The options disable the TCP port, or the number of nodes is out of range.</exception>
+    /// <exception cref="InvalidOperationException">A node failed to start.</exception>
     public static async Task<RaftNodeGroup> StartAsync(RaftNodeOptions? options = null, int members = 3)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(members, 1);
@@ -52,8 +54,8 @@ public sealed class RaftNodeGroup : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the member that takes writes; waits until there is one that is neither stopped nor paused.</summary>
-    /// <exception cref="TimeoutException">No member leads within 30 s.</exception>
+    /// <summary>Waits until the group has a leader that is neither stopped nor paused, and returns it.</summary>
+    /// <exception cref="TimeoutException">No leader is elected within 30 seconds.</exception>
     public async Task<RaftNodeServer> LeaderAsync(CancellationToken cancellationToken = default)
     {
         RaftNodeServer? leader = null;
@@ -64,7 +66,7 @@ public sealed class RaftNodeGroup : IAsyncDisposable
         return leader!;
     }
 
-    /// <summary>Disposes of all members.</summary>
+    /// <summary>Stops and disposes all nodes in the group.</summary>
     public ValueTask DisposeAsync() => new(Task.WhenAll(_members.Select(member => member.DisposeAsync().AsTask())));
 
     private static async Task<bool> LeadsAsync(RaftNodeServer member)
@@ -76,14 +78,14 @@ public sealed class RaftNodeGroup : IAsyncDisposable
         }
         catch (RedisException)
         {
-            // The member loads its data, or is ending.
+            // The node is loading its data or shutting down.
             return false;
         }
     }
 
     private async Task<RaftNodeServer?> FindLeaderAsync()
     {
-        // A leader that was paused claims the role until it hears of its successor.
+        // Require exactly one leader. A resumed leader still reports itself as leader until it learns of the new one.
         var leads = await Task.WhenAll(_members.Select(LeadsAsync)).ConfigureAwait(false);
         return _members.Where((_, i) => leads[i]).ToArray() is [var only] ? only : null;
     }

@@ -9,7 +9,10 @@ using RedisTopologies.Testing.InProcess;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>A Redis-compatible server on a thread of this process, with its own data. Any number of them run side by side.</summary>
+/// <summary>
+/// Represents a Redis-compatible server that runs in the current process. Each instance has its own thread and data, so multiple servers
+/// can run side by side.
+/// </summary>
 public sealed class RaftNodeServer : IAsyncDisposable
 {
     private const string BlockedField = "blocked_clients:";
@@ -22,15 +25,19 @@ public sealed class RaftNodeServer : IAsyncDisposable
 
     private RaftNodeServer(RaftNodeOptions options) => _options = options;
 
-    /// <summary>The address of the server. Without a port, the host is <c>!</c> and the path of the Unix socket.</summary>
+    /// <summary>
+    /// Gets the address of the server. If the server has no TCP port, the host is <c>!</c> followed by the Unix socket path.
+    /// </summary>
     public RedisEndpoint Endpoint => _configuration.Server is { Port: 0, UnixSocket: var path }
         ? new RedisEndpoint($"!{path}", 0)
         : new RedisEndpoint("127.0.0.1", _configuration.Server.Port);
 
-    /// <summary>The connection string for RedisLib and StackExchange.Redis, with the password of <c>requirepass</c>.</summary>
+    /// <summary>
+    /// Gets a connection string for RedisLib or StackExchange.Redis, including the password if <c>requirepass</c> is set.
+    /// </summary>
     public string ConnectionString => $"{Endpoint}{PasswordOption}";
 
-    /// <summary>The options of a connection of RedisLib.</summary>
+    /// <summary>Gets the RedisLib options for connecting to the server.</summary>
     public RedisOptions Options => new()
     {
         Mode = _configuration.Group.IsOn ? RedisMode.Raft : RedisMode.MasterReplica,
@@ -38,13 +45,21 @@ public sealed class RaftNodeServer : IAsyncDisposable
         Password = Password,
     };
 
-    /// <summary>The folder of its files. It is removed with the server, unless the setting <c>dir</c> names it.</summary>
+    /// <summary>
+    /// Gets the server's data directory. The directory is deleted when the server is disposed, unless it was specified with the <c>dir</c>
+    /// setting.
+    /// </summary>
     public string Folder => _configuration.Snapshots.Folder;
 
-    /// <summary>Whether it runs, answering or paused. SHUTDOWN ends this server alone.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the server is running, even if it is paused. The SHUTDOWN command stops only this server, not the
+    /// test process.
+    /// </summary>
     public bool IsRunning => Run is { Ended.IsCompleted: false };
 
-    /// <summary>The latest run; null after one that has failed and was reported.</summary>
+    /// <summary>
+    /// Gets the most recently started server instance, or <see langword="null"/> if it failed and the failure has been reported.
+    /// </summary>
     internal EmbeddedServer? Run { get; private set; }
 
     /// <inheritdoc cref="EmbeddedServer.LeakedBytes"/>
@@ -56,13 +71,13 @@ public sealed class RaftNodeServer : IAsyncDisposable
         ? Encoding.UTF8.GetString(ByteText.Encode(password))
         : null;
 
-    /// <summary>Starts a server, and returns when it accepts connections.</summary>
-    /// <exception cref="InvalidOperationException">A setting is wrong, a port is taken, or a file cannot be read.</exception>
+    /// <summary>Starts a server and waits until it accepts connections.</summary>
+    /// <exception cref="InvalidOperationException">A setting is invalid, a port is in use, or a file can't be read.</exception>
     public static Task<RaftNodeServer> StartAsync(RaftNodeOptions? options = null) => StartAsync(options ?? new(), static _ => []);
 
     /// <summary>Sends a command to this server over a new connection.</summary>
-    /// <exception cref="RedisException">The reply is an error, or none comes.</exception>
-    /// <exception cref="InvalidOperationException">The server does not run.</exception>
+    /// <exception cref="RedisException">The server returned an error or didn't reply.</exception>
+    /// <exception cref="InvalidOperationException">The server is not running.</exception>
     public async Task<RespValue> AskAsync(string command, params RedisArgument[] arguments)
     {
         if (!IsRunning)
@@ -85,8 +100,11 @@ public sealed class RaftNodeServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until at least so many clients wait in commands such as BLPOP, whose timeouts count from their arrival.</summary>
-    /// <exception cref="TimeoutException">Too few clients are blocked after 30 s.</exception>
+    /// <summary>
+    /// Waits until at least the specified number of clients are blocked in commands such as BLPOP. Call this before advancing a fake clock,
+    /// because a command's timeout starts when the server receives it.
+    /// </summary>
+    /// <exception cref="TimeoutException">Too few clients are blocked after 30 seconds.</exception>
     public Task WaitUntilBlockedAsync(int clients = 1, CancellationToken cancellationToken = default) => Patience.UntilAsync(
         async () =>
         {
@@ -97,16 +115,21 @@ public sealed class RaftNodeServer : IAsyncDisposable
         $"fewer than {clients} clients wait in a blocking command at {Endpoint}.",
         cancellationToken);
 
-    /// <summary>Ends the server in order: a leader hands over, and a server with <c>save</c> rules writes its snapshot.</summary>
-    /// <exception cref="TimeoutException">The server does not end within 30 s.</exception>
-    /// <exception cref="InvalidOperationException">The server has failed.</exception>
+    /// <summary>
+    /// Shuts down the server gracefully. A leader transfers leadership first, and a server with <c>save</c> rules writes a snapshot.
+    /// </summary>
+    /// <exception cref="TimeoutException">The server doesn't stop within 30 seconds.</exception>
+    /// <exception cref="InvalidOperationException">The server failed with an error.</exception>
     public Task StopAsync()
     {
         Run?.Stop();
         return EndAsync();
     }
 
-    /// <summary>Ends the server as a crash between two commands does: without a handover or a last snapshot.</summary>
+    /// <summary>
+    /// Stops the server immediately to simulate a crash between two commands. The server doesn't transfer leadership or write a final
+    /// snapshot.
+    /// </summary>
     /// <inheritdoc cref="StopAsync" path="/exception"/>
     public Task KillAsync()
     {
@@ -114,13 +137,17 @@ public sealed class RaftNodeServer : IAsyncDisposable
         return EndAsync();
     }
 
-    /// <summary>Makes the server hang: connections stay open, and nothing is answered until <see cref="Resume"/>.</summary>
+    /// <summary>
+    /// Pauses the server to simulate a hang. Connections stay open, but the server doesn't reply until <see cref="Resume"/> is called.
+    /// </summary>
     public Task PauseAsync() => Run?.PauseAsync() ?? Task.CompletedTask;
 
-    /// <summary>Lets a paused server go on.</summary>
+    /// <summary>Resumes a paused server.</summary>
     public void Resume() => Run?.Resume();
 
-    /// <summary>Starts the server again with its first settings, its address and its files. A running one is stopped first.</summary>
+    /// <summary>
+    /// Restarts the server with its original settings, address and data files. If the server is running, it is stopped first.
+    /// </summary>
     /// <inheritdoc cref="StartAsync(RaftNodeOptions)" path="/exception"/>
     public async Task RestartAsync()
     {
@@ -140,7 +167,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Kills the server, and gives back its memory, threads, ports and folder.</summary>
+    /// <summary>Kills the server, releases its memory, threads and ports, and deletes its temporary directory.</summary>
     /// <inheritdoc cref="StopAsync" path="/exception"/>
     public async ValueTask DisposeAsync()
     {
@@ -182,7 +209,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
         "save \"\"",
         "enable-debug-command local",
 
-        // Polling would take the processor from other tests.
+        // Disable busy-waiting, which would take CPU time away from other tests.
         "busy-wait-microseconds 0",
     ];
 

@@ -7,15 +7,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace RedisTopologies.Testing;
 
 /// <summary>
-/// The last lines of each resource, also those from before its last start. Aspire's builder for tests hands the console logs of all
-/// resources to the application's own log, from which this keeps them.
+/// Retains the most recent log lines of each resource, even across restarts. The lines are captured from the application log, where
+/// Aspire's testing builder forwards each resource's console output.
 /// </summary>
 internal sealed partial class RecentLines : ILoggerProvider
 {
-    /// <summary>The loss of a master and what follows takes a node some ten lines.</summary>
+    /// <summary>The maximum number of lines retained per resource. A node logs about ten lines during a failover.</summary>
     private const int MaxLinesEach = 30;
 
-    /// <summary>Between the name of the application and that of the resource.</summary>
+    /// <summary>The separator between the application name and the resource name in a log category.</summary>
     private const string ResourceMark = ".Resources.";
 
     /// <summary>The log category of the orchestrator.</summary>
@@ -23,7 +23,7 @@ internal sealed partial class RecentLines : ILoggerProvider
 
     private readonly ConcurrentDictionary<string, ConcurrentQueue<Line>> _lines = new(StringComparer.Ordinal);
 
-    /// <summary>The lines of all resources in the order of time.</summary>
+    /// <summary>Gets the retained lines of all resources in chronological order.</summary>
     public IReadOnlyList<Line> All => [.. _lines.Values.SelectMany(lines => lines).OrderBy(line => line.Time)];
 
     public ILogger CreateLogger(string categoryName)
@@ -40,7 +40,7 @@ internal sealed partial class RecentLines : ILoggerProvider
 
     public void Dispose()
     {
-        // A test may read the lines after its application has ended.
+        // Keep the lines so that a test can read them after the application has stopped.
     }
 
     private void Keep(string resource, string text)
@@ -49,26 +49,26 @@ internal sealed partial class RecentLines : ILoggerProvider
         lines.Enqueue(Line.Read(resource, text));
         while (lines.Count > MaxLinesEach && lines.TryDequeue(out _))
         {
-            // The oldest go.
+            // Discard the oldest lines.
         }
     }
 
-    /// <summary>A line of a log.</summary>
-    /// <param name="Time">The time at which it was logged.</param>
-    /// <param name="Resource">The resource that logged it.</param>
-    /// <param name="Text">The line.</param>
+    /// <summary>Represents a log line.</summary>
+    /// <param name="Time">The time at which the line was logged.</param>
+    /// <param name="Resource">The name of the resource that logged the line.</param>
+    /// <param name="Text">The text of the line.</param>
     internal sealed partial record Line(DateTimeOffset Time, string Resource, string Text)
     {
         /// <summary>
-        /// Reads a line of a console log, such as <c>12: 2026-12-21T09:30:00.1230000Z Ready to accept connections</c>; any other has come
-        /// now.
+        /// Parses a console log line, such as <c>12: 2026-12-21T09:30:00.1230000Z Ready to accept connections</c>. A line in any other
+        /// format is given the current time.
         /// </summary>
         public static Line Read(string resource, string text) =>
             text.Split(' ', 3) is [_, var time, var said] && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var when)
                 ? new Line(when, resource, Colour().Replace(said, string.Empty))
                 : new Line(TimeProvider.System.GetUtcNow(), resource, text);
 
-        /// <summary>Programs of .NET colour the levels of their lines.</summary>
+        /// <summary>Matches the ANSI color codes that the .NET console logger writes around log levels.</summary>
         [GeneratedRegex(@"\x1b\[[0-9;]*m", RegexOptions.CultureInvariant, matchTimeoutMilliseconds: 1000)]
         private static partial Regex Colour();
     }

@@ -6,21 +6,28 @@ using Microsoft.Extensions.Logging;
 namespace RedisTopologies.Testing;
 
 /// <summary>
-/// An application that runs for a test: Redis topologies, and the programs that use them. It has no dashboard, and everything of it ends
-/// when this is disposed.
+/// Represents an Aspire application under test, including its Redis topologies and the services that use them. It runs without a dashboard,
+/// and disposing it stops all of its resources.
 /// </summary>
 /// <remarks>
-/// The test's project needs <c>&lt;Sdk Name="Aspire.AppHost.Sdk" Version="..." /&gt;</c>, which brings Aspire's orchestrator.
+/// The test project must reference <c>&lt;Sdk Name="Aspire.AppHost.Sdk" Version="..." /&gt;</c>, which provides the Aspire orchestrator.
 /// </remarks>
 public sealed class TestApplication : IAsyncDisposable
 {
-    /// <summary>A topology forms within ten seconds on a busy machine. The rest is for images that have to be pulled.</summary>
+    /// <summary>
+    /// The startup timeout. A topology starts within ten seconds even on a busy machine, but container images may have to be pulled first.
+    /// </summary>
     private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(3);
 
-    /// <summary>A failover takes some seconds, and so does a server that starts and copies its master.</summary>
+    /// <summary>
+    /// The default timeout for a state change. A failover takes several seconds, as does starting and synchronizing a replica.
+    /// </summary>
     private static readonly TimeSpan ChangePatience = TimeSpan.FromMinutes(1);
 
-    /// <summary>The orchestrator kills a program that ignores its signal for ten seconds; a busy machine needs some more.</summary>
+    /// <summary>
+    /// The shutdown timeout. The orchestrator waits ten seconds before it kills an unresponsive process, and a busy machine needs extra
+    /// time.
+    /// </summary>
     private static readonly TimeSpan StopPatience = TimeSpan.FromMinutes(1);
 
     private readonly RecentLines _lines;
@@ -35,28 +42,31 @@ public sealed class TestApplication : IAsyncDisposable
         _output = output;
     }
 
-    /// <summary>Aspire's own view of the application, for all that this class has no method for.</summary>
+    /// <summary>Gets the underlying Aspire application, for operations that this class doesn't provide.</summary>
     public DistributedApplication Application { get; }
 
-    /// <summary>
-    /// The state of every topology, node and program, and what each said last. The exceptions of this package have it in their text; a test
-    /// that fails for another reason finds it in the output that was given at the start.
-    /// </summary>
+    /// <summary>Gets a diagnostic report with the state and recent log lines of every topology, node and service.</summary>
+    /// <remarks>
+    /// The report is included in this class's timeout and failure exceptions. It is also written to the output callback when the
+    /// application is disposed.
+    /// </remarks>
     public string Report => ApplicationReport.Write(Model, Notifications, _lines);
 
     internal ResourceNotificationService Notifications => Application.ResourceNotifications;
 
     private DistributedApplicationModel Model => Application.Services.GetRequiredService<DistributedApplicationModel>();
 
-    /// <summary>Starts an application that the test describes, and returns when all of it is healthy and listens.</summary>
-    /// <param name="add">Adds topologies and programs, as an AppHost does.</param>
+    /// <summary>Starts an application defined by the test, and waits until all resources are healthy and listening.</summary>
+    /// <param name="add">A callback that adds topologies and services, as an AppHost does.</param>
     /// <param name="output">
-    /// Takes the <see cref="Report"/> at the end, such as <c>output.WriteLine</c> of xunit's <c>ITestOutputHelper</c>, which shows it when
-    /// the test fails.
+    /// A callback that receives the <see cref="Report"/> on disposal, such as the <c>WriteLine</c> method of xUnit's
+    /// <c>ITestOutputHelper</c>.
     /// </param>
-    /// <exception cref="DistributedApplicationException">A resource did not start; the message has the <see cref="Report"/>.</exception>
+    /// <exception cref="DistributedApplicationException">
+    /// A resource failed to start. The message includes the <see cref="Report"/>.
+    /// </exception>
     /// <exception cref="TimeoutException">
-    /// A resource is not healthy within three minutes; the message has the <see cref="Report"/>.
+    /// A resource didn't become healthy within three minutes. The message includes the <see cref="Report"/>.
     /// </exception>
     [SuppressMessage(
         "ApiDesign",
@@ -65,11 +75,11 @@ public sealed class TestApplication : IAsyncDisposable
     public static Task<TestApplication> StartAsync(Action<IDistributedApplicationBuilder> add, Action<string>? output = null) =>
         StartAsync(Describe(add), output);
 
-    /// <summary>Starts an AppHost that there is already, and returns when all of it is healthy and listens.</summary>
+    /// <summary>Starts an existing AppHost, and waits until all resources are healthy and listening.</summary>
     /// <param name="builder">
-    /// The builder that <c>DistributedApplicationTestingBuilder.CreateAsync&lt;Projects.AppHost&gt;()</c> returns.
+    /// The builder returned by <c>DistributedApplicationTestingBuilder.CreateAsync&lt;Projects.AppHost&gt;()</c>.
     /// </param>
-    /// <param name="output">Takes the <see cref="Report"/> at the end.</param>
+    /// <param name="output">A callback that receives the <see cref="Report"/> on disposal.</param>
     /// <inheritdoc cref="StartAsync(Action{IDistributedApplicationBuilder}, Action{string})" path="/exception"/>
     [SuppressMessage(
         "ApiDesign",
@@ -98,20 +108,23 @@ public sealed class TestApplication : IAsyncDisposable
         }
     }
 
-    /// <summary>The application that a test describes, without a dashboard.</summary>
-    /// <remarks>Aspire finds the orchestrator by the assemblies of its callers, so nothing may be awaited on the way here.</remarks>
+    /// <summary>Creates a builder for an application defined by the test, without a dashboard.</summary>
+    /// <remarks>
+    /// Aspire locates the orchestrator by inspecting the assemblies on the call stack, so callers must not await before calling this
+    /// method.
+    /// </remarks>
     internal static IDistributedApplicationTestingBuilder Describe(Action<IDistributedApplicationBuilder> add)
     {
         ArgumentNullException.ThrowIfNull(add);
         var builder = DistributedApplicationTestingBuilder.Create();
 
-        // The report has the relevant logs. Without this the console of the test's process gets all of them.
+        // Remove the default log providers so that resource logs don't flood the test console. The report includes the relevant lines.
         builder.Services.AddLogging(logging => logging.ClearProviders());
         add(builder);
         return builder;
     }
 
-    /// <summary>An application that is not started yet.</summary>
+    /// <summary>Builds the application without starting it.</summary>
     internal static async Task<TestApplication> BuildAsync(IDistributedApplicationTestingBuilder builder, Action<string>? output = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -122,23 +135,23 @@ public sealed class TestApplication : IAsyncDisposable
         return new TestApplication(await builder.BuildAsync().ConfigureAwait(false), lines, output);
     }
 
-    /// <summary>A topology of the application, to be broken and watched.</summary>
-    /// <exception cref="ArgumentException">There is none of that name.</exception>
+    /// <summary>Returns the topology with the specified name, which can be used to inject faults and observe the results.</summary>
+    /// <exception cref="ArgumentException">The application has no topology with that name.</exception>
     public TestTopology Topology(string name) => _topologies.FirstOrDefault(topology => topology.Name == name)
         ?? throw new ArgumentException(
             $"The application has no Redis topology '{name}'. It has: {string.Join(", ", _topologies.Select(topology => topology.Name))}.",
             nameof(name));
 
     /// <summary>
-    /// A client of a program that sends each request once. Aspire's own client for tests sends again what failed, POSTs too: that hides an
-    /// outage, and can order twice.
+    /// Creates an HTTP client for a service, with retries disabled. Aspire's test client retries failed requests, including POSTs, which
+    /// can hide an outage or duplicate a write.
     /// </summary>
-    /// <param name="resource">The program's name.</param>
-    /// <param name="endpoint">The name of its endpoint; null for the one of HTTPS or HTTP.</param>
+    /// <param name="resource">The resource name of the service.</param>
+    /// <param name="endpoint">The endpoint name, or <see langword="null"/> to use the HTTPS or HTTP endpoint.</param>
     public HttpClient CreateHttpClient(string resource, string? endpoint = null) =>
         new() { BaseAddress = Application.GetEndpoint(resource, endpoint) };
 
-    /// <summary>Hands out the report, and ends everything that was started. A second call does nothing.</summary>
+    /// <summary>Writes the report to the output callback and stops all resources. Subsequent calls have no effect.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, true))
@@ -150,8 +163,8 @@ public sealed class TestApplication : IAsyncDisposable
         await StopAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Waits for a condition, which is checked whenever a resource changes.</summary>
-    /// <exception cref="TimeoutException">The condition did not hold in time; the message has the <see cref="Report"/>.</exception>
+    /// <summary>Waits until a condition is true, checking it whenever a resource changes.</summary>
+    /// <exception cref="TimeoutException">The condition wasn't met in time. The message includes the <see cref="Report"/>.</exception>
     internal async Task WaitUntilAsync(string what, Func<bool> isSo, TimeSpan? within = null)
     {
         var time = within ?? ChangePatience;
@@ -168,18 +181,20 @@ public sealed class TestApplication : IAsyncDisposable
         }
         catch (OperationCanceledException) when (patience.IsCancellationRequested)
         {
-            // The report has the actual state.
+            // Fall through to throw a TimeoutException that includes the report.
         }
 
         throw new TimeoutException($"It did not come to this within {time.TotalSeconds} s: {what}\n{Report}");
     }
 
-    /// <summary>Whether a resource has a command of that name.</summary>
+    /// <summary>Determines whether a resource has a command with the specified name.</summary>
     internal static bool HasCommand(IResource resource, string command) =>
         resource.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command);
 
-    /// <summary>Runs a command of a resource, as the dashboard does.</summary>
-    /// <exception cref="InvalidOperationException">The command was refused or failed; the message has the <see cref="Report"/>.</exception>
+    /// <summary>Executes a resource command, as if it were invoked from the dashboard.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The command was rejected or failed. The message includes the <see cref="Report"/>.
+    /// </exception>
     internal async Task ExecuteAsync(IResource resource, string command)
     {
         var result = await Application.ResourceCommands.ExecuteCommandAsync(resource, command).ConfigureAwait(false);
@@ -219,7 +234,7 @@ public sealed class TestApplication : IAsyncDisposable
         }
         finally
         {
-            // The remaining waits have no caller any more.
+            // Cancel any readiness checks that are still running.
             await patience.CancelAsync().ConfigureAwait(false);
         }
     }

@@ -5,7 +5,10 @@ using RedisLib.Slots;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>One server of a topology. A method that breaks or restores it returns when the topology has seen the change.</summary>
+/// <summary>
+/// Represents a node in a topology under test. Methods that inject or recover from a fault complete once the topology's state reflects the
+/// change.
+/// </summary>
 public sealed class TestNode
 {
     private readonly TestApplication _application;
@@ -18,26 +21,28 @@ public sealed class TestNode
         Resource = resource;
     }
 
-    /// <summary>The node in Aspire's application model.</summary>
+    /// <summary>Gets the node's resource in the Aspire application model.</summary>
     public IRedisNodeResource Resource { get; }
 
-    /// <summary>Such as <c>cache-1</c>.</summary>
+    /// <summary>Gets the name of the node, such as <c>cache-1</c>.</summary>
     public string Name => Resource.Name;
 
-    /// <summary>
-    /// <c>master</c>, <c>replica</c> or <c>sentinel</c>; in a Raft group <c>leader</c>, <c>follower</c>, <c>learner</c> or
-    /// <c>candidate</c>. Of a node that has no part in the topology now <c>not answering</c>, <c>paused</c> or <c>partitioned</c>; null of
-    /// a spare one.
-    /// </summary>
+    /// <summary>Gets the node's current role, or <see langword="null"/> for a spare node.</summary>
+    /// <remarks>
+    /// The role is <c>master</c>, <c>replica</c> or <c>sentinel</c>. In a Raft group, it is <c>leader</c>, <c>follower</c>, <c>learner</c>
+    /// or <c>candidate</c>. An unavailable node reports <c>not answering</c>, <c>paused</c> or <c>partitioned</c>.
+    /// </remarks>
     public string? Role => Property(NodeProperties.Role);
 
-    /// <summary>Whether the node takes writes: a master that runs, or the leader of a Raft group.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the node accepts writes, either as a running master or as the leader of a Raft group.
+    /// </summary>
     public bool IsMaster => !HasEnded && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.MasterRoles.Contains(role);
 
-    /// <summary>The number of hash slots that this master serves; all of them outside a cluster.</summary>
+    /// <summary>Gets the number of hash slots that this master serves. Outside a cluster, a master serves all slots.</summary>
     internal int Slots => Property(NodeProperties.Slots) is { } slots ? SlotRanges(slots).Sum(range => range.Count) : HashSlot.Count;
 
-    /// <summary>Whether the topology has seen the node in a role when it looked last.</summary>
+    /// <summary>Gets a value indicating whether the node had an active role when the topology was last polled.</summary>
     private bool HasRole => Role is { } role && !NodeProperties.AbsentRoles.Contains(role);
 
     private bool HasEnded => KnownResourceStates.TerminalStates.Contains(State?.State?.Text);
@@ -48,24 +53,28 @@ public sealed class TestNode
 
     private CustomResourceSnapshot? State => _application.StateOf(Resource);
 
-    /// <summary>Ends the server without warning, as a crash does.</summary>
+    /// <summary>Kills the server process to simulate a crash.</summary>
     public Task KillAsync() => BreakAsync("kill", () => HasEnded);
 
-    /// <summary>Ends the server in order, as an update does.</summary>
+    /// <summary>Shuts down the server gracefully, as during an upgrade.</summary>
     public Task StopAsync() => BreakAsync(KnownResourceCommands.StopCommand, () => HasEnded);
 
-    /// <summary>Freezes the server: connections stay open and nothing answers, as when a machine hangs or its network is gone.</summary>
+    /// <summary>
+    /// Pauses the server to simulate a hung machine or a network outage. Connections stay open, but the server doesn't respond.
+    /// </summary>
     public Task PauseAsync() => BreakAsync("pause", () => IsPaused);
 
-    /// <summary>Cuts a node of a Raft group off from the others, as a broken network does; clients still reach it.</summary>
-    /// <exception cref="NotSupportedException">The topology is no Raft group.</exception>
+    /// <summary>Isolates a Raft node from the other nodes to simulate a network partition. Clients can still reach the node.</summary>
+    /// <exception cref="NotSupportedException">The topology is not a Raft group.</exception>
     public Task CutOffAsync() => TestApplication.HasCommand(Resource, "partition")
         ? BreakAsync("partition", () => IsPartitioned)
         : throw new NotSupportedException(
             $"{Name} can not be cut off from the other nodes alone, which only the nodes of a Raft group can: "
             + $"{nameof(PauseAsync)} makes it unreachable for everybody.");
 
-    /// <summary>Brings the node back, whatever was done to it: starts it, lets it go on, or connects it to the others again.</summary>
+    /// <summary>
+    /// Recovers the node from any injected faults by resuming it, healing its network partition, or restarting it, as needed.
+    /// </summary>
     public async Task RecoverAsync()
     {
         if (IsPaused)
@@ -86,8 +95,8 @@ public sealed class TestNode
         await _application.WaitUntilAsync($"{Name} has a role again", () => HasRole).ConfigureAwait(false);
     }
 
-    /// <summary>Sends a command to this server alone, such as <c>GET</c> to see whether a replica has a key.</summary>
-    /// <exception cref="RedisException">The server does not answer, or answers with an error.</exception>
+    /// <summary>Sends a command directly to this node. For example, send <c>GET</c> to check whether a replica has a key.</summary>
+    /// <exception cref="RedisException">The server returned an error or didn't reply.</exception>
     public Task<RespValue> AskAsync(string command, params RedisArgument[] arguments) =>
         AskAsync(Resource, RedisCommand.Create(command, arguments), CancellationToken.None);
 
@@ -110,21 +119,20 @@ public sealed class TestNode
         }
     }
 
-    /// <summary>The name of the node.</summary>
+    /// <summary>Returns the name of the node.</summary>
     public override string ToString() => Name;
 
-    /// <summary>Whether the writes of a key come to this master. Only the masters of a cluster share the keys.</summary>
+    /// <summary>Determines whether this master owns the specified key. Outside a cluster, a master owns every key.</summary>
     internal bool Serves(string key) => Property(NodeProperties.Slots) is not { } slots
         || SlotRanges(slots).Any(range => HashSlot.Of(key) >= range.First && HashSlot.Of(key) <= range.Last);
 
-    /// <summary>Reads ranges such as <c>0-5460 9000</c>.</summary>
+    /// <summary>Parses a list of hash slot ranges, such as <c>0-5460 9000</c>.</summary>
     private static IEnumerable<SlotRange> SlotRanges(string text) => text.Split(' ')
         .Select(range => range.Split('-').Select(int.Parse).ToArray())
         .Select(ends => new SlotRange(ends[0], ends[^1]));
 
     /// <summary>
-    /// Runs a command that breaks the node, and returns when the topology has seen it: in the role of the node, and so in the health of the
-    /// topology.
+    /// Executes a fault injection command, and waits until both the node's role and the topology's health reflect the fault.
     /// </summary>
     private async Task BreakAsync(string command, Func<bool> isBroken)
     {

@@ -5,10 +5,12 @@ using RedisLib.Slots;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>A Redis topology of real servers that a test breaks, mends and watches.</summary>
+/// <summary>
+/// Represents a running Redis topology under test. Use it to inject faults, recover from them, and observe the topology's state.
+/// </summary>
 public sealed class TestTopology
 {
-    /// <summary>The commands that make another node the master; a topology has one of them.</summary>
+    /// <summary>The names of the resource commands that trigger a manual failover. A topology supports at most one of them.</summary>
     private static readonly string[] FailoverCommands = ["fail-over", "transfer-leader"];
 
     private readonly TestApplication _application;
@@ -21,37 +23,44 @@ public sealed class TestTopology
         Nodes = [.. resource.Nodes.Select(node => new TestNode(application, this, node))];
     }
 
-    /// <summary>The topology in Aspire's application model.</summary>
+    /// <summary>Gets the topology's resource in the Aspire application model.</summary>
     public RedisTopologyResource Resource { get; }
 
-    /// <summary>Such as <c>cache</c>.</summary>
+    /// <summary>Gets the name of the topology, such as <c>cache</c>.</summary>
     public string Name => Resource.Name;
 
-    /// <summary>The connection string for RedisLib and StackExchange.Redis: <c>host:port,host:port,password=...</c></summary>
+    /// <summary>
+    /// Gets a connection string for RedisLib or StackExchange.Redis, in the form <c>host:port,host:port,password=...</c>.
+    /// </summary>
     public string ConnectionString { get; }
 
-    /// <summary>The options of a connection of RedisLib. They also trust a certificate that was made for this run.</summary>
+    /// <summary>
+    /// Gets the RedisLib options for connecting to the topology. The options trust any TLS certificate that was generated for this run.
+    /// </summary>
     public RedisOptions Options => RedisConnectionString.Parse(Resource.Mode, ConnectionString) with { Name = Name, Tls = Resource.Tls };
 
-    /// <summary>The servers that hold data, then the sentinels, each in the order of their names.</summary>
+    /// <summary>Gets the data nodes followed by the sentinels, each ordered by name.</summary>
     public IReadOnlyList<TestNode> Nodes { get; }
 
-    /// <summary>The nodes that take writes now: several in a cluster, elsewhere one, and none until a lost master is replaced.</summary>
+    /// <summary>
+    /// Gets the nodes that currently accept writes. A cluster has several masters and other topologies have one. A failed master is not
+    /// included.
+    /// </summary>
     public IReadOnlyList<TestNode> Masters => [.. Nodes.Where(node => node.IsMaster)];
 
-    /// <summary>Whether every node is up and in its role.</summary>
+    /// <summary>Gets a value indicating whether every node is running and has its expected role.</summary>
     public bool IsHealthy => _application.StateOf(Resource)?.HealthStatus == HealthStatus.Healthy;
 
-    /// <summary>Whether every key has a master.</summary>
+    /// <summary>Gets a value indicating whether every hash slot has an available master.</summary>
     public bool IsServing => Masters.Sum(master => master.Slots) >= HashSlot.Count;
 
-    /// <summary>The node of a name, such as <c>cache-1</c>.</summary>
-    /// <exception cref="ArgumentException">There is none.</exception>
+    /// <summary>Returns the node with the specified name, such as <c>cache-1</c>.</summary>
+    /// <exception cref="ArgumentException">The topology has no node with that name.</exception>
     public TestNode Node(string name) => Nodes.FirstOrDefault(node => node.Name == name)
         ?? throw new ArgumentException($"{Name} has no node '{name}'. It has: {string.Join(", ", Nodes)}.", nameof(name));
 
-    /// <summary>The node that takes the writes of a key. Waits until there is one.</summary>
-    /// <param name="key">Matters only to a cluster, whose masters share the keys.</param>
+    /// <summary>Waits until the specified key has a master, and returns that node.</summary>
+    /// <param name="key">The key. It matters only in a cluster, where keys are sharded across masters.</param>
     public async Task<TestNode> MasterAsync(string key = "")
     {
         TestNode? master = null;
@@ -60,32 +69,32 @@ public sealed class TestTopology
         return master!;
     }
 
-    /// <summary>Kills the master, and returns when another node has taken over.</summary>
-    /// <exception cref="NotSupportedException">The topology has no automatic failover.</exception>
+    /// <summary>Kills the master and waits until another node has taken over.</summary>
+    /// <exception cref="NotSupportedException">The topology doesn't support automatic failover.</exception>
     public Task KillMasterAsync() => KillMasterAsync(key: "");
 
-    /// <summary>Kills the master of a key, and returns when another node has taken over.</summary>
+    /// <summary>Kills the master that owns the specified key and waits until another node has taken over.</summary>
     /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
     public Task KillMasterAsync(string key) => LoseMasterAsync(key, master => master.KillAsync());
 
-    /// <summary>Freezes the master, and returns when another node has taken over.</summary>
+    /// <summary>Pauses the master and waits until another node has taken over.</summary>
     /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
     public Task PauseMasterAsync() => PauseMasterAsync(key: "");
 
-    /// <summary>Freezes the master of a key, and returns when another node has taken over.</summary>
+    /// <summary>Pauses the master that owns the specified key and waits until another node has taken over.</summary>
     /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
     public Task PauseMasterAsync(string key) => LoseMasterAsync(key, master => master.PauseAsync());
 
-    /// <summary>Makes another node the master, as before maintenance, and returns when every node has its new role.</summary>
-    /// <exception cref="NotSupportedException">The topology has a single server.</exception>
+    /// <summary>Performs a manual failover, as for planned maintenance, and waits until every node has its new role.</summary>
+    /// <exception cref="NotSupportedException">The topology has only one server.</exception>
     public Task FailOverAsync() => Array.Find(FailoverCommands, command => TestApplication.HasCommand(Resource, command)) is { } command
         ? _application.ExecuteAsync(Resource, command)
         : throw new NotSupportedException($"{Name} has no node that could take over: add a topology with replicas.");
 
-    /// <summary>Brings all nodes back, whatever was done to them, and returns when the topology is healthy.</summary>
+    /// <summary>Recovers all nodes from any injected faults and waits until the topology is healthy.</summary>
     public async Task RecoverAsync()
     {
-        // Sentinels come last: they take a master that is not up within a second for lost.
+        // Recover the sentinels last, because they mark a master as down if it doesn't respond within a second.
         foreach (var nodes in Nodes.Where(node => node.Role is not null).ToLookup(node => node.Resource.IsSentinel)
             .OrderBy(nodes => nodes.Key))
         {
@@ -95,18 +104,18 @@ public sealed class TestTopology
         await WaitUntilHealthyAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Waits until every node is up and in its role.</summary>
+    /// <summary>Waits until every node is running and has its expected role.</summary>
     /// <exception cref="TimeoutException">
-    /// That took longer than a minute; the message has the <see cref="TestApplication.Report"/>.
+    /// The topology didn't become healthy within one minute. The message includes the <see cref="TestApplication.Report"/>.
     /// </exception>
     public Task WaitUntilHealthyAsync() => WaitUntilAsync(topology => topology.IsHealthy);
 
-    /// <summary>Waits until a condition holds, such as <c>cache =&gt; cache.Node("cache-1").Role == "replica"</c>.</summary>
-    /// <param name="condition">The condition, which is looked at whenever something changes.</param>
-    /// <param name="within">The time in which it has to hold; a minute unless set.</param>
-    /// <param name="text">The compiler's copy of the condition, for the message.</param>
+    /// <summary>Waits until a condition is true, such as <c>cache =&gt; cache.Node("cache-1").Role == "replica"</c>.</summary>
+    /// <param name="condition">The condition, which is evaluated whenever a resource changes.</param>
+    /// <param name="within">The timeout. The default is one minute.</param>
+    /// <param name="text">The source text of the condition, supplied by the compiler and used in the timeout message.</param>
     /// <exception cref="TimeoutException">
-    /// The condition did not hold in time; the message has the <see cref="TestApplication.Report"/>.
+    /// The condition wasn't met in time. The message includes the <see cref="TestApplication.Report"/>.
     /// </exception>
     public Task WaitUntilAsync(
         Func<TestTopology, bool> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string text = "")
@@ -117,7 +126,7 @@ public sealed class TestTopology
 
     private async Task LoseMasterAsync(string key, Func<TestNode, Task> lose)
     {
-        // A test that promoted a replica in the operator's place would end an outage that lasts in production.
+        // Don't promote a replica automatically. That would hide an outage that lasts until an operator intervenes in production.
         if (Resource.Mode == RedisMode.MasterReplica)
         {
             throw new NotSupportedException(

@@ -2,20 +2,23 @@ using ApiService.Problems;
 
 namespace ApiService.Cache;
 
-/// <summary>The memory budget of all request bodies in progress. Each may be long, and the callers decide how many come at once.</summary>
-/// <param name="limit">In bytes.</param>
+/// <summary>
+/// Limits the total memory used by request bodies that are being processed. Bodies can be large, and the service doesn't control how many
+/// arrive concurrently.
+/// </summary>
+/// <param name="limit">The memory limit, in bytes.</param>
 internal sealed class BodyMemory(long limit)
 {
     private long _taken;
 
     /// <summary>
-    /// A third of what this process may use: a value with escapes is copied without them, which takes up to as much again, and the rest is
-    /// for everything else.
+    /// Creates a budget of one third of the memory available to the process. Unescaping a JSON value makes a copy that can need another
+    /// third, and the rest is left for other uses.
     /// </summary>
     public static BodyMemory OfThisProcess() => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 3);
 
-    /// <summary>Reserves bytes until they are given back.</summary>
-    /// <exception cref="BusyException">The budget has too few bytes left.</exception>
+    /// <summary>Reserves the specified number of bytes until they are released.</summary>
+    /// <exception cref="BusyException">The reservation would exceed the memory limit.</exception>
     public void Take(int bytes)
     {
         if (Interlocked.Add(ref _taken, bytes) > limit)

@@ -2,11 +2,11 @@ using System.Text;
 
 namespace ApiService.Cache;
 
-/// <summary>The bodies of requests as UTF-8, whichever encoding their Content-Type names.</summary>
+/// <summary>Transcodes request bodies to UTF-8 from the charset specified in the Content-Type header.</summary>
 internal static class BodyText
 {
-    /// <summary>The body as UTF-8.</summary>
-    /// <exception cref="BadHttpRequestException">The encoding is not known.</exception>
+    /// <summary>Returns the request body as a UTF-8 stream.</summary>
+    /// <exception cref="BadHttpRequestException">The charset is not supported.</exception>
     public static Stream Utf8Of(HttpRequest request)
     {
         var charset = request.GetTypedHeaders().ContentType?.Charset.Value?.Trim('"');
@@ -17,7 +17,7 @@ internal static class BodyText
 
         try
         {
-            // Bytes that are invalid in the encoding are refused, not replaced.
+            // Throw on invalid byte sequences instead of substituting a replacement character.
             var encoding = Encoding.GetEncoding(charset, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
             return Encoding.CreateTranscodingStream(request.Body, encoding, Encoding.UTF8, leaveOpen: true);
         }

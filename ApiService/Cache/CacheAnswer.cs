@@ -3,14 +3,14 @@ using RedisLib;
 
 namespace ApiService.Cache;
 
-/// <summary>The answer to reads and writes; <see cref="CacheResult"/> writes it.</summary>
-/// <param name="Mode">The mode that served it, such as <c>sentinel</c>.</param>
+/// <summary>The response to a cache read or write, serialized by <see cref="CacheResult"/>.</summary>
+/// <param name="Mode">The mode of the topology that served the request, such as <c>sentinel</c>.</param>
 /// <param name="Key">The key.</param>
-/// <param name="Value">The key's value.</param>
-/// <param name="ServedBy">The node that answered.</param>
-/// <param name="Master">The master of the key.</param>
-/// <param name="Replica">A replica that may serve the key, or null.</param>
-/// <param name="Client">The client library that served it, <c>RedisLib</c> or <c>StackExchange</c>.</param>
+/// <param name="Value">The value of the key.</param>
+/// <param name="ServedBy">The node that served the request.</param>
+/// <param name="Master">The master that owns the key.</param>
+/// <param name="Replica">A replica that can serve the key, or null if there is none.</param>
+/// <param name="Client">The client library used, <c>RedisLib</c> or <c>StackExchange</c>.</param>
 internal readonly record struct CacheAnswer(
     string Mode,
     string Key,

@@ -10,7 +10,10 @@ namespace ApiService.Cache;
 using ReadAnswer = Results<CacheResult, ProblemHttpResult, ValidationProblem>;
 using WriteAnswer = Results<CacheResult, ValidationProblem>;
 
-/// <summary>Reads and writes of string values, on the mode of <c>Redis:Mode</c> or on the one that the route names.</summary>
+/// <summary>
+/// Defines the endpoints that read and write string values. Requests go to the topology named in the route, or to the one set in
+/// <c>Redis:Mode</c> if the route names none.
+/// </summary>
 internal static class CacheEndpoints
 {
     private const string ModeDescription = "master-replica, sentinel, cluster or raft.";
@@ -103,10 +106,13 @@ internal static class CacheEndpoints
         return new CacheResult(CacheAnswer.From(redis, entry, write));
     }
 
-    /// <summary>Reads a key in one of several ways.</summary>
+    /// <summary>Represents a strategy for reading a key, such as reading from a random node.</summary>
     private delegate ValueTask<ReadResult> Reading(IRedisConnection redis, string key, CancellationToken cancellationToken);
 
-    /// <summary>Lifts the server's own limit of 30 MB; <see cref="RequestBody"/> holds ours, and answers which field is too long.</summary>
+    /// <summary>
+    /// Disables Kestrel's default 30 MB request size limit. <see cref="RequestBody"/> enforces the API's own limit so that the error
+    /// response can identify the field that is too long.
+    /// </summary>
     private sealed class NoServerLimit : IRequestSizeLimitMetadata
     {
         public long? MaxRequestBodySize => null;

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace ApiService.Cache;
 
-/// <summary>The key and the value that a write takes.</summary>
+/// <summary>The request body of a cache write.</summary>
 /// <param name="Key">1 to 1,024 bytes of UTF-8.</param>
 /// <param name="Value">Any text up to 512 MB of UTF-8.</param>
 internal sealed record CacheEntry(

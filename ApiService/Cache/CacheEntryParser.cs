@@ -6,20 +6,25 @@ using ApiService.Problems;
 
 namespace ApiService.Cache;
 
-/// <summary>
-/// Reads <c>{"key":"...","value":"..."}</c> from the bytes of a body. A value without escapes is a slice of the body: the
-/// serializer's way by a <see cref="string"/> would take four times its length more. Names count in any case, other properties are
-/// skipped, and of a property that comes twice the last counts: all as elsewhere in ASP.NET Core.
-/// </summary>
+/// <summary>Parses a UTF-8 request body of the form <c>{"key":"...","value":"..."}</c>.</summary>
+/// <remarks>
+/// A value without escape sequences is returned as a slice of the body, because deserializing it through a <see cref="string"/> would
+/// allocate four times its length. As elsewhere in ASP.NET Core, property names are case-insensitive, unknown properties are ignored, and
+/// the last duplicate property wins.
+/// </remarks>
 internal static class CacheEntryParser
 {
     private const string NotUtf8 = "It is not valid Unicode.";
-    /// <summary>The longest form of one of the names, with each of its letters escaped (<c>\u0076</c>).</summary>
+    /// <summary>
+    /// The maximum length of a known property name in bytes, reached when every letter of <c>value</c> is escaped (<c>\u0076</c>).
+    /// </summary>
     private const int LongestName = 6 * 5;
 
     private const string Expected = """send {"key":"...","value":"..."}.""";
 
-    /// <summary>Returns the entry, or null and the problems.</summary>
+    /// <summary>
+    /// Parses and validates a request body. Returns <see langword="null"/> and reports the validation errors if the body is invalid.
+    /// </summary>
     public static CacheEntry? Parse(ReadOnlyMemory<byte> body, out IReadOnlyList<FieldProblem> problems)
     {
         if (body.Span.StartsWith(Encoding.UTF8.Preamble))
@@ -111,7 +116,9 @@ internal static class CacheEntryParser
     private static bool IsNamed(ref Utf8JsonReader reader, string name) => reader.ValueTextEquals(name)
         || (reader.ValueSpan.Length <= LongestName && name.Equals(reader.GetString(), StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Reads past the last token, which throws when anything but white space follows.</summary>
+    /// <summary>
+    /// Verifies that the JSON document has ended. The reader throws if anything other than whitespace follows the last token.
+    /// </summary>
     private static void EnsureEnd(ref Utf8JsonReader reader) => reader.Read();
 
     private static bool TryReadText(
@@ -128,7 +135,7 @@ internal static class CacheEntryParser
             return false;
         }
 
-        // Between the quotes: the token's own start and length.
+        // Slice the raw string out of the body, excluding the quotes.
         var raw = body.Slice((int)reader.TokenStartIndex + 1, reader.ValueSpan.Length);
         if (!Utf8.IsValid(raw.Span))
         {
@@ -157,7 +164,7 @@ internal static class CacheEntryParser
         }
         catch (InvalidOperationException)
         {
-            // Half of a surrogate pair, such as \ud800, which the reader refuses in no other way.
+            // The reader throws this exception for an unpaired surrogate, such as \ud800.
             text = default;
             return false;
         }

@@ -7,17 +7,17 @@ using Microsoft.AspNetCore.Http.Metadata;
 namespace ApiService.Cache;
 
 /// <summary>
-/// Writes an answer from the UTF-8 bytes that came from Redis, and piece by piece, so that a value of 512 MB is neither
-/// copied to UTF-16 and back nor held a second time in the buffers of the response.
+/// Streams a cache response as JSON in chunks, directly from the UTF-8 bytes returned by Redis. This avoids converting a value of up to 512
+/// MB to UTF-16 or buffering a second copy of it.
 /// </summary>
 internal sealed class CacheResult(CacheAnswer answer) : IResult, IEndpointMetadataProvider
 {
     private const string ContentType = "application/json; charset=utf-8";
 
-    /// <summary>The bytes that are written before the client must have taken those that came before.</summary>
+    /// <summary>The number of bytes of the value to write between flushes of the response.</summary>
     private const int PieceBytes = 64 * 1024;
 
-    /// <summary>Answers are application/json and never part of a page, so letters beyond ASCII need no escapes.</summary>
+    /// <summary>The JSON writer options. Responses are never embedded in HTML, so non-ASCII characters don't need to be escaped.</summary>
     private static readonly JsonWriterOptions Options =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 

@@ -1,22 +1,22 @@
 namespace ApiService.Cache;
 
-/// <summary>A whole body in one piece of memory, which is given back when it is disposed of.</summary>
+/// <summary>Reads an entire request body into one contiguous buffer. The memory reservation is released on disposal.</summary>
 internal sealed class RequestBody(BodyMemory memory) : IDisposable
 {
     /// <summary>
-    /// The memory that is set aside before anything came: that for a larger body grows as its bytes arrive, since a
-    /// <c>Content-Length</c> is only a claim.
+    /// The maximum initial buffer size, in bytes. For larger bodies the buffer grows as data arrives, because the <c>Content-Length</c>
+    /// header can't be trusted.
     /// </summary>
     private const int MaxInitialBytes = 1024 * 1024;
 
-    /// <summary>The first buffer size for a body without a length.</summary>
+    /// <summary>The initial buffer size, in bytes, for a request without a <c>Content-Length</c> header.</summary>
     private const int UsualBytes = 4096;
 
     private byte[] _buffer = [];
     private int _taken;
 
-    /// <summary>The bytes, or null when there are more than <paramref name="maxBytes"/>.</summary>
-    /// <exception cref="Problems.BusyException">Other bodies take the memory.</exception>
+    /// <summary>Reads the request body, or returns <see langword="null"/> if it is longer than <paramref name="maxBytes"/>.</summary>
+    /// <exception cref="Problems.BusyException">The memory budget for request bodies is exhausted.</exception>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(HttpRequest request, int maxBytes, CancellationToken cancellationToken)
     {
         var claimed = request.ContentLength ?? UsualBytes;
@@ -27,7 +27,7 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
 
         var text = BodyText.Utf8Of(request);
 
-        // One byte more than is claimed, so that the read that finds the end needs no larger buffer.
+        // Allocate one extra byte so that the final read, which detects the end of the stream, doesn't force the buffer to grow.
         Grow((int)Math.Min(claimed + 1, MaxInitialBytes));
         var length = 0;
         while (true)
@@ -71,7 +71,10 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
         _buffer = [];
     }
 
-    /// <summary>The buffer doubles, up to the claimed length while that is greater, and never beyond the limit.</summary>
+    /// <summary>
+    /// Returns the next buffer size. The size doubles, but is capped by the limit and by the declared content length, unless the body has
+    /// already exceeded that length.
+    /// </summary>
     private int NextLength(int claimed, int allowed)
     {
         var wanted = Math.Min(2L * _buffer.Length, claimed > _buffer.Length ? claimed : allowed);
@@ -80,7 +83,7 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
 
     private void Grow(int length)
     {
-        // Noted before the allocation, which may fail: the reservation is given back in any case.
+        // Record the reservation before allocating, so that it is still released if the allocation fails.
         memory.Take(length);
         _taken += length;
         var grown = GC.AllocateUninitializedArray<byte>(length);

@@ -2,15 +2,15 @@ using RedisLib;
 
 namespace ApiService.Clients;
 
-/// <summary>The client library that the connections of this instance go through.</summary>
+/// <summary>Provides extension methods for selecting the Redis client library that the API uses.</summary>
 internal static class ClientsExtensions
 {
     private const string ClientSetting = "Redis:Client";
     private const string OwnClient = "RedisLib";
     private const string StackExchangeClient = "StackExchange";
 
-    /// <summary>Registers the <see cref="IRedisConnection"/> of this name, over the client that <c>Redis:Client</c> names.</summary>
-    /// <exception cref="RedisConfigurationException">A setting is missing or wrong.</exception>
+    /// <summary>Registers a named <see cref="IRedisConnection"/> that uses the client library set in <c>Redis:Client</c>.</summary>
+    /// <exception cref="RedisConfigurationException">A setting is missing or invalid.</exception>
     public static void AddRedisConnection(this WebApplicationBuilder builder, string name)
     {
         var client = SettingText.Clean(builder.Configuration[ClientSetting]) ?? OwnClient;
@@ -29,7 +29,7 @@ internal static class ClientsExtensions
         }
     }
 
-    /// <summary>The client that a connection goes through, as answers name it.</summary>
+    /// <summary>Returns the name of the client library that a connection uses, as reported in API responses.</summary>
     public static string ClientName(this IRedisConnection connection) =>
         connection is StackExchangeConnection ? StackExchangeClient : OwnClient;
 }

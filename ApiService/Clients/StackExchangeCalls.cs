@@ -6,24 +6,31 @@ using StackExchange.Redis.Profiling;
 
 namespace ApiService.Clients;
 
-/// <summary>Makes calls through StackExchange.Redis, and tells which node answered.</summary>
+/// <summary>Executes commands through StackExchange.Redis and reports which node served each one.</summary>
 internal sealed class StackExchangeCalls : IAsyncDisposable
 {
     /// <summary>
-    /// Between attempts to make a client: each that fails leaves connections with the sentinels to the garbage collector.
+    /// The delay between attempts to create the multiplexer. Each failed attempt leaks Sentinel connections until they are garbage
+    /// collected.
     /// </summary>
     private static readonly TimeSpan ConnectPause = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The time beyond the deadline that a call may take: the client looks for those that are late at its heartbeats, and its own verdict
-    /// says whether the call was sent. While it follows a failover it may be seconds late itself.
+    /// The extra time to wait after the operation timeout for StackExchange.Redis to report its own timeout, which indicates whether the
+    /// command was sent.
     /// </summary>
+    /// <remarks>The library checks for timeouts on each heartbeat. During a failover, that check can be several seconds late.</remarks>
     private static readonly TimeSpan TimeForVerdict = 2 * StackExchangeExtensions.HeartbeatInterval;
 
-    /// <summary>The telemetry of every service has the source that is named after it.</summary>
+    /// <summary>
+    /// The activity source for Redis calls. It is named after the service, because the service defaults enable tracing for the source with
+    /// that name.
+    /// </summary>
     private static readonly ActivitySource Spans = new(nameof(ApiService));
 
-    /// <summary>The profile of the present call: of all that the client offers, only this names the node that answered.</summary>
+    /// <summary>
+    /// The profiling session of the current call. Profiling is the only StackExchange.Redis API that reveals which node served a command.
+    /// </summary>
     private static readonly AsyncLocal<ProfilingSession?> Profile = new();
 
     private readonly CancellationTokenSource _end = new();
@@ -40,15 +47,15 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
 
     public bool IsConnected => _client is { IsCompletedSuccessfully: true, Result.IsConnected: true };
 
-    /// <summary>The servers that the client knows.</summary>
+    /// <summary>Gets the servers known to the multiplexer, or an empty array if it hasn't been created yet.</summary>
     public IServer[] Servers => _client.IsCompletedSuccessfully ? _client.Result.GetServers() : [];
 
-    /// <summary>Makes a call.</summary>
-    /// <param name="command">The name of its command.</param>
-    /// <param name="isWrite">Whether the command changes data.</param>
-    /// <param name="call">The call.</param>
-    /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
-    /// <exception cref="RedisLib.RedisException">The server refused it, or no server answered in time.</exception>
+    /// <summary>Executes a command and returns its result along with the node that served it.</summary>
+    /// <param name="command">The command name.</param>
+    /// <param name="isWrite">Whether the command modifies data.</param>
+    /// <param name="call">The delegate that sends the command.</param>
+    /// <param name="cancellationToken">A token to cancel the wait. A command that was already sent may still run.</param>
+    /// <exception cref="RedisLib.RedisException">The server rejected the command, or no server responded in time.</exception>
     public async Task<(T Answer, RedisEndpoint Node)> RunAsync<T>(
         string command, bool isWrite, Func<IDatabase, Task<T>> call, CancellationToken cancellationToken)
     {
@@ -83,7 +90,10 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
         _end.Dispose();
     }
 
-    /// <summary>The form in which this service names a node.</summary>
+    /// <summary>
+    /// Converts an <see cref="EndPoint"/> to a <see cref="RedisEndpoint"/>, or returns <see langword="null"/> if it is not an IP or DNS
+    /// endpoint.
+    /// </summary>
     public static RedisEndpoint? ToEndpoint(EndPoint? endpoint) => endpoint switch
     {
         IPEndPoint address => new RedisEndpoint(address.Address.ToString(), address.Port),
@@ -92,9 +102,11 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
     };
 
     /// <summary>
-    /// Makes the client, which fails as long as no sentinel answers or knows a master. Any other failure may pass as well, and the service
-    /// would be without a client until it is started again.
+    /// Creates the multiplexer, retrying until it succeeds. Creation fails while no sentinel is reachable or knows the master.
     /// </summary>
+    /// <remarks>
+    /// All other errors are retried too, because they may be transient and the service would otherwise have no client until it restarts.
+    /// </remarks>
     private async Task<IConnectionMultiplexer> ConnectAsync(Func<IConnectionMultiplexer> connect)
     {
         var end = _end.Token;
@@ -118,10 +130,12 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
         }
     }
 
-    /// <summary>The last of the nodes that a call went to: a redirected one goes to several.</summary>
+    /// <summary>Returns the last node that a command was sent to. A redirected command is sent to more than one node.</summary>
     private static RedisEndpoint? LastNode(ProfilingSession profile) => ToEndpoint(profile.FinishProfiling().LastOrDefault()?.EndPoint);
 
-    /// <summary>Starts the span of a call with all that is known by then: a sampler sees nothing else.</summary>
+    /// <summary>
+    /// Starts the tracing span for a command. The known tags are passed at creation because samplers can't see tags that are added later.
+    /// </summary>
     private Activity? StartSpan(string command) => !Spans.HasListeners() ? null : Spans.StartActivity(
         ActivityKind.Client,
         tags:

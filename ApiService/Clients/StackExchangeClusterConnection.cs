@@ -6,14 +6,17 @@ using StackExchange.Redis;
 
 namespace ApiService.Clients;
 
-/// <summary>A cluster through StackExchange.Redis.</summary>
+/// <summary>A connection to a Redis Cluster that uses StackExchange.Redis.</summary>
 internal sealed class StackExchangeClusterConnection(RedisOptions options, StackExchangeCalls calls, IRedisConnection observer)
     : StackExchangeConnection(options, calls, observer), IRedisClusterConnection
 {
-    /// <summary>Writes of a fill in flight at a time: enough to keep several masters busy, and few enough to answer in time.</summary>
+    /// <summary>
+    /// The maximum number of concurrent writes when filling the cluster with test data. This is enough to keep several masters busy without
+    /// causing timeouts.
+    /// </summary>
     private const int MaxInFlight = 512;
 
-    /// <summary>The value that a fill writes under each key, of the size of a small cached object.</summary>
+    /// <summary>The value written to each test key. Its size is typical of a small cached object.</summary>
     private static readonly byte[] FillValue = Encoding.ASCII.GetBytes(new string('x', 64));
 
     public async ValueTask<FillResult> FillAsync(int count, CancellationToken cancellationToken = default)
@@ -37,7 +40,7 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
     {
         var (info, _) = await AskAsync("INFO", cancellationToken);
 
-        // cluster_state:ok
+        // Each line has the form name:value, such as cluster_state:ok.
         return new OrderedDictionary<string, string>(info
             .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Select(line => line.Split(':', 2))
@@ -53,7 +56,7 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
 
     protected override (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) RolesOf(string? key)
     {
-        // A server that is gone leaves the map that it had.
+        // Skip disconnected servers, because their cached cluster configuration may be stale.
         var map = Calls.Servers.Where(server => server.IsConnected)
             .Select(server => server.ClusterConfiguration)
             .FirstOrDefault(map => map is not null);
@@ -65,7 +68,10 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
             replicas.Count);
     }
 
-    /// <summary>While a slot moves, only its master knows where a key is that it has no more.</summary>
+    /// <summary>
+    /// Returns <see langword="true"/> if the node is not the key's master. During slot migration, only the master can redirect a read for a
+    /// key that has already moved.
+    /// </summary>
     protected override bool MayLack(string key, RedisEndpoint node) => RolesOf(key).Master != node;
 
     private async Task<(string Text, RedisEndpoint Node)> AskAsync(string what, CancellationToken cancellationToken)

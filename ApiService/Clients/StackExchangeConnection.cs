@@ -5,10 +5,10 @@ using StackExchange.Redis;
 
 namespace ApiService.Clients;
 
-/// <summary>A topology through StackExchange.Redis.</summary>
-/// <param name="options">The options of the connection.</param>
-/// <param name="calls">Makes the calls to the nodes.</param>
-/// <param name="observer">Describes the topology, which StackExchange.Redis does not.</param>
+/// <summary>A connection to a Redis topology that uses StackExchange.Redis.</summary>
+/// <param name="options">The connection options.</param>
+/// <param name="calls">The executor that sends commands to the nodes.</param>
+/// <param name="observer">A RedisLib connection used to describe the topology, which StackExchange.Redis can't do.</param>
 internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls calls, IRedisConnection observer) : IRedisConnection
 {
     public string Name => options.Name;
@@ -27,7 +27,7 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
 
     public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default)
     {
-        // The client takes the replicas by turns: only whether it is the master's turn is left to chance.
+        // StackExchange.Redis selects replicas round-robin, so only the choice between the master and a replica is random.
         var isMastersTurn = Random.Shared.Next(1 + RolesOf(key).ReplicaCount) == 0;
         return ReadAsync(key, isMastersTurn ? CommandFlags.PreferMaster : CommandFlags.PreferReplica, cancellationToken);
     }
@@ -38,10 +38,13 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
         return new WriteResult(node, node, RolesOf(key).Replica);
     }
 
-    /// <summary>Runs a command on the master. One that blocks or changes the connection is not refused: no route sends any.</summary>
+    /// <summary>
+    /// Executes a command on the master. Commands that block or change the connection state aren't rejected, because no API endpoint sends
+    /// them.
+    /// </summary>
     public async ValueTask<RespValue> ExecuteAsync(RedisLib.RedisCommand command, CancellationToken cancellationToken = default)
     {
-        // As a key, the first argument leads to the master of its slot.
+        // Pass the first argument as a key so that the command is routed to the master that owns its hash slot.
         object[] arguments = [.. Enumerable.Range(0, command.ArgumentCount).Select(index =>
             index == 0 ? (object)(RedisKey)command.Argument(index).ToArray() : command.Argument(index).ToArray())];
         var (reply, _) =
@@ -66,7 +69,10 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The nodes that may serve a key, or any key, as far as the client knows.</summary>
+    /// <summary>
+    /// Returns the master, one replica, and the replica count for a key, based on the client's current view of the topology. The key is
+    /// <see langword="null"/> if any key will do.
+    /// </summary>
     protected virtual (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) RolesOf(string? key)
     {
         var connected = calls.Servers.Where(server => server.IsConnected)
@@ -74,7 +80,7 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
         return (connected[false].FirstOrDefault(), connected[true].FirstOrDefault(), connected[true].Count());
     }
 
-    /// <summary>Whether a node may say that there is no such key where another one has it.</summary>
+    /// <summary>Determines whether a node might report a key as missing even though it exists on another node.</summary>
     protected virtual bool MayLack(string key, RedisEndpoint node) => false;
 
     private async ValueTask<ReadResult> ReadAsync(string key, CommandFlags from, CancellationToken cancellationToken)

@@ -5,37 +5,42 @@ using StackExchange.Redis;
 
 namespace ApiService.Clients;
 
-/// <summary>Registers StackExchange.Redis as Aspire does, with the settings of this service.</summary>
+/// <summary>
+/// Provides extension methods that register StackExchange.Redis through the Aspire client integration, using this service's Redis settings.
+/// </summary>
 internal static class StackExchangeExtensions
 {
     /// <summary>
-    /// The interval at which the client looks for broken connections and calls that took too long; its default of 1 s adds as much to a
-    /// failover.
+    /// The interval at which StackExchange.Redis checks for broken connections and timed-out commands. The default of 1 second would add up
+    /// to a second to each failover.
     /// </summary>
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The pause between attempts to connect again; by default it is seconds, and a failover is over sooner.</summary>
+    /// <summary>The delay between reconnection attempts. The default is several seconds, which is longer than a typical failover.</summary>
     private static readonly TimeSpan ReconnectPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// The interval at which each server is asked for its role, in seconds; by default it is a minute, and what was promoted meanwhile is
-    /// found by chance.
+    /// The interval, in seconds, at which each server's role is checked. With the default of one minute, a promoted replica could go
+    /// unnoticed for that long.
     /// </summary>
     private const int RoleCheckSeconds = 1;
 
     /// <summary>
-    /// The client blocks threads of the pool while it follows sentinels to a new master. The pool begins with one a processor and grows by
-    /// one or two a second, so that on a small machine everything else waited too, reads from replicas included.
+    /// The minimum number of thread pool worker threads. StackExchange.Redis blocks pool threads during a Sentinel failover.
     /// </summary>
+    /// <remarks>
+    /// By default, the pool starts with one thread per processor and adds only one or two per second. On a small machine, that would stall
+    /// all other work, including reads from replicas.
+    /// </remarks>
     private const int MinThreads = 32;
 
-    /// <summary>Registers the <see cref="IRedisConnection"/> of this name over StackExchange.Redis.</summary>
-    /// <exception cref="RedisConfigurationException">A setting is missing or wrong.</exception>
+    /// <summary>Registers a named <see cref="IRedisConnection"/> that uses StackExchange.Redis.</summary>
+    /// <exception cref="RedisConfigurationException">A setting is missing or invalid.</exception>
     public static void AddStackExchangeConnection(this WebApplicationBuilder builder, string name)
     {
         var options = RedisSettings.Read(builder.Configuration, name);
 
-        // This client does not take a waiting call to the next master, so a longer wait would only delay the error.
+        // StackExchange.Redis doesn't resend pending commands to the new master, so a longer timeout would only delay the error.
         options = options with { OperationTimeout = options.OutageTimeout };
         if (options.SentinelPassword is not null)
         {
@@ -50,12 +55,13 @@ internal static class StackExchangeExtensions
             name,
             settings =>
             {
-                // A topology that is down must not end the start; checks and spans are those of this service, whichever client serves.
+                // Connect lazily so that an unavailable topology doesn't prevent startup. This service provides its own health checks and
+                // tracing.
                 settings.DisableAutoActivation = true;
                 settings.DisableHealthChecks = true;
                 settings.DisableTracing = true;
 
-                // StackExchange.Redis reads no URLs. The URL's other settings are applied below.
+                // StackExchange.Redis can't parse URLs, so pass only the endpoints. The URL's other settings are applied below.
                 var text = SettingText.Clean(settings.ConnectionString);
                 settings.ConnectionString = text?.Contains("://", StringComparison.Ordinal) == true
                     ? string.Join(',', options.Endpoints)
@@ -79,7 +85,7 @@ internal static class StackExchangeExtensions
 
     private static void Configure(ConfigurationOptions client, RedisOptions options)
     {
-        // Redis:Tls wins over the connection string, and must lead both clients to the same ports.
+        // Redis:Tls overrides the connection string. Use the resolved endpoints so that both client libraries connect to the same ports.
         client.Ssl = options.Tls is not null;
         client.EndPoints.Clear();
         foreach (var endpoint in options.Endpoints.Select(endpoint => EndPointCollection.TryParse(endpoint.ToString())!).Distinct())
@@ -103,7 +109,7 @@ internal static class StackExchangeExtensions
             Encrypt(client, tls);
         }
 
-        // Its errors become answers of the API, which name no keys.
+        // Exception messages are returned in API responses, so they must not contain key names.
         client.IncludeDetailInExceptions = false;
     }
 

@@ -7,23 +7,23 @@ namespace ApiService.Clients;
 using BrokenConnection = global::StackExchange.Redis.RedisConnectionException;
 using Refusal = global::StackExchange.Redis.RedisServerException;
 
-/// <summary>Translates the exceptions of StackExchange.Redis into those of RedisLib.</summary>
+/// <summary>Translates StackExchange.Redis exceptions into RedisLib exceptions.</summary>
 internal static class StackExchangeFailures
 {
-    /// <summary>About what a failover takes at best.</summary>
+    /// <summary>The suggested retry delay, roughly the duration of a fast failover.</summary>
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The message for a client that has found no server yet, or parted from one with calls on their way, which may end as cancelled.
+    /// The error message used when the client hasn't connected yet, or has dropped a connection and canceled its pending commands.
     /// </summary>
     private const string NoConnection = "StackExchange.Redis has no connection that answers";
 
-    /// <summary>Translates a failure into RedisLib's exception.</summary>
-    /// <param name="failure">The exception of the client.</param>
-    /// <param name="topology">The name of the topology.</param>
-    /// <param name="command">The name of the command.</param>
-    /// <param name="isWrite">Whether it is a write that the client has taken.</param>
-    /// <param name="node">The node that was asked last.</param>
+    /// <summary>Translates a StackExchange.Redis exception into the equivalent RedisLib exception.</summary>
+    /// <param name="failure">The exception to translate.</param>
+    /// <param name="topology">The topology name.</param>
+    /// <param name="command">The command name.</param>
+    /// <param name="isWrite">Whether the command is a write that was passed to StackExchange.Redis.</param>
+    /// <param name="node">The last node that the command was sent to.</param>
     public static RedisLib.RedisException Translate(Exception failure, string topology, string command, bool isWrite, RedisEndpoint node)
     {
         var call = $"{topology}: {command}";
@@ -38,12 +38,15 @@ internal static class StackExchangeFailures
             RedisTimeoutException late => Unavailable(late, call, isWrite && MayHaveBeenSent(late.Commandstatus), node),
             TimeoutException or OperationCanceledException => Unavailable(new TimeoutException(NoConnection), call, isWrite, node),
 
-            // When the client parts from a silent server, calls on their way end with whatever its reader met.
+            // When the client disconnects from an unresponsive server, pending commands fail with whatever exception the read loop threw.
             _ => Unavailable(failure, call, isWrite, node),
         };
     }
 
-    /// <summary>A call that was on its way when the connection broke has no status; one that found no connection was not sent.</summary>
+    /// <summary>
+    /// Determines whether a command may have been sent before the connection failed. A command that was in flight has an unknown status,
+    /// and one that failed to get a connection was never sent.
+    /// </summary>
     private static bool MayHaveBeenSent(BrokenConnection broken) =>
         broken.FailureType is not (ConnectionFailureType.UnableToConnect or ConnectionFailureType.UnableToResolvePhysicalConnection)
         && MayHaveBeenSent(broken.CommandStatus);
@@ -60,12 +63,14 @@ internal static class StackExchangeFailures
         return new($"{call} was not answered: {node}: {cause.Message}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
     }
 
-    /// <summary>Describes the failure and any known cause, such as a refused password.</summary>
+    /// <summary>Returns a short description of an exception and its root cause, such as a rejected password.</summary>
     public static string Reason(Exception failure) => failure.GetBaseException() is var cause && cause == failure
         ? FirstClause(failure)
         : $"{FirstClause(failure)} ({FirstClause(cause)})";
 
-    /// <summary>Without the counters and the advice that follow.</summary>
+    /// <summary>
+    /// Returns the first clause of an exception message, omitting the diagnostic counters and advice that StackExchange.Redis appends.
+    /// </summary>
     private static string FirstClause(Exception failure) =>
         failure.Message.Split([", ", "; ", ". ", " ("], 2, StringSplitOptions.None)[0].TrimEnd('.');
 }

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace ApiService.Clients;
 
-/// <summary>Replies of StackExchange.Redis as RedisLib has them.</summary>
+/// <summary>Converts StackExchange.Redis results to <see cref="RespValue"/> instances.</summary>
 internal static class StackExchangeReplies
 {
     public static RespValue Convert(RedisResult reply) => reply switch

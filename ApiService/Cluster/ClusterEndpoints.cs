@@ -6,10 +6,10 @@ using RedisLib;
 
 namespace ApiService.Cluster;
 
-/// <summary>Routes that return the cluster's own state.</summary>
+/// <summary>Defines the endpoints that report the state of the Redis Cluster.</summary>
 internal static class ClusterEndpoints
 {
-    /// <summary>The name of the mode, which these routes are bound to.</summary>
+    /// <summary>The name of the mode that the cluster endpoints always use.</summary>
     public static readonly string Mode = ModeNames.Of(RedisMode.Cluster);
 
     public static void MapCluster(this IEndpointRouteBuilder routes)

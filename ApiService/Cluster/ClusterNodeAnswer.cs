@@ -3,16 +3,16 @@ using RedisLib.Administration;
 
 namespace ApiService.Cluster;
 
-/// <summary>One node as CLUSTER NODES lists it.</summary>
-/// <param name="Id">The node's 40 hexadecimal digits.</param>
-/// <param name="Endpoint">The address at which it answers clients, or null when the cluster has no address for it.</param>
-/// <param name="BusPort">The port of its cluster bus.</param>
-/// <param name="Flags">Such as <c>master</c>, <c>slave</c>, <c>myself</c>, <c>fail?</c>, <c>fail</c>.</param>
-/// <param name="MasterId">The id of a replica's master, or null.</param>
-/// <param name="ConfigEpoch">The configuration epoch of the node, or of its master.</param>
-/// <param name="IsLinkConnected">Whether the node that was asked reaches it.</param>
-/// <param name="Slots">The slots that it serves, such as <c>0-5460</c>.</param>
-/// <param name="Client">The client library that asked, <c>RedisLib</c> or <c>StackExchange</c>.</param>
+/// <summary>A cluster node, as reported by CLUSTER NODES.</summary>
+/// <param name="Id">The node ID, as 40 hexadecimal digits.</param>
+/// <param name="Endpoint">The address that clients connect to, or null if the cluster has no address for the node.</param>
+/// <param name="BusPort">The cluster bus port.</param>
+/// <param name="Flags">The node flags, such as <c>master</c>, <c>slave</c>, <c>myself</c>, <c>fail?</c> and <c>fail</c>.</param>
+/// <param name="MasterId">The ID of the node's master, or null if the node is not a replica.</param>
+/// <param name="ConfigEpoch">The configuration epoch of the node, or of its master if it is a replica.</param>
+/// <param name="IsLinkConnected">Whether the queried node is connected to this node.</param>
+/// <param name="Slots">The hash slot ranges that the node serves, such as <c>0-5460</c>.</param>
+/// <param name="Client">The client library used, <c>RedisLib</c> or <c>StackExchange</c>.</param>
 internal sealed record ClusterNodeAnswer(
     string Id,
     RedisEndpoint? Endpoint,

@@ -2,11 +2,11 @@ using RedisLib;
 
 namespace ApiService.Cluster;
 
-/// <summary>The spread of a fill over the masters.</summary>
-/// <param name="Count">Keys acknowledged in all.</param>
-/// <param name="Masters">The share of each master, by its lowest slot.</param>
-/// <param name="ElapsedMilliseconds">The time that the fill took.</param>
-/// <param name="Client">The client library that wrote them, <c>RedisLib</c> or <c>StackExchange</c>.</param>
+/// <summary>The result of filling the cluster with test data, including how the keys were distributed across the masters.</summary>
+/// <param name="Count">The total number of keys written.</param>
+/// <param name="Masters">The results for each master, ordered by lowest hash slot.</param>
+/// <param name="ElapsedMilliseconds">The duration of the operation, in milliseconds.</param>
+/// <param name="Client">The client library used, <c>RedisLib</c> or <c>StackExchange</c>.</param>
 internal sealed record FillAnswer(int Count, IReadOnlyList<MasterFillAnswer> Masters, double ElapsedMilliseconds, string Client)
 {
     public static FillAnswer From(FillResult fill, TimeSpan elapsed, string client) => new(
@@ -17,8 +17,8 @@ internal sealed record FillAnswer(int Count, IReadOnlyList<MasterFillAnswer> Mas
         client);
 }
 
-/// <summary>One master's share of a fill.</summary>
-/// <param name="Master">The master.</param>
-/// <param name="Slots">The slots that it serves, such as <c>0-5460</c>.</param>
-/// <param name="Count">The number of keys that the master acknowledged.</param>
+/// <summary>The number of test keys written to one master.</summary>
+/// <param name="Master">The address of the master.</param>
+/// <param name="Slots">The hash slot ranges that the master serves, such as <c>0-5460</c>.</param>
+/// <param name="Count">The number of writes that the master acknowledged.</param>
 internal sealed record MasterFillAnswer(RedisEndpoint Master, IReadOnlyList<string> Slots, int Count);

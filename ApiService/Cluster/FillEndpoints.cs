@@ -7,14 +7,16 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace ApiService.Cluster;
 
-/// <summary>Fills the cluster with test data.</summary>
+/// <summary>Defines the endpoint that fills the cluster with test data.</summary>
 internal static class FillEndpoints
 {
-    /// <summary>Enough for every one of 16,384 slots' masters to get a fair share, and done in a moment.</summary>
+    /// <summary>
+    /// The default number of keys to write. This is enough to show an even distribution across the masters and completes quickly.
+    /// </summary>
     public const int DefaultCount = 10_000;
 
     /// <summary>
-    /// About a gigabyte of memory over all masters, and a minute or so of work: more is a mistake, or a task for a benchmark.
+    /// The maximum number of keys to write. This many keys use about 1 GB across all masters and take about a minute to write.
     /// </summary>
     public const int MaxCount = 10_000_000;
 
@@ -46,7 +48,10 @@ internal static class FillEndpoints
         return TypedResults.Ok(FillAnswer.From(result, time.GetElapsedTime(start), cluster.ClientName()));
     }
 
-    /// <summary>The count, or null when the text is none.</summary>
+    /// <summary>
+    /// Parses the <c>count</c> query parameter. Returns the default if it is omitted, or <see langword="null"/> if it is invalid or out of
+    /// range.
+    /// </summary>
     internal static int? ParseCount(string? text) =>
         text is null ? DefaultCount
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MaxCount ? count

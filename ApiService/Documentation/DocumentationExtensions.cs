@@ -2,7 +2,7 @@ using ApiService.NearCache;
 
 namespace ApiService.Documentation;
 
-/// <summary>The OpenAPI document at <c>/openapi/v1.json</c>, and a page to try it at <c>/docs</c>.</summary>
+/// <summary>Serves the OpenAPI document at <c>/openapi/v1.json</c> and Swagger UI at <c>/docs</c>.</summary>
 internal static class DocumentationExtensions
 {
     private const string PagePath = "docs";

@@ -5,8 +5,8 @@ using Microsoft.OpenApi;
 namespace ApiService.Documentation;
 
 /// <summary>
-/// Describes the parameters that handlers take as optional text so that they can say themselves what is wrong with one:
-/// <c>key</c> must be there, and <c>count</c> is a number.
+/// Corrects the OpenAPI parameter descriptions to show that <c>key</c> is required and <c>count</c> is an integer. The handlers bind both
+/// as optional strings so that they can return their own validation errors.
 /// </summary>
 internal static class Parameters
 {

@@ -5,10 +5,10 @@ using RedisLib;
 
 namespace ApiService.Documentation;
 
-/// <summary>The schemas of the types that this service serializes itself.</summary>
+/// <summary>Provides OpenAPI schemas for the types that use custom JSON serialization.</summary>
 internal static class TextSchemas
 {
-    /// <summary>The name under which the document describes a type once, or null to describe it in place.</summary>
+    /// <summary>Returns the OpenAPI schema reference ID for a type, or <see langword="null"/> to inline the schema.</summary>
     public static string? ReferenceId(JsonTypeInfo type) =>
         type.Type == typeof(ReadOnlyMemory<byte>) ? null : OpenApiOptions.CreateDefaultSchemaReferenceId(type);
 
@@ -17,7 +17,7 @@ internal static class TextSchemas
         var type = context.JsonTypeInfo.Type;
         if (type == typeof(ReadOnlyMemory<byte>))
         {
-            // The bytes of a value are shown as the text that they are, not in Base64.
+            // Values are serialized as text, not as Base64.
             schema.Type = JsonSchemaType.String;
             schema.Format = null;
         }

@@ -7,12 +7,12 @@ using ApiService.Topologies;
 
 namespace ApiService.Json;
 
-/// <summary>The settings for writing answers as JSON.</summary>
+/// <summary>Configures JSON serialization for API responses.</summary>
 internal static class JsonExtensions
 {
     public static void AddJson(this WebApplicationBuilder builder) => builder.Services.ConfigureHttpJsonOptions(json =>
     {
-        // Answers are application/json and never part of a page, so letters beyond ASCII need no escapes.
+        // Responses are never embedded in HTML, so non-ASCII characters don't need to be escaped.
         json.SerializerOptions.Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
         json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict;
         json.SerializerOptions.Converters.Add(new RedisEndpointConverter());

@@ -4,7 +4,8 @@ using RedisLib;
 namespace ApiService.NearCache;
 
 /// <summary>
-/// A second connection to each topology, with a near cache. It is made by its first read, and the other routes go on asking the servers.
+/// Holds a separate connection to each topology with the near cache enabled. Each connection is created on first use and serves only the
+/// near cache endpoint.
 /// </summary>
 internal sealed class CachingConnections(IConfiguration configuration, ILoggerFactory loggers) : IAsyncDisposable
 {

@@ -9,12 +9,14 @@ using RedisLib;
 
 namespace ApiService.NearCache;
 
-/// <summary>Reads through a near cache, and the page that shows them.</summary>
+/// <summary>Defines the endpoint that reads through the near cache, and its demo page.</summary>
 internal static class NearCacheEndpoints
 {
     public const string PagePath = "/docs/near-cache";
 
-    /// <summary>The part of a value that an answer shows: enough to tell an old one from a new one.</summary>
+    /// <summary>
+    /// The maximum number of bytes of a value to include in the response. This is enough to see whether the value has changed.
+    /// </summary>
     private const int PreviewBytes = 1024;
 
     public static void AddNearCache(this WebApplicationBuilder builder) => builder.Services.AddSingleton<CachingConnections>();
@@ -58,12 +60,12 @@ internal static class NearCacheEndpoints
     }
 }
 
-/// <summary>A read through a near cache.</summary>
+/// <summary>The result of a read through the near cache.</summary>
 /// <param name="Key">The key.</param>
-/// <param name="Preview">The first 1,024 bytes of the value, or null when there is no such key.</param>
-/// <param name="IsLocal">Whether this service's memory answered.</param>
+/// <param name="Preview">The first 1,024 bytes of the value, or null if the key doesn't exist.</param>
+/// <param name="IsLocal">Whether the value was served from the near cache.</param>
 /// <param name="ServedBy">The node that the value came from.</param>
-/// <param name="ElapsedMicroseconds">The time of the read, without HTTP.</param>
-/// <param name="Statistics">The counts of the near cache, or null when Redis:NearCache turns it off.</param>
+/// <param name="ElapsedMicroseconds">The duration of the read in microseconds, excluding HTTP overhead.</param>
+/// <param name="Statistics">The near cache statistics, or null if Redis:NearCache disables the cache.</param>
 internal sealed record NearCacheAnswer(
     string Key, string? Preview, bool IsLocal, RedisEndpoint ServedBy, double ElapsedMicroseconds, NearCacheStatistics? Statistics);

@@ -1,4 +1,4 @@
 namespace ApiService.Problems;
 
-/// <summary>This service, not Redis, has too much to do now; nothing was done.</summary>
+/// <summary>Thrown when the API service itself, rather than Redis, is overloaded. The request was not processed.</summary>
 internal sealed class BusyException(string message) : Exception(message);

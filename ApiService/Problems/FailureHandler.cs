@@ -9,16 +9,16 @@ using RedisLib;
 namespace ApiService.Problems;
 
 /// <summary>
-/// The one boundary where exceptions become answers. None shows a stack trace, in Development either: the log has it, and only for bugs of
-/// this service.
+/// Converts unhandled exceptions to problem details responses. Responses never include a stack trace, even in Development, and stack traces
+/// are logged only for unexpected errors.
 /// </summary>
 internal sealed class FailureHandler(
     ConfiguredTopologies topologies, IProblemDetailsService problems, ILogger<FailureHandler> logger) : IExceptionHandler
 {
-    /// <summary>The node's name in the log for a call that found no node.</summary>
+    /// <summary>The placeholder logged as the node name when a failure isn't associated with a node.</summary>
     private const string NoNode = "no node";
 
-    /// <summary>The pause for the Retry-After header, in whole seconds: an overload of this service is over within moments.</summary>
+    /// <summary>The value of the Retry-After header, in seconds, when this service is overloaded. Overloads are usually brief.</summary>
     private const string SoonInSeconds = "1";
 
     public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
@@ -44,7 +44,7 @@ internal sealed class FailureHandler(
             context.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
         }
 
-        // A read applies nothing.
+        // Omit mayHaveBeenApplied for reads, because they don't modify data.
         var isWrite = FailedEndpoint(context)?.Metadata.GetMetadata<WritesData>() is not null;
         return ProblemFactory.From(
             isWrite ? failure : failure with { MayHaveBeenApplied = null }, topology, topologies.Default.ClientName());
@@ -74,7 +74,10 @@ internal sealed class FailureHandler(
         };
     }
 
-    /// <summary>The topology that a request is for: the route names it, or is bound to one, or leaves it to the default.</summary>
+    /// <summary>
+    /// Returns the name of the topology that a request targets, taken from the route value, the endpoint metadata, or the default mode, in
+    /// that order.
+    /// </summary>
     private string TopologyOf(HttpContext context)
     {
         return context.Features.Get<IExceptionHandlerFeature>()?.RouteValues?["mode"] as string
@@ -82,13 +85,18 @@ internal sealed class FailureHandler(
             ?? ModeNames.Of(topologies.Default.Mode);
     }
 
-    /// <summary>The exception handler clears the endpoint and the route values, and keeps them in its feature.</summary>
+    /// <summary>
+    /// Returns the endpoint that threw the exception. The exception handler middleware clears the endpoint from the context and stores it
+    /// in <see cref="IExceptionHandlerFeature"/>.
+    /// </summary>
     private static Endpoint? FailedEndpoint(HttpContext context) => context.Features.Get<IExceptionHandlerFeature>()?.Endpoint;
 }
 
-/// <summary>Marks a route that is always served by one mode.</summary>
+/// <summary>Endpoint metadata indicating that the endpoint always uses the same mode.</summary>
 /// <param name="Name">The name of the mode.</param>
 internal sealed record BoundToMode(string Name);
 
-/// <summary>Marks a route that writes data, so that its failures say whether the write may stand all the same.</summary>
+/// <summary>
+/// Endpoint metadata indicating that the endpoint writes data. Its error responses report whether the write may have been applied.
+/// </summary>
 internal sealed record WritesData;

@@ -5,19 +5,22 @@ using RedisLib;
 
 namespace ApiService.Problems;
 
-/// <summary>The problem details (RFC 9457) of this service.</summary>
+/// <summary>Creates the API's problem details (RFC 9457) responses.</summary>
 internal static class ProblemFactory
 {
-    /// <summary>400, naming the field at fault.</summary>
+    /// <summary>Creates a 400 response for a single invalid field.</summary>
     public static ValidationProblem Invalid(string field, string problem) => Invalid([new FieldProblem(field, problem)]);
 
-    /// <summary>400, naming every field at fault.</summary>
+    /// <summary>Creates a 400 response that lists every invalid field.</summary>
     public static ValidationProblem Invalid(IReadOnlyList<FieldProblem> problems) =>
         TypedResults.ValidationProblem(problems
             .GroupBy(problem => problem.Field, problem => problem.Text, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.ToArray(), StringComparer.Ordinal));
 
-    /// <summary>404. On the cache routes it means this and nothing else, so that a caller can take it for a miss.</summary>
+    /// <summary>
+    /// Creates a 404 response for a key that doesn't exist. The cache endpoints return 404 for no other reason, so callers can treat it as
+    /// a cache miss.
+    /// </summary>
     public static ProblemHttpResult NoSuchKey(IRedisConnection redis, string key, in ReadResult read) => TypedResults.Problem(
         title: "No such key",
         detail: $"There is no key '{key}'.",
@@ -32,7 +35,7 @@ internal static class ProblemFactory
             new("client", redis.ClientName()),
         ]);
 
-    /// <summary>The answer to a failure of Redis or of the network.</summary>
+    /// <summary>Creates the problem details for a Redis or network failure.</summary>
     public static ProblemDetails From(RedisFailure failure, string topology, string client)
     {
         var problem = new ProblemDetails { Status = failure.Status, Title = failure.Title, Detail = failure.Detail };
@@ -52,7 +55,7 @@ internal static class ProblemFactory
     }
 }
 
-/// <summary>The problem of one field of a request.</summary>
-/// <param name="Field">The query parameter, the property of the body, or <c>body</c>.</param>
-/// <param name="Text">The problem, and what to send instead.</param>
+/// <summary>A validation error for one field of a request.</summary>
+/// <param name="Field">The name of the query parameter or JSON property, or <c>body</c> for the body as a whole.</param>
+/// <param name="Text">The error message.</param>
 internal readonly record struct FieldProblem(string Field, string Text);

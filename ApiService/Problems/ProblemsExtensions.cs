@@ -1,6 +1,6 @@
 namespace ApiService.Problems;
 
-/// <summary>Problem details for everything that is not a success, routing errors such as 404, 405 and 415 included.</summary>
+/// <summary>Configures problem details responses for all errors, including routing errors such as 404, 405 and 415.</summary>
 internal static class ProblemsExtensions
 {
     private const string MediaTypeNeeded =
@@ -23,7 +23,7 @@ internal static class ProblemsExtensions
         app.UseExceptionHandler();
         app.UseStatusCodePages();
 
-        // Named here, because it would otherwise stand before the two and its failures outside their reach.
+        // Add routing explicitly. Otherwise it would run before the error-handling middleware above, which couldn't handle its errors.
         app.UseRouting();
     }
 }

@@ -2,26 +2,29 @@ using RedisLib;
 
 namespace ApiService.Problems;
 
-/// <summary>The meaning of a client library's exception for an HTTP caller.</summary>
-/// <param name="Status">The status of the answer.</param>
-/// <param name="Title">The kind of failure, the same every time.</param>
-/// <param name="Detail">The description of what happened.</param>
-/// <param name="RetryAfter">The time after which a retry is worthwhile, or null when it is not.</param>
-/// <param name="MayHaveBeenApplied">Whether a write may stand all the same; null where the answer of a server leaves no doubt.</param>
-/// <param name="Node">The node that refused or did not answer, the last one if several did; null when none was asked.</param>
+/// <summary>Describes how a Redis client exception maps to an HTTP error response.</summary>
+/// <param name="Status">The HTTP status code.</param>
+/// <param name="Title">A fixed summary of the type of failure.</param>
+/// <param name="Detail">The details of this failure.</param>
+/// <param name="RetryAfter">The suggested retry delay, or null if retrying won't help.</param>
+/// <param name="MayHaveBeenApplied">
+/// Whether the write may have been applied despite the error, or null if the question doesn't apply.
+/// </param>
+/// <param name="Node">The last node that rejected the command or failed to respond, or null if no node was contacted.</param>
 internal sealed record RedisFailure(
     int Status, string Title, string Detail, TimeSpan? RetryAfter, bool? MayHaveBeenApplied, RedisEndpoint? Node)
 {
-    /// <summary>The least that the Retry-After header can say, and about what a failover takes at best.</summary>
+    /// <summary>
+    /// The suggested retry delay for transient errors. One second is the smallest nonzero Retry-After value and roughly the duration of a
+    /// fast failover.
+    /// </summary>
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// The first words of error replies that pass by themselves: out of memory, and a disk that cannot be written. Those of a failover
-    /// or of a server that is loading never come here, because the client library tries again until the deadline of the call.
-    /// </summary>
+    /// <summary>The Redis error codes that indicate a transient condition: out of memory, or unable to write to disk.</summary>
+    /// <remarks>Failover and loading errors aren't listed because the client library retries them until the operation times out.</remarks>
     private static readonly HashSet<string> PassingErrors = new(StringComparer.Ordinal) { "OOM", "MISCONF" };
 
-    /// <summary>The meaning, or null for an exception that is not Redis's.</summary>
+    /// <summary>Maps an exception to a failure description, or returns <see langword="null"/> if it is not a Redis exception.</summary>
     public static RedisFailure? From(Exception exception) => exception switch
     {
         RedisUnavailableException unavailable => new(
@@ -52,6 +55,8 @@ internal sealed record RedisFailure(
             StatusCodes.Status502BadGateway, "Redis refused the command", refused.ServerMessage, null, false, refused.Endpoint),
     };
 
-    /// <summary>The pause for the header, in whole seconds and at least 1; null when there is to be none.</summary>
+    /// <summary>
+    /// Gets the value of the Retry-After header in whole seconds (at least 1), or <see langword="null"/> to omit the header.
+    /// </summary>
     public int? RetryAfterSeconds => RetryAfter is { } delay ? (int)Math.Max(1, Math.Ceiling(delay.TotalSeconds)) : null;
 }

@@ -5,8 +5,8 @@ using RedisLib;
 namespace ApiService.Topologies;
 
 /// <summary>
-/// The connections of this instance by their names, each that of its mode unless it is one more of it, and the one that routes without a
-/// mode use.
+/// Holds the API's Redis connections by name, along with the default connection for routes that don't specify a mode. The primary
+/// connection for each mode is named after that mode.
 /// </summary>
 internal sealed class ConfiguredTopologies
 {
@@ -22,22 +22,24 @@ internal sealed class ConfiguredTopologies
         Cluster = _byName.GetValueOrDefault(ModeNames.Of(RedisMode.Cluster)) as IRedisClusterConnection;
     }
 
-    /// <summary>Every configured one, those that are named like a mode first, in the order of <see cref="RedisMode"/>.</summary>
+    /// <summary>Gets all configured connections. Connections named after a mode come first, in <see cref="RedisMode"/> order.</summary>
     public IReadOnlyList<IRedisConnection> All { get; }
 
-    /// <summary>The one that <c>Redis:Mode</c> names.</summary>
+    /// <summary>Gets the default connection, which is selected by the <c>Redis:Mode</c> setting.</summary>
     public IRedisConnection Default { get; }
 
-    /// <summary>The cluster, if one is configured.</summary>
+    /// <summary>Gets the Redis Cluster connection, or <see langword="null"/> if none is configured.</summary>
     public IRedisClusterConnection? Cluster { get; }
 
     public bool TryGet(string name, [NotNullWhen(true)] out IRedisConnection? connection) => _byName.TryGetValue(name, out connection);
 
-    /// <summary>The AppHost's reason for a topology that it could not start, as a sentence; or null.</summary>
+    /// <summary>
+    /// Returns a message explaining why the AppHost didn't start a topology, or <see langword="null"/> if the AppHost gave no reason.
+    /// </summary>
     public static string? WhyNotStarted(IConfiguration configuration, string name) =>
         configuration[$"NotStarted:{name}"] is { Length: > 0 } cause ? $"'{name}' is not started. {cause}." : null;
 
-    /// <summary>Explains that no connection has this name, and gives the valid names.</summary>
+    /// <summary>Returns the error message for an unknown connection name. The message lists the available connections.</summary>
     public string WhyMissing(string name)
     {
         var configured = string.Join(", ", All.Select(connection => connection.Name));

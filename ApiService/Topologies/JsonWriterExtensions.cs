@@ -3,10 +3,10 @@ using RedisLib;
 
 namespace ApiService.Topologies;
 
-/// <summary>Methods that our own writers of JSON share.</summary>
+/// <summary>Provides extension methods for <see cref="Utf8JsonWriter"/>.</summary>
 internal static class JsonWriterExtensions
 {
-    /// <summary>Writes an endpoint as <c>host:port</c>, or null.</summary>
+    /// <summary>Writes a JSON property whose value is an endpoint formatted as <c>host:port</c>, or null.</summary>
     public static void WriteEndpoint(this Utf8JsonWriter json, ReadOnlySpan<byte> name, RedisEndpoint? endpoint)
     {
         json.WritePropertyName(name);

@@ -5,10 +5,13 @@ using RedisLib;
 
 namespace ApiService.Topologies;
 
-/// <summary>Writes an endpoint as <c>host:port</c>.</summary>
+/// <summary>Converts a <see cref="RedisEndpoint"/> to and from a JSON string of the form <c>host:port</c>.</summary>
 internal sealed class RedisEndpointConverter : JsonConverter<RedisEndpoint>
 {
-    /// <summary>A host name has at most 253 characters of ASCII, and a port five digits; anything longer goes by way of a string.</summary>
+    /// <summary>
+    /// The size of the stack buffer used to format an endpoint, enough for a 253-character host name and a port. Longer endpoints fall back
+    /// to allocating a string.
+    /// </summary>
     private const int UsualMaxBytes = 320;
 
     public override RedisEndpoint Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

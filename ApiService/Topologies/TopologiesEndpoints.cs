@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace ApiService.Topologies;
 
-/// <summary>The route that tells which topologies are configured, and how they are.</summary>
+/// <summary>Defines the endpoint that lists the configured topologies and their health.</summary>
 internal static class TopologiesEndpoints
 {
     public static void MapTopologies(this IEndpointRouteBuilder routes) =>

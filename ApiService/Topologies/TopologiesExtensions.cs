@@ -3,13 +3,13 @@ using RedisLib;
 
 namespace ApiService.Topologies;
 
-/// <summary>Makes one connection for every connection string whose mode is known.</summary>
+/// <summary>Provides extension methods that register a Redis connection for each connection string with a known mode.</summary>
 internal static class TopologiesExtensions
 {
     private const string ModeSetting = "Redis:Mode";
 
-    /// <summary>Registers the connections and their health checks.</summary>
-    /// <exception cref="RedisConfigurationException">A setting is missing or wrong.</exception>
+    /// <summary>Registers the Redis connections and their health checks.</summary>
+    /// <exception cref="RedisConfigurationException">A setting is missing or invalid.</exception>
     public static void AddTopologies(this WebApplicationBuilder builder)
     {
         var names = RedisSettings.Names(builder.Configuration);
@@ -26,10 +26,12 @@ internal static class TopologiesExtensions
             builder.Configuration));
     }
 
-    /// <summary>Builds the connections, so that a wrong setting ends the start and the first request finds them connected.</summary>
+    /// <summary>
+    /// Creates the connections eagerly, so that invalid settings fail at startup and the first request doesn't have to wait to connect.
+    /// </summary>
     public static void ConnectTopologies(this WebApplication app) => app.Services.GetRequiredService<ConfiguredTopologies>();
 
-    /// <summary>The mode of the routes that name none.</summary>
+    /// <summary>Returns the mode to use for routes that don't specify one.</summary>
     private static RedisMode DefaultMode(ConfigurationManager configuration, IReadOnlyList<string> configured)
     {
         if (configured.Count == 0)

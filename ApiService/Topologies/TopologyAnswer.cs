@@ -5,16 +5,16 @@ using RedisLib.Administration;
 
 namespace ApiService.Topologies;
 
-/// <summary>A configured topology at this moment.</summary>
-/// <param name="Name">The name that it is registered under.</param>
+/// <summary>The current state of a configured topology.</summary>
+/// <param name="Name">The connection name.</param>
 /// <param name="Mode">The topology's mode, such as <c>sentinel</c>.</param>
-/// <param name="IsDefault">Whether routes without a mode use it.</param>
+/// <param name="IsDefault">Whether this topology serves the routes that don't specify a mode.</param>
 /// <param name="Health"><c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
-/// <param name="Problems">The reasons for bad health, a sentence each.</param>
-/// <param name="Masters">The masters that take writes: one, or in Cluster one a shard.</param>
-/// <param name="Replicas">The replicas that follow one of them.</param>
-/// <param name="Nodes">Every node.</param>
-/// <param name="Client">The client library that serves it, <c>RedisLib</c> or <c>StackExchange</c>.</param>
+/// <param name="Problems">The reasons why the topology is not healthy.</param>
+/// <param name="Masters">The masters that accept writes. A cluster has one per shard, and other modes have one.</param>
+/// <param name="Replicas">The replicas of those masters.</param>
+/// <param name="Nodes">All nodes in the topology.</param>
+/// <param name="Client">The client library used, <c>RedisLib</c> or <c>StackExchange</c>.</param>
 internal sealed record TopologyAnswer(
     string Name,
     string Mode,
@@ -38,13 +38,13 @@ internal sealed record TopologyAnswer(
         connection.ClientName());
 }
 
-/// <summary>One node as it describes itself.</summary>
-/// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Role"><c>master</c>, <c>replica</c>, <c>sentinel</c>, or <c>unknown</c> when it does not answer.</param>
-/// <param name="Master">A replica's master; a sentinel's idea of the master.</param>
-/// <param name="Slots">Cluster: the slots that it serves, or that its master does.</param>
-/// <param name="Problem">The problem of the node in words, or null.</param>
-/// <param name="Raft">Raft: its place in the group; absent in other modes, and while it does not answer.</param>
+/// <summary>The state of a node, as reported by the node itself.</summary>
+/// <param name="Endpoint">The address of the node.</param>
+/// <param name="Role"><c>master</c>, <c>replica</c>, <c>sentinel</c>, or <c>unknown</c> if the node doesn't respond.</param>
+/// <param name="Master">For a replica, its master. For a sentinel, the master that it reports.</param>
+/// <param name="Slots">In a cluster, the hash slot ranges served by the node or its master.</param>
+/// <param name="Problem">A description of the node's error, or null if there is none.</param>
+/// <param name="Raft">The node's Raft state. Omitted in other modes and when the node doesn't respond.</param>
 internal sealed record NodeAnswer(
     RedisEndpoint Endpoint,
     string Role,
@@ -56,7 +56,7 @@ internal sealed record NodeAnswer(
     public static NodeAnswer From(NodeDescription node) => new(
         node.Endpoint, NameOf(node.Role), node.MasterEndpoint, [.. node.Slots.Select(range => range.ToString())], node.Problem, node.Raft);
 
-    /// <summary>In lower case, as Redis writes its roles.</summary>
+    /// <summary>Returns the name of a role in lowercase, following the Redis convention.</summary>
     private static string NameOf(NodeRole role) => role switch
     {
         NodeRole.Master => "master",

@@ -4,9 +4,9 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace ServiceDefaults.Health;
 
-/// <summary>The answer of the health endpoints.</summary>
-/// <param name="Status"><c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>: the worst of the checks.</param>
-/// <param name="Checks">Every check that was run.</param>
+/// <summary>The response from the health endpoints.</summary>
+/// <param name="Status">The worst status of any check: <c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
+/// <param name="Checks">The result of each check that ran.</param>
 public sealed record HealthAnswer(string Status, IReadOnlyList<CheckAnswer> Checks)
 {
     internal static HealthAnswer From(HealthReport report) => new(
@@ -15,11 +15,11 @@ public sealed record HealthAnswer(string Status, IReadOnlyList<CheckAnswer> Chec
             entry.Key, entry.Value.Status.ToString(), entry.Value.Description, entry.Value.Duration.TotalMilliseconds))]);
 }
 
-/// <summary>The answer of one check.</summary>
+/// <summary>The result of a single health check.</summary>
 /// <param name="Name">The name of the check.</param>
 /// <param name="Status"><c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
-/// <param name="Description">The problem, or null.</param>
-/// <param name="DurationMilliseconds">The time that the check took.</param>
+/// <param name="Description">A description of the status, or null.</param>
+/// <param name="DurationMilliseconds">The duration of the check, in milliseconds.</param>
 public sealed record CheckAnswer(string Name, string Status, string? Description, double DurationMilliseconds);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

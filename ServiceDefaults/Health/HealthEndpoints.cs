@@ -9,16 +9,19 @@ using OpenTelemetry;
 
 namespace ServiceDefaults.Health;
 
-/// <summary>Whether this process is ready to serve, and whether it lives.</summary>
+/// <summary>Defines the readiness and liveness endpoints.</summary>
 public static class HealthEndpoints
 {
-    /// <summary>Runs every check; 503 when one is unhealthy.</summary>
+    /// <summary>The path of the readiness endpoint, which runs all health checks and returns 503 if any is unhealthy.</summary>
     public const string ReadyPath = "/health";
 
-    /// <summary>Runs the checks tagged <see cref="LiveTag"/>: a failing dependency must not get the process restarted.</summary>
+    /// <summary>
+    /// The path of the liveness endpoint. It runs only the checks tagged <see cref="LiveTag"/>, so that a failing dependency doesn't cause
+    /// the process to be restarted.
+    /// </summary>
     public const string LivePath = "/alive";
 
-    /// <summary>The tag of the checks that concern the process alone.</summary>
+    /// <summary>The tag for liveness checks, which test the process itself and not its dependencies.</summary>
     public const string LiveTag = "live";
 
     internal static void AddLivenessCheck(this IHostApplicationBuilder builder) =>
@@ -44,7 +47,7 @@ public static class HealthEndpoints
     private static async Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Answer(
         HealthCheckService checks, Func<HealthCheckRegistration, bool> which, CancellationToken cancellationToken)
     {
-        // The requests of a check would otherwise each start a trace.
+        // Suppress instrumentation so that requests made by health checks don't each start a trace.
         using var unseen = SuppressInstrumentationScope.Begin();
         var report = await checks.CheckHealthAsync(which, cancellationToken);
         var answer = HealthAnswer.From(report);

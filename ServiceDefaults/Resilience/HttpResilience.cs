@@ -6,34 +6,37 @@ using Polly;
 namespace ServiceDefaults.Resilience;
 
 /// <summary>
-/// Sends outgoing HTTP requests through Microsoft's standard pipeline of total timeout, retries, circuit breaker and timeout of
-/// an attempt, with the values below in place of its own.
+/// Configures the standard resilience pipeline (total timeout, retry, circuit breaker and attempt timeout) for outgoing HTTP requests,
+/// overriding some of its defaults.
 /// </summary>
 public static class HttpResilience
 {
-    /// <summary>The pause before the first retry; it doubles from there, with jitter so that clients do not return in step.</summary>
+    /// <summary>
+    /// The delay before the first retry. Later retries use exponential backoff with jitter so that clients don't all retry at once.
+    /// </summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The longest pause that a server's <c>Retry-After</c> is followed for.</summary>
+    /// <summary>The maximum delay between retries, even if the server's <c>Retry-After</c> header asks for longer.</summary>
     public static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The share of failures that opens the circuit: half, since a failover makes some requests fail that do better a moment later.
+    /// The failure ratio at which the circuit breaker opens. It is set high because a failover causes a brief burst of transient failures.
     /// </summary>
     public const double BreakerFailureRatio = 0.5;
 
-    /// <summary>Below this many requests in half a minute a ratio says nothing.</summary>
+    /// <summary>The minimum number of requests in the 30-second sampling window before the circuit breaker can open.</summary>
     public const int BreakerMinimumRequests = 20;
 
     /// <summary>
-    /// Puts every <see cref="HttpClient"/> that the container builds behind the pipeline, each server with a circuit of its own.
+    /// Adds the resilience pipeline to every <see cref="HttpClient"/> created through dependency injection, with a separate circuit breaker
+    /// for each server.
     /// </summary>
     public static IServiceCollection AddHttpResilience(this IServiceCollection services) =>
         services.ConfigureHttpClientDefaults(http => http.AddStandardResilienceHandler(Configure).SelectPipelineByAuthority());
 
     private static void Configure(HttpStandardResilienceOptions options)
     {
-        // These methods are not idempotent. PUT and DELETE are.
+        // Don't retry these methods, because they aren't idempotent. PUT and DELETE are safe to retry.
         options.Retry.DisableFor(HttpMethod.Post, HttpMethod.Patch, HttpMethod.Connect);
         var isWorthRetry = options.Retry.ShouldHandle;
         options.Retry.ShouldHandle = attempt =>
@@ -46,13 +49,14 @@ public static class HttpResilience
     }
 
     /// <summary>
-    /// Whether a body is still there after it was sent: a stream may be at its end, and the caller would get that error instead of the
-    /// server's answer.
+    /// Determines whether a request body can be sent again. A stream may already have been consumed, and the resulting error would hide the
+    /// server's original response.
     /// </summary>
     private static bool CanBeSentAgain(HttpContent? body) => body is null or ByteArrayContent or ReadOnlyMemoryContent or JsonContent;
 
     /// <summary>
-    /// The pause that the server asked for in seconds, or null to use our own; a date is not followed, since it needs the server's clock.
+    /// Returns the delay from the <c>Retry-After</c> header, capped at <see cref="MaxRetryDelay"/>, or <see langword="null"/> to use the
+    /// default backoff. A date in the header is ignored because it depends on the server's clock.
     /// </summary>
     internal static TimeSpan? RetryAfter(HttpResponseMessage? response) => response?.Headers.RetryAfter?.Delta switch
     {

@@ -9,26 +9,29 @@ using ServiceDefaults.Health;
 
 namespace ServiceDefaults.Telemetry;
 
-/// <summary>Logs, metrics and traces over OTLP.</summary>
+/// <summary>Provides extension methods that export logs, metrics and traces over OTLP.</summary>
 public static class TelemetryExtensions
 {
     /// <summary>
-    /// The variable with the address to which telemetry goes. Aspire gives it to every project; without it nothing is collected, so that it
-    /// costs nothing.
+    /// The environment variable that specifies the OTLP endpoint. Aspire sets it for every project. If no endpoint is configured, no
+    /// telemetry is collected.
     /// </summary>
     public const string EndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-    /// <summary>The source and the meter of our own Redis client.</summary>
+    /// <summary>The name of RedisLib's activity source and meter.</summary>
     private const string RedisLibrary = "RedisLib";
 
     private const string RequestDuration = "http.server.request.duration";
 
-    /// <summary>This metric repeats the request durations by route, and counts the health probes too.</summary>
+    /// <summary>
+    /// The name of the route matching metric. It is dropped because it duplicates the per-route counts of the request duration metric and
+    /// includes health probes.
+    /// </summary>
     private const string RouteMatches = "aspnetcore.routing.match_attempts";
 
     /// <summary>
-    /// Seconds. A cached read takes a fraction of a millisecond, where the conventions' own buckets begin at 5 ms, and a call
-    /// that waits for a failover takes seconds: the buckets resolve both ends, as those of the Redis client do.
+    /// The histogram bucket boundaries for request duration, in seconds. They match RedisLib's buckets and cover both sub-millisecond
+    /// cached reads and multi-second failovers. The default buckets start at 5 ms.
     /// </summary>
     private static readonly double[] LatencyBuckets =
     [
@@ -36,8 +39,8 @@ public static class TelemetryExtensions
     ];
 
     /// <summary>
-    /// Collects logs, metrics and traces when <see cref="EndpointVariable"/> says where to send them, or those alone for which a variable
-    /// of their own does (<c>OTEL_EXPORTER_OTLP_TRACES_ENDPOINT</c>).
+    /// Enables logs, metrics and traces if <see cref="EndpointVariable"/> is set. Otherwise, enables only the signals that have their own
+    /// endpoint variable, such as <c>OTEL_EXPORTER_OTLP_TRACES_ENDPOINT</c>.
     /// </summary>
     public static TBuilder AddTelemetry<TBuilder>(this TBuilder builder)
         where TBuilder : IHostApplicationBuilder
@@ -87,7 +90,9 @@ public static class TelemetryExtensions
         .AddHttpClientInstrumentation()
         .AddSource(RedisLibrary, application);
 
-    /// <summary>An orchestrator asks for the health every few seconds, which would bury the requests of users.</summary>
+    /// <summary>
+    /// Filters health probes out of traces. Orchestrators send them every few seconds, so they would drown out user requests.
+    /// </summary>
     private static bool IsNoProbe(HttpContext context) =>
         context.Request.Path != HealthEndpoints.ReadyPath && context.Request.Path != HealthEndpoints.LivePath;
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisTopologies.Testing.InProcess;
 
-/// <summary>Hands the log of a server to a test, as lines of text.</summary>
+/// <summary>A logger that passes a server's log messages to a test's callback as lines of text.</summary>
 internal sealed class LineLogger(string server, Action<string>? write) : ILogger
 {
     public bool IsEnabled(LogLevel logLevel) => write is not null && logLevel >= LogLevel.Information;
@@ -22,7 +22,7 @@ internal sealed class LineLogger(string server, Action<string>? write) : ILogger
         }
         catch (InvalidOperationException)
         {
-            // xunit refuses output once a test has ended, and a shared server outlives it.
+            // xUnit throws if output is written after a test has finished, which can happen when a server is shared between tests.
         }
     }
 }

@@ -1,16 +1,16 @@
 namespace RedisTopologies.Testing.InProcess;
 
-/// <summary>Waits for servers in this process, by the machine's clock.</summary>
+/// <summary>Provides helpers that wait for in-process servers, with a timeout measured by the system clock.</summary>
 internal static class Patience
 {
-    /// <summary>Long enough for several elections on a busy machine, short enough that a hanging test is noticed.</summary>
+    /// <summary>The timeout for each wait. It allows for several elections on a busy machine while still detecting a hung test.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>The pause between two looks, each of which takes the processor from the servers.</summary>
+    /// <summary>The polling interval. Polling more often would take CPU time away from the servers.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Waits until a condition holds.</summary>
-    /// <exception cref="TimeoutException">The condition does not hold within <see cref="Limit"/>.</exception>
+    /// <summary>Polls until a condition is true.</summary>
+    /// <exception cref="TimeoutException">The condition isn't met within <see cref="Limit"/>.</exception>
     public static async Task UntilAsync(Func<Task<bool>> condition, string problem, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
@@ -25,8 +25,8 @@ internal static class Patience
         }
     }
 
-    /// <summary>Waits for the result of a task.</summary>
-    /// <exception cref="TimeoutException">The task does not end within <see cref="Limit"/>.</exception>
+    /// <summary>Waits for a task to complete and returns its result.</summary>
+    /// <exception cref="TimeoutException">The task doesn't complete within <see cref="Limit"/>.</exception>
     public static async Task<T> ForAsync<T>(Task<T> task, string problem)
     {
         try

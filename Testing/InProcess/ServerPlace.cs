@@ -4,26 +4,25 @@ using System.Text;
 
 namespace RedisTopologies.Testing.InProcess;
 
-/// <summary>The temporary folder and the ports of a server, which it keeps through restarts.</summary>
+/// <summary>Owns a test server's temporary directory and reserved ports, which stay the same across restarts.</summary>
 internal sealed class ServerPlace : IDisposable
 {
     private const string Prefix = "raftnode-";
     private const string SocketName = "socket";
 
-    /// <summary>The longest path of a Unix socket on macOS. Linux and Windows allow four more bytes.</summary>
+    /// <summary>The maximum length of a Unix socket path on macOS, in bytes. Linux and Windows allow four more bytes.</summary>
     private const int MaxSocketPathBytes = 103;
 
     private readonly List<Socket> _reserved = [];
     private string? _socketFolder;
 
-    /// <summary>The full path of the folder, even if TMPDIR is relative.</summary>
+    /// <summary>Gets the absolute path of the temporary directory, even if TMPDIR is a relative path.</summary>
     public string Folder { get; } = Directory.Exists(Path.GetTempPath())
         ? Path.GetFullPath(Directory.CreateTempSubdirectory(Prefix).FullName)
         : throw new InvalidOperationException($"The temporary directory {Path.GetTempPath()} doesn't exist. Create it, or change TMPDIR.");
 
     /// <summary>
-    /// Returns a path for a Unix socket. It is in /tmp if TMPDIR is too long for a socket, or has a character that separates the parts of
-    /// a connection string.
+    /// Returns a path for a Unix socket. Falls back to /tmp if the path under TMPDIR is too long or contains a connection string delimiter.
     /// </summary>
     public string ReserveSocketPath()
     {
@@ -38,7 +37,7 @@ internal sealed class ServerPlace : IDisposable
         return Path.Combine(_socketFolder, SocketName);
     }
 
-    /// <summary>Has the system choose a free port of the loopback address.</summary>
+    /// <summary>Reserves a free loopback port chosen by the operating system.</summary>
     public int ReservePort()
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -46,8 +45,8 @@ internal sealed class ServerPlace : IDisposable
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var port = ((IPEndPoint)socket.LocalEndPoint!).Port;
 
-        // Linux lets the server listen beside this socket, and chooses the port for no other socket while the server is stopped.
-        // Other systems refuse the second socket. They choose ports in turn, so this one stays free for long.
+        // On Linux, the server can listen on the port while this socket stays bound, which reserves the port while the server is stopped.
+        // Other systems reject the second bind, so release the port. They assign ports sequentially, so it is unlikely to be reused soon.
         if (!OperatingSystem.IsLinux())
         {
             socket.Dispose();
