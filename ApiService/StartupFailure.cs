@@ -14,7 +14,7 @@ internal static class StartupFailure
     {
         RedisConfigurationException configuration => configuration.Message,
         IOException { InnerException: AddressInUseException } busy =>
-            $"urls: {busy.Message} Stop what listens there, or set ASPNETCORE_URLS.",
+            $"urls: {busy.Message} Stop the process that is using the address, or set ASPNETCORE_URLS to a different one.",
         InvalidDataException { InnerException: { } cause } file => $"{file.Message} {cause.Message}",
         _ => null,
     };

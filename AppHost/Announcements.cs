@@ -64,7 +64,7 @@ internal sealed class Announcements(
         await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.TerminalStates, cancellationToken);
         if (!cancellationToken.IsCancellationRequested)
         {
-            Terminal.Complain($"{project.Name} has ended. {await LastErrorAsync(project) ?? "Its console log in the dashboard says why."}");
+            Terminal.Complain($"{project.Name} has exited. {await LastErrorAsync(project) ?? "See its console log in the dashboard."}");
         }
     }
 

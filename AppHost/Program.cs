@@ -50,7 +50,7 @@ try
         // The application was stopped before startup completed.
     }
 
-    Terminal.Say("Ended");
+    Terminal.Say("Stopped");
     return 0;
 }
 catch (Exception problem) when (StartupProblem.Describe(problem) is { } text)

@@ -25,12 +25,12 @@ internal static class Settings
             && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && port is > 0 and <= HighestPort))
         {
             throw new DistributedApplicationException(
-                $"{nameof(ApiPort)}: '{text}' is not a port; write a number from 1 to {HighestPort}.");
+                $"{nameof(ApiPort)}: '{text}' is not a valid port. Use a number from 1 to {HighestPort}.");
         }
 
         return builder.ExecutionContext.IsRunMode && IsInUse(port)
             ? throw new DistributedApplicationException(
-                $"The API's port {port} is in use: end the process that has it, or choose another one with --{nameof(ApiPort)}={port + 1}.")
+                $"The API's port {port} is in use. Stop the process that is using it, or choose another port with --{nameof(ApiPort)}={port + 1}.")
             : port;
     }
 
@@ -43,7 +43,7 @@ internal static class Settings
         var text = builder.Configuration["RaftNode"];
         return string.IsNullOrEmpty(text) ? unlessSet
             : bool.TryParse(text, out var runs) ? runs
-            : throw new DistributedApplicationException($"RaftNode: '{text}' is not a choice; write true or false.");
+            : throw new DistributedApplicationException($"RaftNode: '{text}' is not valid. Use true or false.");
     }
 
     private static bool IsInUse(int port) =>

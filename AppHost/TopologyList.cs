@@ -24,8 +24,8 @@ internal sealed class TopologyList
         if (_section.GetChildren().FirstOrDefault(child => !keys.Contains(child.Key, StringComparer.OrdinalIgnoreCase)) is { } section)
         {
             throw new DistributedApplicationException(
-                $"{section.Path}: there is no such topology: write one of {string.Join(", ", names)}, "
-                + $"{SingleServer}, or Defaults for all.");
+                $"{section.Path}: There is no such topology. Use one of {string.Join(", ", names)}, "
+                + $"{SingleServer}, or Defaults to configure all topologies.");
         }
 
         // In appsettings.json, the list can also be an array.
@@ -35,7 +35,7 @@ internal sealed class TopologyList
         if (_enabled.Except(names, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
         {
             throw new DistributedApplicationException(
-                $"{enabled.Path}: '{unknown}' isn't a topology of this application. Choose from {string.Join(", ", names)}.");
+                $"{enabled.Path}: '{unknown}' isn't a known topology. Choose from {string.Join(", ", names)}.");
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class TopologyList
     public void Add(string name, Func<string, IResourceBuilder<RedisResource>> add) => _entries.Add(
         _enabled.Length == 0 || _enabled.Contains(name, StringComparer.OrdinalIgnoreCase)
             ? EntryOf(add(name))
-            : new Entry(name, Redis: null, $"Add it to the AppHost's setting {_section.Path}:{EnabledKey}"));
+            : new Entry(name, Redis: null, $"Add it to the AppHost's {_section.Path}:{EnabledKey} setting"));
 
     public void Add(IResourceBuilder<RedisServerResource> server)
     {

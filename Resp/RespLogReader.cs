@@ -47,7 +47,7 @@ public sealed class RespLogReader
 
         if (count == 0)
         {
-            throw new RespProtocolException("A request has no strings", next);
+            throw new RespProtocolException("The request is empty", next);
         }
 
         for (var i = 0; i < count; i++)
@@ -101,13 +101,13 @@ public sealed class RespLogReader
             var value = (10L * number) + digit - '0';
             if (!char.IsAsciiDigit((char)digit) || value > Array.MaxLength)
             {
-                throw new RespProtocolException("A length is not a number, or too large", start);
+                throw new RespProtocolException("The length is not a number or is too large", start);
             }
 
             number = (int)value;
         }
 
-        return line.Length > 1 ? true : throw new RespProtocolException("A length is missing", start);
+        return line.Length > 1 ? true : throw new RespProtocolException("The length is missing", start);
     }
 
     private static bool TryReadLine(byte[] log, ref int at, int end, out ReadOnlySpan<byte> line)
@@ -116,12 +116,12 @@ public sealed class RespLogReader
         var length = rest.IndexOf((byte)'\n');
         if (length < 0 && rest.Length == MaxLineBytes)
         {
-            throw new RespProtocolException("A line does not end", at);
+            throw new RespProtocolException("The line is too long", at);
         }
 
         if (length == 0 || (length > 0 && rest[length - 1] != (byte)'\r'))
         {
-            throw new RespProtocolException("A line does not end with CR and LF", at);
+            throw new RespProtocolException("The line does not end with CRLF", at);
         }
 
         line = length < 0 ? default : rest[..(length - 1)];

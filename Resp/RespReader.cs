@@ -82,7 +82,7 @@ public sealed class RespReader(RespLimits? limits = null)
         unread = unread[(end + 1)..];
         return line is [_, .., (byte)'\r']
             ? Interpret(line[0], line[1..^1], ref unread, out value)
-            : throw Malformed(@"A line does not begin with a type byte and end with \r\n");
+            : throw Malformed(@"A line must start with a type byte and end with \r\n");
     }
 
     private Step Interpret(byte type, ReadOnlySpan<byte> text, ref ReadOnlySpan<byte> unread, out RespValue value)
@@ -90,7 +90,7 @@ public sealed class RespReader(RespLimits? limits = null)
         value = default;
         if (_streamedString is not null && type != (byte)';')
         {
-            throw Malformed("A streamed string is interrupted");
+            throw Malformed("Expected the next chunk of a streamed string");
         }
 
         switch (type)
@@ -130,7 +130,7 @@ public sealed class RespReader(RespLimits? limits = null)
         (byte)'#' when text is [(byte)'t' or (byte)'f'] => RespValue.Boolean(text[0] == (byte)'t'),
         (byte)'_' when text.IsEmpty => RespValue.Null,
         (byte)'(' when IsBigNumber(text) => RespValue.FromBytes(RespType.BigNumber, text.ToArray()),
-        _ => throw Malformed($"A value begins with the byte 0x{type:x2}, which is no type, or does not fit that type"),
+        _ => throw Malformed($"Unknown type byte 0x{type:x2}, or an invalid value for that type"),
     };
 
     private static bool IsBigNumber(ReadOnlySpan<byte> text)
@@ -164,7 +164,7 @@ public sealed class RespReader(RespLimits? limits = null)
 
     private Step BeginChunk(ReadOnlySpan<byte> text, ref ReadOnlySpan<byte> unread, out RespValue value)
     {
-        var streamed = _streamedString ?? throw Malformed("A chunk stands outside of a streamed string");
+        var streamed = _streamedString ?? throw Malformed("Unexpected chunk outside a streamed string");
         var length = Length(text, _limits.MaxBulkBytes - streamed.WrittenCount);
         CheckValueBytes(length);
         if (length > 0)
@@ -183,7 +183,7 @@ public sealed class RespReader(RespLimits? limits = null)
         value = default;
         if (!_bulk.TryFill(ref unread, out var content, out var isEndedWell))
         {
-            return isEndedWell ? Step.Incomplete : throw Malformed(@"A string does not end with \r\n where its length says");
+            return isEndedWell ? Step.Incomplete : throw Malformed(@"Expected \r\n after the declared length of a bulk string");
         }
 
         if (_streamedString is not null)
@@ -194,7 +194,7 @@ public sealed class RespReader(RespLimits? limits = null)
 
         if (_bulk.Type == RespType.VerbatimString && content is not [_, _, _, (byte)':', ..])
         {
-            throw Malformed("A verbatim string does not begin with three letters and a colon");
+            throw Malformed("A verbatim string must start with a three-letter format and a colon");
         }
 
         value = RespValue.FromBytes(_bulk.Type, content);
@@ -223,7 +223,7 @@ public sealed class RespReader(RespLimits? limits = null)
 
         if (_depth == _limits.MaxDepth)
         {
-            throw Malformed($"Values are nested more than {_limits.MaxDepth} deep");
+            throw Malformed($"Values are nested more than {_limits.MaxDepth} levels deep");
         }
 
         if (_depth == _open.Length)
@@ -239,7 +239,7 @@ public sealed class RespReader(RespLimits? limits = null)
     {
         if (_depth == 0 || !_open[_depth - 1].IsStreamed)
         {
-            throw Malformed("A streamed aggregate ends that never began");
+            throw Malformed("Unexpected end marker outside a streamed aggregate");
         }
 
         ref var aggregate = ref _open[--_depth];
@@ -287,7 +287,7 @@ public sealed class RespReader(RespLimits? limits = null)
     {
         if (!RespNumbers.TryParse(text, out long length) || length < 0 || text[0] == (byte)'+')
         {
-            throw Malformed("A length is not a number of 0 or more");
+            throw Malformed("A length must be a non-negative integer");
         }
 
         return length <= limit ? (int)length : throw Malformed($"A length of {length} exceeds the limit of {limit}");

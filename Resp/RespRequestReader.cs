@@ -323,7 +323,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
 
         if (!_buffer.AsSpan(_at + _length, RespHeader.LineEndLength).SequenceEqual("\r\n"u8))
         {
-            throw Malformed("a string does not end where its length says");
+            throw Malformed("expected CRLF after bulk string");
         }
 
         AddPiece(_at, _length);

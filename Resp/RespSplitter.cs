@@ -72,7 +72,7 @@ public sealed class RespSplitter
         unread = unread[(end + 1)..];
         if (line is not [_, .., (byte)'\r'])
         {
-            throw new RespProtocolException(@"A line does not begin with a type byte and end with \r\n", _offset);
+            throw new RespProtocolException(@"A line must start with a type byte and end with \r\n", _offset);
         }
 
         Count(line[0], line[1..^1]);
@@ -104,12 +104,12 @@ public sealed class RespSplitter
                 _valuesLeft = others + (2 * Math.Max(0, Length(text))) + 1;
                 break;
             default:
-                throw new RespProtocolException($"A value begins with the byte 0x{type:x2}, which is no type", _offset);
+                throw new RespProtocolException($"Unknown type byte 0x{type:x2}", _offset);
         }
     }
 
     /// <summary>Parses the length in a header. A length of -1 represents a RESP2 null.</summary>
     private long Length(ReadOnlySpan<byte> text) => RespNumbers.TryParse(text, out long length) && length is >= -1 and <= MaxLength
         ? length
-        : throw new RespProtocolException("A length is not a number that a length can be", _offset);
+        : throw new RespProtocolException("A length is not a number or is out of range", _offset);
 }

@@ -87,7 +87,7 @@ public readonly struct RespValue
         is RespType.SimpleString or RespType.Error or RespType.BulkString
         or RespType.BigNumber or RespType.BulkError or RespType.VerbatimString
         ? new(type, bytes)
-        : throw new ArgumentException($"A {type} does not hold bytes.", nameof(type));
+        : throw new ArgumentException($"A value of type {type} can't be created from bytes.", nameof(type));
 
     /// <summary>
     /// Creates an aggregate that wraps the specified array without copying it. For a map, the items are alternating keys and values.
@@ -101,7 +101,7 @@ public readonly struct RespValue
         var value = new RespValue(type, items);
         return value.IsAggregate && (type != RespType.Map || items.Length % 2 == 0)
             ? value
-            : throw new ArgumentException($"{items.Length} values do not make a {type}.", nameof(type));
+            : throw new ArgumentException($"A value of type {type} can't be created from {items.Length} items.", nameof(type));
     }
 
     /// <summary>
@@ -155,7 +155,7 @@ public readonly struct RespValue
     /// <exception cref="InvalidCastException">The value is not a Boolean, 0 or 1.</exception>
     public bool AsBoolean() => Type is RespType.Boolean or RespType.Integer && _number is 0 or 1
         ? _number == 1
-        : throw WrongType("a truth value");
+        : throw WrongType("a Boolean");
 
     /// <summary>
     /// Returns the elements of an aggregate, or an empty list for null. A map is returned as alternating keys and values.
@@ -193,10 +193,10 @@ public readonly struct RespValue
     /// <summary>The length of a verbatim string's format prefix, such as <c>txt:</c>.</summary>
     internal const int VerbatimPrefixLength = 4;
 
-    [SuppressMessage("Usage", "CA2201:Do not raise reserved exception types", Justification = "An invalid cast is just what it is.")]
+    [SuppressMessage("Usage", "CA2201:Do not raise reserved exception types", Justification = "The exception reports a failed type conversion.")]
     private InvalidCastException WrongType(string wanted)
     {
-        var shown = IsError ? $"the error '{Encoding.UTF8.GetString(Content)}'" : $"a {Type}";
+        var shown = IsError ? $"the error '{Encoding.UTF8.GetString(Content)}'" : $"of type {Type}";
         return new InvalidCastException($"The reply is {shown}, not {wanted}.");
     }
 }

@@ -269,7 +269,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     {
         if (!IsResp3)
         {
-            throw new InvalidOperationException("RESP2 has no attributes: leave them out when the peer speaks it.");
+            throw new InvalidOperationException("RESP2 doesn't support attributes. Omit them when the peer uses RESP2.");
         }
 
         WriteHeader((byte)'|', pairs);

@@ -15,7 +15,7 @@ internal static class ApplicationReport
                 .AppendLine(notifications.TryGetCurrentState(resource.Name, out var state) ? Describe(state.Snapshot) : "not started");
         }
 
-        report.AppendLine("Their last lines:");
+        report.AppendLine("Recent log lines:");
         foreach (var line in lines.All)
         {
             report.Append("  ").Append(CultureInfo.InvariantCulture, $"{line.Time:HH:mm:ss.fff} {line.Resource}: ").AppendLine(line.Text);

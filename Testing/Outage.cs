@@ -96,7 +96,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
                 if (isLast && TimeProvider.System.GetElapsedTime(last) > patience)
                 {
                     throw new TimeoutException(
-                        $"No call has succeeded for {patience.TotalSeconds} s, although the fault is over: {string.Join("; ", errors)}",
+                        $"No call has succeeded for {patience.TotalSeconds} s, even though the fault has completed: {string.Join("; ", errors)}",
                         failure);
                 }
 
@@ -130,7 +130,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
                 if (TimeProvider.System.GetElapsedTime(start) > patience)
                 {
                     throw new TimeoutException(
-                        $"No call has succeeded for {patience.TotalSeconds} s, although nothing is broken yet: {failure.Message}", failure);
+                        $"No call has succeeded for {patience.TotalSeconds} s, before any fault was injected: {failure.Message}", failure);
                 }
             }
         }

@@ -51,7 +51,7 @@ internal static class ProgramReadiness
             await first.ConfigureAwait(false);
             if (first == end)
             {
-                throw new DistributedApplicationException($"{resource.Name} has ended before it answered at {endpoint.Url}.");
+                throw new DistributedApplicationException($"{resource.Name} exited before it responded at {endpoint.Url}.");
             }
         }
     }

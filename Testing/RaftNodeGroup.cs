@@ -38,7 +38,7 @@ public sealed class RaftNodeGroup : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(members, MemberSet.MaxMembers);
         if (options is { HasPort: false })
         {
-            throw new ArgumentException("The members of a group reach each other by ports: leave HasPort true.", nameof(options));
+            throw new ArgumentException("HasPort must be true, because the nodes of a Raft group communicate over TCP.", nameof(options));
         }
 
         var group = new RaftNodeGroup();
@@ -61,7 +61,7 @@ public sealed class RaftNodeGroup : IAsyncDisposable
         RaftNodeServer? leader = null;
         await Patience.UntilAsync(
             async () => (leader = await FindLeaderAsync().ConfigureAwait(false)) is not null,
-            $"the group has no leader. It needs {(_members.Count / 2) + 1} members that are neither stopped nor paused.",
+            $"the group has no leader. It needs {(_members.Count / 2) + 1} nodes that are neither stopped nor paused.",
             cancellationToken).ConfigureAwait(false);
         return leader!;
     }

@@ -83,7 +83,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
         if (!IsRunning)
         {
             await EndAsync().ConfigureAwait(false);
-            throw new InvalidOperationException($"The server at {Endpoint} does not run: call {nameof(RestartAsync)} first.");
+            throw new InvalidOperationException($"The server at {Endpoint} is not running. Call {nameof(RestartAsync)} first.");
         }
 
         var connection = new NodeConnection(new NodeConnectionOptions
@@ -112,7 +112,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
             var line = info.AsString().Split("\r\n").First(line => line.StartsWith(BlockedField, StringComparison.Ordinal));
             return int.Parse(line.AsSpan(BlockedField.Length), CultureInfo.InvariantCulture) >= clients;
         },
-        $"fewer than {clients} clients wait in a blocking command at {Endpoint}.",
+        $"fewer than {clients} clients are blocked on the server at {Endpoint}.",
         cancellationToken);
 
     /// <summary>
@@ -163,7 +163,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
         }
         catch (Exception problem)
         {
-            throw new InvalidOperationException($"The server does not start: {problem.Message}", problem);
+            throw new InvalidOperationException($"The server failed to start: {problem.Message}", problem);
         }
     }
 
@@ -182,7 +182,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     {
         if (options.Clock?.GetUtcNow() < DateTimeOffset.UnixEpoch)
         {
-            throw new ArgumentException("Clock is before 1970, where the times of Redis begin: start it at a later date.", nameof(options));
+            throw new ArgumentException("Clock must not be earlier than the Unix epoch (January 1, 1970).", nameof(options));
         }
 
         var server = new RaftNodeServer(options);
@@ -215,7 +215,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
 
     private async Task EndAsync()
     {
-        const string Late = "the server has not ended: it cannot save its data, or a script runs. RaftNodeOptions.Log shows its log.";
+        const string Late = "the server didn't stop. It may be unable to save or be running a script. Set RaftNodeOptions.Log for details.";
         if (Run is { } run && await Patience.ForAsync(run.Ended, Late).ConfigureAwait(false) is { } failure)
         {
             Run = null;

@@ -71,7 +71,7 @@ public sealed class TestApplication : IAsyncDisposable
     [SuppressMessage(
         "ApiDesign",
         "RS0026:Do not add multiple overloads with optional parameters",
-        Justification = "The first parameter tells them apart.")]
+        Justification = "The overloads differ in their first, required parameter.")]
     public static Task<TestApplication> StartAsync(Action<IDistributedApplicationBuilder> add, Action<string>? output = null) =>
         StartAsync(Describe(add), output);
 
@@ -84,7 +84,7 @@ public sealed class TestApplication : IAsyncDisposable
     [SuppressMessage(
         "ApiDesign",
         "RS0026:Do not add multiple overloads with optional parameters",
-        Justification = "The first parameter tells them apart.")]
+        Justification = "The overloads differ in their first, required parameter.")]
     public static async Task<TestApplication> StartAsync(IDistributedApplicationTestingBuilder builder, Action<string>? output = null)
     {
         var application = await BuildAsync(builder, output).ConfigureAwait(false);
@@ -139,7 +139,7 @@ public sealed class TestApplication : IAsyncDisposable
     /// <exception cref="ArgumentException">The application has no topology with that name.</exception>
     public TestTopology Topology(string name) => _topologies.FirstOrDefault(topology => topology.Name == name)
         ?? throw new ArgumentException(
-            $"The application has no Redis topology '{name}'. It has: {string.Join(", ", _topologies.Select(topology => topology.Name))}.",
+            $"The application has no Redis topology '{name}'. Available topologies: {string.Join(", ", _topologies.Select(topology => topology.Name))}.",
             nameof(name));
 
     /// <summary>
@@ -184,7 +184,7 @@ public sealed class TestApplication : IAsyncDisposable
             // Fall through to throw a TimeoutException that includes the report.
         }
 
-        throw new TimeoutException($"It did not come to this within {time.TotalSeconds} s: {what}\n{Report}");
+        throw new TimeoutException($"The condition was not met within {time.TotalSeconds} s: {what}\n{Report}");
     }
 
     /// <summary>Determines whether a resource has a command with the specified name.</summary>
@@ -226,7 +226,7 @@ public sealed class TestApplication : IAsyncDisposable
         }
         catch (OperationCanceledException late) when (patience.IsCancellationRequested)
         {
-            throw new TimeoutException($"The application was not healthy within {StartPatience.TotalMinutes} minutes.\n{Report}", late);
+            throw new TimeoutException($"The application did not become healthy within {StartPatience.TotalMinutes} minutes.\n{Report}", late);
         }
         catch (DistributedApplicationException failure)
         {
@@ -248,7 +248,7 @@ public sealed class TestApplication : IAsyncDisposable
         }
         catch (OperationCanceledException late) when (patience.IsCancellationRequested)
         {
-            throw new TimeoutException($"The application did not end within {StopPatience.TotalMinutes} minutes.\n{Report}", late);
+            throw new TimeoutException($"The application did not stop within {StopPatience.TotalMinutes} minutes.\n{Report}", late);
         }
         finally
         {

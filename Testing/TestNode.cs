@@ -69,8 +69,8 @@ public sealed class TestNode
     public Task CutOffAsync() => TestApplication.HasCommand(Resource, "partition")
         ? BreakAsync("partition", () => IsPartitioned)
         : throw new NotSupportedException(
-            $"{Name} can not be cut off from the other nodes alone, which only the nodes of a Raft group can: "
-            + $"{nameof(PauseAsync)} makes it unreachable for everybody.");
+            $"{Name} can't be partitioned from the other nodes because it isn't part of a Raft group. "
+            + $"Use {nameof(PauseAsync)} to make it unreachable to both nodes and clients.");
 
     /// <summary>
     /// Recovers the node from any injected faults by resuming it, healing its network partition, or restarting it, as needed.
@@ -138,7 +138,7 @@ public sealed class TestNode
     {
         await _application.ExecuteAsync(Resource, command).ConfigureAwait(false);
         await _application.WaitUntilAsync(
-            $"{_topology.Name} has seen that {Name} is gone", () => isBroken() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
+            $"{_topology.Name} has detected that {Name} is unavailable", () => isBroken() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
     }
 
     private string? Property(string name) => State?.Properties.FirstOrDefault(property => property.Name == name)?.Value as string;

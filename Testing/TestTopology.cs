@@ -57,7 +57,7 @@ public sealed class TestTopology
     /// <summary>Returns the node with the specified name, such as <c>cache-1</c>.</summary>
     /// <exception cref="ArgumentException">The topology has no node with that name.</exception>
     public TestNode Node(string name) => Nodes.FirstOrDefault(node => node.Name == name)
-        ?? throw new ArgumentException($"{Name} has no node '{name}'. It has: {string.Join(", ", Nodes)}.", nameof(name));
+        ?? throw new ArgumentException($"{Name} has no node '{name}'. Available nodes: {string.Join(", ", Nodes)}.", nameof(name));
 
     /// <summary>Waits until the specified key has a master, and returns that node.</summary>
     /// <param name="key">The key. It matters only in a cluster, where keys are sharded across masters.</param>
@@ -89,7 +89,7 @@ public sealed class TestTopology
     /// <exception cref="NotSupportedException">The topology has only one server.</exception>
     public Task FailOverAsync() => Array.Find(FailoverCommands, command => TestApplication.HasCommand(Resource, command)) is { } command
         ? _application.ExecuteAsync(Resource, command)
-        : throw new NotSupportedException($"{Name} has no node that could take over: add a topology with replicas.");
+        : throw new NotSupportedException($"{Name} has no replica to fail over to. Use a topology that has replicas.");
 
     /// <summary>Recovers all nodes from any injected faults and waits until the topology is healthy.</summary>
     public async Task RecoverAsync()
@@ -130,8 +130,8 @@ public sealed class TestTopology
         if (Resource.Mode == RedisMode.MasterReplica)
         {
             throw new NotSupportedException(
-                $"No node takes over in {Name} by itself when its master is gone. Kill or pause the master ({nameof(MasterAsync)}), "
-                + $"and promote a replica as an operator would ({nameof(FailOverAsync)}).");
+                $"{Name} doesn't support automatic failover. Kill or pause the node returned by {nameof(MasterAsync)}, "
+                + $"then call {nameof(FailOverAsync)} to promote a replica.");
         }
 
         await lose(await MasterAsync(key).ConfigureAwait(false)).ConfigureAwait(false);

@@ -25,8 +25,8 @@ internal sealed class BodyMemory(long limit)
         {
             GiveBack(bytes);
             throw new BusyException(
-                $"The bodies of all requests under way take the {limit >> 20} MB that this service has for them: send fewer at once, "
-                + "or smaller ones.");
+                $"The service's {limit >> 20} MB memory limit for request bodies has been reached. Send fewer concurrent requests "
+                + "or smaller values.");
         }
     }
 

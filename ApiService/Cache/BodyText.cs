@@ -24,7 +24,7 @@ internal static class BodyText
         catch (ArgumentException exception)
         {
             throw new BadHttpRequestException(
-                $"The encoding '{charset}' is not known: send charset=utf-8.", StatusCodes.Status415UnsupportedMediaType, exception);
+                $"The charset '{charset}' is not supported. Use charset=utf-8.", StatusCodes.Status415UnsupportedMediaType, exception);
         }
     }
 }

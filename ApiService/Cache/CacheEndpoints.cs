@@ -16,7 +16,7 @@ using WriteAnswer = Results<CacheResult, ValidationProblem>;
 /// </summary>
 internal static class CacheEndpoints
 {
-    private const string ModeDescription = "master-replica, sentinel, cluster or raft.";
+    private const string ModeDescription = "The topology to use: master-replica, sentinel, cluster or raft.";
 
     public static void AddCache(this WebApplicationBuilder builder) => builder.Services.AddSingleton(_ => BodyMemory.OfThisProcess());
 
@@ -24,14 +24,14 @@ internal static class CacheEndpoints
     {
         var cache = routes.MapGroup("").WithTags("cache").ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         cache.MapGet("/cache", FromDefault(OwnRead))
-            .DescribesRead("Reads a key from a replica, or from the master when no replica answers.");
-        cache.MapGet("/{mode}/cache", FromMode(OwnRead)).DescribesRead("Reads a key through the given mode.");
+            .DescribesRead("Reads a key from a replica, or from the master if no replica is available.");
+        cache.MapGet("/{mode}/cache", FromMode(OwnRead)).DescribesRead("Reads a key from the specified topology.");
         cache.MapGet("/cache/random", FromDefault(RandomRead))
-            .DescribesRead("Reads a key from a node picked at random among those that may serve it.");
+            .DescribesRead("Reads a key from a random node that can serve it.");
         cache.MapGet("/{mode}/cache/random", FromMode(RandomRead))
-            .DescribesRead("Reads a key through the given mode from a node picked at random.");
+            .DescribesRead("Reads a key from a random node in the specified topology.");
         cache.MapPost("/cache", WriteToDefault).DescribesWrite("Sets a key on the master.");
-        cache.MapPost("/{mode}/cache", WriteToMode).DescribesWrite("Sets a key on the master of the given mode.");
+        cache.MapPost("/{mode}/cache", WriteToMode).DescribesWrite("Sets a key on the master of the specified topology.");
     }
 
     private static ValueTask<ReadResult> OwnRead(IRedisConnection redis, string key, CancellationToken cancellationToken) =>

@@ -14,13 +14,13 @@ namespace ApiService.Cache;
 /// </remarks>
 internal static class CacheEntryParser
 {
-    private const string NotUtf8 = "It is not valid Unicode.";
+    private const string NotUtf8 = "The text is not valid Unicode.";
     /// <summary>
     /// The maximum length of a known property name in bytes, reached when every letter of <c>value</c> is escaped (<c>\u0076</c>).
     /// </summary>
     private const int LongestName = 6 * 5;
 
-    private const string Expected = """send {"key":"...","value":"..."}.""";
+    private const string Expected = """Send {"key":"...","value":"..."}.""";
 
     /// <summary>
     /// Parses and validates a request body. Returns <see langword="null"/> and reports the validation errors if the body is invalid.
@@ -34,7 +34,7 @@ internal static class CacheEntryParser
 
         if (body.IsEmpty)
         {
-            problems = [new FieldProblem("body", $"The body is missing: {Expected}")];
+            problems = [new FieldProblem("body", $"The body is missing. {Expected}")];
             return null;
         }
 
@@ -51,7 +51,7 @@ internal static class CacheEntryParser
             problems =
             [
                 new FieldProblem(
-                    "body", $"The body is not JSON: line {malformed.LineNumber + 1}, byte {malformed.BytePositionInLine + 1}."),
+                    "body", $"The body is not valid JSON (line {malformed.LineNumber + 1}, byte {malformed.BytePositionInLine + 1})."),
             ];
             return null;
         }
@@ -88,7 +88,7 @@ internal static class CacheEntryParser
         {
             reader.Skip();
             EnsureEnd(ref reader);
-            problems.Add(new FieldProblem("body", $"The body is not an object: {Expected}"));
+            problems.Add(new FieldProblem("body", $"The body is not a JSON object. {Expected}"));
             return fields;
         }
 

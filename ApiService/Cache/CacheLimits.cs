@@ -27,7 +27,7 @@ internal static class CacheLimits
     /// </remarks>
     public const int MaxBodyBytes = (2 * MaxValueBytes) + (64 * 1024);
 
-    public const string ValueTooLong = "The value is longer than 512 MB, which is the most that Redis stores under a key.";
+    public const string ValueTooLong = "The value is longer than 512 MB, the maximum size of a Redis string.";
 
     /// <summary>Validates a key and returns an error message, or <see langword="null"/> if the key is valid.</summary>
     public static string? KeyProblem(string? key) => key switch

@@ -60,7 +60,7 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
         catch (System.Text.DecoderFallbackException exception)
         {
             throw new BadHttpRequestException(
-                "The body has bytes that are no text in the encoding that its Content-Type names.", exception);
+                "The body contains bytes that are invalid in the charset specified by the Content-Type header.", exception);
         }
     }
 

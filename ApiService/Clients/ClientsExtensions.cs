@@ -25,7 +25,7 @@ internal static class ClientsExtensions
         else
         {
             throw new RedisConfigurationException(
-                ClientSetting, $"'{client}' is not a client. Write {OwnClient} or {StackExchangeClient}.");
+                ClientSetting, $"'{client}' is not a supported client. Use {OwnClient} or {StackExchangeClient}.");
         }
     }
 

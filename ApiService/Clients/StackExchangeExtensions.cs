@@ -46,7 +46,7 @@ internal static class StackExchangeExtensions
         {
             throw new RedisConfigurationException(
                 "Redis:SentinelPassword",
-                "StackExchange.Redis logs in to sentinels and data nodes alike: leave it out, or set Redis:Client to RedisLib.");
+                "StackExchange.Redis doesn't support a separate Sentinel password. Remove this setting, or set Redis:Client to RedisLib.");
         }
 
         ThreadPool.GetMinThreads(out var workers, out var completions);

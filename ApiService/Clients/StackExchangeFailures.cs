@@ -16,7 +16,7 @@ internal static class StackExchangeFailures
     /// <summary>
     /// The error message used when the client hasn't connected yet, or has dropped a connection and canceled its pending commands.
     /// </summary>
-    private const string NoConnection = "StackExchange.Redis has no connection that answers";
+    private const string NoConnection = "StackExchange.Redis has no working connection";
 
     /// <summary>Translates a StackExchange.Redis exception into the equivalent RedisLib exception.</summary>
     /// <param name="failure">The exception to translate.</param>
@@ -57,8 +57,8 @@ internal static class StackExchangeFailures
     private static RedisUnavailableException Unavailable(Exception failure, string call, bool mayHaveBeenApplied, RedisEndpoint node)
     {
         var advice = mayHaveBeenApplied
-            ? "It may have been applied: read the key before you write it again."
-            : "Try again in a second; if this stays, look whether that node runs and can be reached.";
+            ? "The command may have been applied. Read the key before retrying the write."
+            : "Try again in a second. If the error persists, check that the node is running and reachable.";
         var cause = new RedisLib.RedisConnectionException(Reason(failure), node, mayHaveBeenApplied, failure);
         return new($"{call} was not answered: {node}: {cause.Message}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
     }

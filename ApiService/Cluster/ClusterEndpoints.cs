@@ -18,8 +18,8 @@ internal static class ClusterEndpoints
             .WithTags("cluster")
             .WithMetadata(new BoundToMode(Mode))
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
-        cluster.MapGet("/info", Info).WithSummary("The fields of CLUSTER INFO, as Redis names them, and the client that asked.");
-        cluster.MapGet("/nodes", Nodes).WithSummary("The lines of CLUSTER NODES.");
+        cluster.MapGet("/info", Info).WithSummary("Returns the fields of CLUSTER INFO and the name of the client library used.");
+        cluster.MapGet("/nodes", Nodes).WithSummary("Returns the nodes listed by CLUSTER NODES.");
     }
 
     private static async Task<Results<Ok<IReadOnlyDictionary<string, string>>, ValidationProblem>> Info(

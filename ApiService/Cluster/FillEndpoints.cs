@@ -23,19 +23,19 @@ internal static class FillEndpoints
     public static void MapFill(this IEndpointRouteBuilder routes) =>
         routes.MapMethods("/fillcluster", [HttpMethods.Get, HttpMethods.Post], Fill)
             .WithTags("cluster")
-            .WithSummary("Writes keys of test data, pipelined to all masters, and says how many went to each.")
+            .WithSummary("Fills the cluster with test keys and returns the number written to each master.")
             .WithMetadata(new BoundToMode(ClusterEndpoints.Mode), new WritesData())
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
 
     private static async Task<Results<Ok<FillAnswer>, ValidationProblem>> Fill(
-        [Description("How many keys: 1 to 10,000,000, by default 10,000.")] string? count,
+        [Description("The number of keys to write, from 1 to 10,000,000. The default is 10,000.")] string? count,
         ConfiguredTopologies topologies,
         TimeProvider time,
         CancellationToken cancellationToken)
     {
         if (ParseCount(count) is not { } wanted)
         {
-            return ProblemFactory.Invalid("count", $"'{count}' is not a whole number from 1 to {MaxCount}.");
+            return ProblemFactory.Invalid("count", $"'{count}' is not an integer from 1 to {MaxCount}.");
         }
 
         if (topologies.Cluster is not { } cluster)

@@ -13,9 +13,9 @@ internal static class DocumentationExtensions
         {
             document.Info.Title = "Redis topologies";
             document.Info.Description =
-                "One API over master-replica, Sentinel, Cluster and Raft. "
-                + "Every answer names the node that served it and the master and replica it knows. "
-                + $"See the near cache at work: [local and remote reads]({NearCacheEndpoints.PagePath}).";
+                "A single API for the master-replica, Sentinel, Cluster and Raft topologies. "
+                + "Each cache response identifies the node that served it, along with the current master and replica. "
+                + $"For a demo of the near cache, see [local and remote reads]({NearCacheEndpoints.PagePath}).";
             return Task.CompletedTask;
         });
         openApi.CreateSchemaReferenceId = TextSchemas.ReferenceId;

@@ -25,7 +25,7 @@ internal static class NearCacheEndpoints
     {
         routes.MapGet("/{mode}/near-cache", ReadAsync)
             .WithTags("near cache")
-            .WithSummary("Reads a key through RedisLib's near cache, and says whether this service's memory or a server answered.")
+            .WithSummary("Reads a key through RedisLib's near cache and reports whether it was served locally or by a server.")
             .ProducesProblem(StatusCodes.Status409Conflict)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         routes.MapGet(PagePath, () => TypedResults.Stream(OpenPage(), "text/html; charset=utf-8")).ExcludeFromDescription();

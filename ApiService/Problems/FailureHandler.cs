@@ -57,7 +57,7 @@ internal sealed class FailureHandler(
         return new ProblemDetails
         {
             Status = StatusCodes.Status503ServiceUnavailable,
-            Title = "This service has too much to do now",
+            Title = "The service is overloaded",
             Detail = busy.Message,
             Extensions = { ["mayHaveBeenApplied"] = false },
         };
@@ -69,8 +69,8 @@ internal sealed class FailureHandler(
         return new ProblemDetails
         {
             Status = StatusCodes.Status500InternalServerError,
-            Title = "A defect of this service",
-            Detail = "The log of the service has the cause, under the traceId of this answer.",
+            Title = "An unexpected error occurred",
+            Detail = "For details, search the service's log for the traceId in this response.",
         };
     }
 

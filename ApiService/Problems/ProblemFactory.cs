@@ -23,7 +23,7 @@ internal static class ProblemFactory
     /// </summary>
     public static ProblemHttpResult NoSuchKey(IRedisConnection redis, string key, in ReadResult read) => TypedResults.Problem(
         title: "No such key",
-        detail: $"There is no key '{key}'.",
+        detail: $"The key '{key}' doesn't exist.",
         statusCode: StatusCodes.Status404NotFound,
         extensions:
         [

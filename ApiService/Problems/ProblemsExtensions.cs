@@ -4,7 +4,7 @@ namespace ApiService.Problems;
 internal static class ProblemsExtensions
 {
     private const string MediaTypeNeeded =
-        "The body has the wrong media type, or none: send it with the header Content-Type: application/json.";
+        "The request's media type is missing or unsupported. Set the header Content-Type: application/json.";
 
     public static void AddProblems(this WebApplicationBuilder builder)
     {

@@ -29,7 +29,7 @@ internal sealed record RedisFailure(
     {
         RedisUnavailableException unavailable => new(
             StatusCodes.Status503ServiceUnavailable,
-            "The topology cannot serve this now",
+            "The topology is temporarily unavailable",
             unavailable.Message,
             unavailable.RetryAfter,
             unavailable.MayHaveBeenApplied,
@@ -48,11 +48,11 @@ internal sealed record RedisFailure(
     private static RedisFailure FromReply(RedisServerException refused) => refused.Code switch
     {
         "WRONGTYPE" => new(
-            StatusCodes.Status409Conflict, "The key holds another type", refused.ServerMessage, null, null, refused.Endpoint),
+            StatusCodes.Status409Conflict, "The key holds the wrong type of value", refused.ServerMessage, null, null, refused.Endpoint),
         { } code when PassingErrors.Contains(code) => new(
-            StatusCodes.Status503ServiceUnavailable, "Redis refuses this now", refused.ServerMessage, Soon, false, refused.Endpoint),
+            StatusCodes.Status503ServiceUnavailable, "Redis temporarily rejected the command", refused.ServerMessage, Soon, false, refused.Endpoint),
         _ => new(
-            StatusCodes.Status502BadGateway, "Redis refused the command", refused.ServerMessage, null, false, refused.Endpoint),
+            StatusCodes.Status502BadGateway, "Redis rejected the command", refused.ServerMessage, null, false, refused.Endpoint),
     };
 
     /// <summary>

@@ -37,7 +37,7 @@ internal sealed class ConfiguredTopologies
     /// Returns a message explaining why the AppHost didn't start a topology, or <see langword="null"/> if the AppHost gave no reason.
     /// </summary>
     public static string? WhyNotStarted(IConfiguration configuration, string name) =>
-        configuration[$"NotStarted:{name}"] is { Length: > 0 } cause ? $"'{name}' is not started. {cause}." : null;
+        configuration[$"NotStarted:{name}"] is { Length: > 0 } cause ? $"'{name}' was not started. {cause}." : null;
 
     /// <summary>Returns the error message for an unknown connection name. The message lists the available connections.</summary>
     public string WhyMissing(string name)
@@ -45,12 +45,12 @@ internal sealed class ConfiguredTopologies
         var configured = string.Join(", ", All.Select(connection => connection.Name));
         if (WhyNotStarted(_configuration, name) is { } cause)
         {
-            return $"{cause} This instance has: {configured}.";
+            return $"{cause} Available topologies: {configured}.";
         }
 
         return ModeNames.TryParse(name, out _)
-            ? $"'{name}' is not configured on this instance, which has: {configured}. Set ConnectionStrings:{name} to use it."
-            : $"'{name}' is neither a mode ({string.Join(", ", ModeNames.All)}) nor another name that is configured on this instance, "
-                + $"which has: {configured}.";
+            ? $"'{name}' is not configured. Set ConnectionStrings:{name} to use it. Available topologies: {configured}."
+            : $"'{name}' is neither a mode ({string.Join(", ", ModeNames.All)}) nor a configured connection name. "
+                + $"Available topologies: {configured}.";
     }
 }

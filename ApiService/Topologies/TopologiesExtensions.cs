@@ -38,28 +38,28 @@ internal static class TopologiesExtensions
         {
             throw new RedisConfigurationException(
                 "ConnectionStrings",
-                $"no topology is configured. Set ConnectionStrings:NAME for one or more of {string.Join(", ", ModeNames.All)}, " +
-                "or choose an environment that does, such as DOTNET_ENVIRONMENT=RedisSentinel.");
+                $"No topology is configured. Set ConnectionStrings:NAME for one or more of {string.Join(", ", ModeNames.All)}, " +
+                "or use an environment that sets one, such as DOTNET_ENVIRONMENT=RedisSentinel.");
         }
 
         var setting = SettingText.Clean(configuration[ModeSetting]);
         if (!ModeNames.TryParse(setting, out var mode))
         {
             throw new RedisConfigurationException(
-                ModeSetting, $"'{setting}' is not a mode. Write one of {string.Join(", ", ModeNames.All)}.");
+                ModeSetting, $"'{setting}' is not a valid mode. Use one of {string.Join(", ", ModeNames.All)}.");
         }
 
         var name = ModeNames.Of(mode);
         if (!configured.Contains(name) && ConfiguredTopologies.WhyNotStarted(configuration, name) is { } cause)
         {
             throw new RedisConfigurationException(
-                ModeSetting, $"{cause} Or choose one of {string.Join(", ", configured.Intersect(ModeNames.All, StringComparer.Ordinal))}.");
+                ModeSetting, $"{cause} Alternatively, use one of {string.Join(", ", configured.Intersect(ModeNames.All, StringComparer.Ordinal))}.");
         }
 
         return configured.Contains(name)
             ? mode
             : throw new RedisConfigurationException(
                 $"ConnectionStrings:{name}",
-                $"it is missing, and {ModeSetting} chooses it. Set it, or set {ModeSetting} to one of {string.Join(", ", configured)}.");
+                $"The connection string for the default mode is missing. Set it, or set {ModeSetting} to one of {string.Join(", ", configured)}.");
     }
 }

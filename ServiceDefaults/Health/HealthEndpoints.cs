@@ -31,10 +31,10 @@ public static class HealthEndpoints
     {
         routes.MapGet(ReadyPath, Ready)
             .WithTags("health")
-            .WithSummary("Ready: every configured dependency is able to serve.")
+            .WithSummary("Checks readiness: whether all configured dependencies are available.")
             .Produces<HealthAnswer>(StatusCodes.Status503ServiceUnavailable)
             .DisableHttpMetrics();
-        routes.MapGet(LivePath, Live).WithTags("health").WithSummary("Live: the process answers.").DisableHttpMetrics();
+        routes.MapGet(LivePath, Live).WithTags("health").WithSummary("Checks liveness: whether the process is responsive.").DisableHttpMetrics();
     }
 
     private static Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Ready(

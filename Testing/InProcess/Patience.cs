@@ -39,5 +39,5 @@ internal static class Patience
         }
     }
 
-    private static TimeoutException Late(string problem) => new($"After {Limit.TotalSeconds} s {problem}");
+    private static TimeoutException Late(string problem) => new($"Timed out after {Limit.TotalSeconds} s: {problem}");
 }
