@@ -1,6 +1,6 @@
-# The API as an image, built in the folder of the repository:
+# Builds the API container image. Run this command from the repository root:
 #   docker build -f ApiService/Dockerfile -t api --build-arg SDK_IMAGE=... .
-# SDK_IMAGE and BASE_IMAGE are those of RaftNode/Dockerfile.
+# See RaftNode/Dockerfile for details on the image arguments.
 ARG SDK_IMAGE=dotnet/sdk:10.0
 ARG BASE_IMAGE=debian:bookworm-slim
 
@@ -16,11 +16,11 @@ COPY ApiService ApiService
 RUN dotnet publish ApiService -c Release -r ${RUNTIME_IDENTIFIER} --self-contained -p:RunAnalyzers=false -p:DebugType=none -o /app
 
 FROM ${BASE_IMAGE}
-# Connections with TLS need both packages. A base that has them needs no network here.
+# TLS connections require both packages. Skip the download if the base image already has them.
 RUN dpkg --status libssl3 ca-certificates >/dev/null 2>&1 || \
     { apt-get update && apt-get install --yes --no-install-recommends libssl3 ca-certificates && rm -rf /var/lib/apt/lists/*; }
 COPY --from=build /app /app
-# By number, so that an orchestrator sees that it is not root.
+# Use a numeric user ID so that orchestrators can verify that the container doesn't run as root.
 USER 999:999
 WORKDIR /app
 ENV HTTP_PORTS=8080

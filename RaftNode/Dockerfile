@@ -1,6 +1,7 @@
-# RaftNode as an image, built in the folder of the repository:
+# Builds the RaftNode container image. Run this command from the repository root:
 #   docker build -f RaftNode/Dockerfile -t raftnode --build-arg SDK_IMAGE=... .
-# Images are named without a registry, so that the engine's own one is asked; where that has none of .NET, SDK_IMAGE is its whole name.
+# The image names omit the registry, so the container engine uses its default. If that registry doesn't host the .NET SDK image,
+# set SDK_IMAGE to a fully qualified image name.
 ARG SDK_IMAGE=dotnet/sdk:10.0
 ARG BASE_IMAGE=debian:bookworm-slim
 
@@ -14,11 +15,11 @@ COPY RaftNode RaftNode
 RUN dotnet publish RaftNode -c Release -r ${RUNTIME_IDENTIFIER} --self-contained -p:RunAnalyzers=false -p:DebugType=none -o /app
 
 FROM ${BASE_IMAGE}
-# The server needs the library of OpenSSL, and the script of a published node with TLS needs its program.
-# A base that has it needs no network here. A backup to a cloud store needs the public authorities too.
+# The server requires the OpenSSL library, and the startup script of a published node with TLS requires the openssl command.
+# Backups to cloud storage also require the CA certificates. Skip the download if the base image already has OpenSSL.
 RUN dpkg --status openssl >/dev/null 2>&1 || \
     { apt-get update && apt-get install --yes --no-install-recommends openssl ca-certificates && rm -rf /var/lib/apt/lists/*; }
-# By number, so that an orchestrator sees that it is not root; the official images of Redis have the same one.
+# Use a numeric user ID so that orchestrators can verify that the container doesn't run as root. The official Redis images also use 999.
 RUN useradd --system --uid 999 --user-group --no-create-home --home-dir /data raftnode && install --directory --owner 999 --group 999 /data
 COPY --from=build /app /app
 USER 999:999
