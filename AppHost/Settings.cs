@@ -30,7 +30,8 @@ internal static class Settings
 
         return builder.ExecutionContext.IsRunMode && IsInUse(port)
             ? throw new DistributedApplicationException(
-                $"The API's port {port} is in use. Stop the process that is using it, or choose another port with --{nameof(ApiPort)}={port + 1}.")
+                $"The API's port {port} is in use. Stop the process that is using it, "
+                + $"or choose another port with --{nameof(ApiPort)}={port + 1}.")
             : port;
     }
 

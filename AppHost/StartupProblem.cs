@@ -6,8 +6,8 @@ namespace AppHost;
 internal static class StartupProblem
 {
     private const string WhatToInstall =
-        "Install the Aspire CLI (https://aspire.dev) and rebuild, or set ASPIRE_DCP_PATH (the directory containing dcp) and ASPIRE_DASHBOARD_PATH "
-        + "(the path of aspire-managed).";
+        "Install the Aspire CLI (https://aspire.dev) and rebuild, or set ASPIRE_DCP_PATH (the directory containing dcp) "
+        + "and ASPIRE_DASHBOARD_PATH (the path of aspire-managed).";
 
     /// <summary>
     /// Returns a one-line message for a known startup failure, or <see langword="null"/> if the exception should be reported with its stack

@@ -193,7 +193,7 @@ public readonly struct RespValue
     /// <summary>The length of a verbatim string's format prefix, such as <c>txt:</c>.</summary>
     internal const int VerbatimPrefixLength = 4;
 
-    [SuppressMessage("Usage", "CA2201:Do not raise reserved exception types", Justification = "The exception reports a failed type conversion.")]
+    [SuppressMessage("Usage", "CA2201:Do not raise reserved exception types", Justification = "Reports a failed type conversion.")]
     private InvalidCastException WrongType(string wanted)
     {
         var shown = IsError ? $"the error '{Encoding.UTF8.GetString(Content)}'" : $"of type {Type}";

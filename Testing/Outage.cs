@@ -96,7 +96,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
                 if (isLast && TimeProvider.System.GetElapsedTime(last) > patience)
                 {
                     throw new TimeoutException(
-                        $"No call has succeeded for {patience.TotalSeconds} s, even though the fault has completed: {string.Join("; ", errors)}",
+                        $"No call has succeeded for {patience.TotalSeconds} s, although the fault is over: {string.Join("; ", errors)}",
                         failure);
                 }
 

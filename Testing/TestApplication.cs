@@ -139,7 +139,8 @@ public sealed class TestApplication : IAsyncDisposable
     /// <exception cref="ArgumentException">The application has no topology with that name.</exception>
     public TestTopology Topology(string name) => _topologies.FirstOrDefault(topology => topology.Name == name)
         ?? throw new ArgumentException(
-            $"The application has no Redis topology '{name}'. Available topologies: {string.Join(", ", _topologies.Select(topology => topology.Name))}.",
+            $"The application has no Redis topology '{name}'. "
+            + $"Available topologies: {string.Join(", ", _topologies.Select(topology => topology.Name))}.",
             nameof(name));
 
     /// <summary>
@@ -226,7 +227,8 @@ public sealed class TestApplication : IAsyncDisposable
         }
         catch (OperationCanceledException late) when (patience.IsCancellationRequested)
         {
-            throw new TimeoutException($"The application did not become healthy within {StartPatience.TotalMinutes} minutes.\n{Report}", late);
+            throw new TimeoutException(
+                $"The application did not become healthy within {StartPatience.TotalMinutes} minutes.\n{Report}", late);
         }
         catch (DistributedApplicationException failure)
         {

@@ -138,7 +138,8 @@ public sealed class TestNode
     {
         await _application.ExecuteAsync(Resource, command).ConfigureAwait(false);
         await _application.WaitUntilAsync(
-            $"{_topology.Name} has detected that {Name} is unavailable", () => isBroken() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
+            $"{_topology.Name} has detected that {Name} is unavailable",
+            () => isBroken() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
     }
 
     private string? Property(string name) => State?.Properties.FirstOrDefault(property => property.Name == name)?.Value as string;

@@ -60,7 +60,7 @@ internal static class StackExchangeFailures
             ? "The command may have been applied. Read the key before retrying the write."
             : "Try again in a second. If the error persists, check that the node is running and reachable.";
         var cause = new RedisLib.RedisConnectionException(Reason(failure), node, mayHaveBeenApplied, failure);
-        return new($"{call} was not answered: {node}: {cause.Message}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
+        return new($"{call} did not complete: {node}: {cause.Message}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
     }
 
     /// <summary>Returns a short description of an exception and its root cause, such as a rejected password.</summary>

@@ -50,7 +50,12 @@ internal sealed record RedisFailure(
         "WRONGTYPE" => new(
             StatusCodes.Status409Conflict, "The key holds the wrong type of value", refused.ServerMessage, null, null, refused.Endpoint),
         { } code when PassingErrors.Contains(code) => new(
-            StatusCodes.Status503ServiceUnavailable, "Redis temporarily rejected the command", refused.ServerMessage, Soon, false, refused.Endpoint),
+            StatusCodes.Status503ServiceUnavailable,
+            "Redis temporarily rejected the command",
+            refused.ServerMessage,
+            Soon,
+            false,
+            refused.Endpoint),
         _ => new(
             StatusCodes.Status502BadGateway, "Redis rejected the command", refused.ServerMessage, null, false, refused.Endpoint),
     };

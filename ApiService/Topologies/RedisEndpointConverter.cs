@@ -15,7 +15,9 @@ internal sealed class RedisEndpointConverter : JsonConverter<RedisEndpoint>
     private const int UsualMaxBytes = 320;
 
     public override RedisEndpoint Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        RedisEndpoint.TryParse(reader.GetString(), out var endpoint) ? endpoint : throw new JsonException("An endpoint must have the form host:port.");
+        RedisEndpoint.TryParse(reader.GetString(), out var endpoint)
+            ? endpoint
+            : throw new JsonException("An endpoint must have the form host:port.");
 
     public override void Write(Utf8JsonWriter writer, RedisEndpoint value, JsonSerializerOptions options) => WriteText(writer, value);
 

@@ -53,13 +53,15 @@ internal static class TopologiesExtensions
         if (!configured.Contains(name) && ConfiguredTopologies.WhyNotStarted(configuration, name) is { } cause)
         {
             throw new RedisConfigurationException(
-                ModeSetting, $"{cause} Alternatively, use one of {string.Join(", ", configured.Intersect(ModeNames.All, StringComparer.Ordinal))}.");
+                ModeSetting,
+                $"{cause} Alternatively, use one of {string.Join(", ", configured.Intersect(ModeNames.All, StringComparer.Ordinal))}.");
         }
 
         return configured.Contains(name)
             ? mode
             : throw new RedisConfigurationException(
                 $"ConnectionStrings:{name}",
-                $"The connection string for the default mode is missing. Set it, or set {ModeSetting} to one of {string.Join(", ", configured)}.");
+                "The connection string for the default mode is missing. "
+                + $"Set it, or set {ModeSetting} to one of {string.Join(", ", configured)}.");
     }
 }

@@ -34,7 +34,10 @@ public static class HealthEndpoints
             .WithSummary("Checks readiness: whether all configured dependencies are available.")
             .Produces<HealthAnswer>(StatusCodes.Status503ServiceUnavailable)
             .DisableHttpMetrics();
-        routes.MapGet(LivePath, Live).WithTags("health").WithSummary("Checks liveness: whether the process is responsive.").DisableHttpMetrics();
+        routes.MapGet(LivePath, Live)
+            .WithTags("health")
+            .WithSummary("Checks liveness: whether the process is responsive.")
+            .DisableHttpMetrics();
     }
 
     private static Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Ready(
