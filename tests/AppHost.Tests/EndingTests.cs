@@ -92,7 +92,7 @@ public sealed class EndingTests
         if (signal != Signals.Kill)
         {
             Assert.Equal(0, exitCode);
-            Assert.EndsWith("Shutting down\nEnded", run.Output, StringComparison.Ordinal);
+            Assert.EndsWith("Shutting down\nStopped", run.Output, StringComparison.Ordinal);
         }
     }
 

@@ -22,9 +22,9 @@ public sealed partial class MistakeTests
         await run.WaitForLineAsync(RefusedClient());
     }
 
-    [GeneratedRegex("^Topologies:sentinal: there is no such topology: write one of master-replica, sentinel,", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^Topologies:sentinal: There is no such topology. Use one of master-replica, sentinel,", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex UnknownTopology();
 
-    [GeneratedRegex("^api has ended. ApiService cannot start. Redis:Client: 'StackExchnage' is not a client.", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^api has exited. ApiService cannot start. Redis:Client: 'StackExchnage' is not a supported client.", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex RefusedClient();
 }

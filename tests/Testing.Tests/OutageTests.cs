@@ -95,7 +95,7 @@ public sealed class OutageTests
             },
             () => Task.FromException(new InvalidOperationException("wrong address")),
             ShortPatience));
-        Assert.Equal("No call has succeeded for 1 s, although nothing is broken yet: wrong address", never.Message);
+        Assert.Equal("No call has succeeded for 1 s, before any fault was injected: wrong address", never.Message);
         Assert.False(isBroken);
     }
 }

@@ -52,7 +52,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
         var master = await topology.MasterAsync();
         var refusal = await Assert.ThrowsAsync<NotSupportedException>(topology.KillMasterAsync);
         Assert.StartsWith(
-            "No node takes over in replication by itself when its master is gone.", refusal.Message, StringComparison.Ordinal);
+            "replication doesn't support automatic failover.", refusal.Message, StringComparison.Ordinal);
         Assert.True(master.IsMaster);
 
         await master.KillAsync();
@@ -98,7 +98,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     {
         var topology = await shared.HealthyAsync("sentinel");
         var refusal = await Assert.ThrowsAsync<NotSupportedException>(topology.Node("sentinel-1").CutOffAsync);
-        Assert.Contains("PauseAsync makes it unreachable for everybody", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Use PauseAsync to make it unreachable to both nodes and clients", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -153,7 +153,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
         var topology = await shared.HealthyAsync("replication");
         var unknown = Assert.Throws<ArgumentException>(() => topology.Node("replication-4"));
         Assert.StartsWith(
-            "replication has no node 'replication-4'. It has: replication-1, replication-2, replication-3.",
+            "replication has no node 'replication-4'. Available nodes: replication-1, replication-2, replication-3.",
             unknown.Message,
             StringComparison.Ordinal);
     }

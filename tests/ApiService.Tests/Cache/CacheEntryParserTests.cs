@@ -36,14 +36,14 @@ public sealed class CacheEntryParserTests
     [InlineData("""{"key":1,"value":"v"}""", "key: The key is not a string.")]
     [InlineData("""{"key":"k","value":null}""", "value: The value is not a string.")]
     [InlineData("""{"key":["k"],"value":{"a":"b"}}""", "key: The key is not a string. value: The value is not a string.")]
-    [InlineData("""{"key":"k","value":"\ud800"}""", "value: It is not valid Unicode.")]
-    [InlineData("""["key","value"]""", """body: The body is not an object: send {"key":"...","value":"..."}.""")]
-    [InlineData("null", """body: The body is not an object: send {"key":"...","value":"..."}.""")]
-    [InlineData("", """body: The body is missing: send {"key":"...","value":"..."}.""")]
-    [InlineData("key=k&value=v", "body: The body is not JSON: line 1, byte 1.")]
-    [InlineData("{\"key\":\"k\",\n\"value\":v}", "body: The body is not JSON: line 2, byte 9.")]
-    [InlineData("""{"key":"k","value":"v"}x""", "body: The body is not JSON: line 1, byte 24.")]
-    [InlineData("""{"key":"k","value":"v" """, "body: The body is not JSON: line 1, byte 24.")]
+    [InlineData("""{"key":"k","value":"\ud800"}""", "value: The text is not valid Unicode.")]
+    [InlineData("""["key","value"]""", """body: The body is not a JSON object. Send {"key":"...","value":"..."}.""")]
+    [InlineData("null", """body: The body is not a JSON object. Send {"key":"...","value":"..."}.""")]
+    [InlineData("", """body: The body is missing. Send {"key":"...","value":"..."}.""")]
+    [InlineData("key=k&value=v", "body: The body is not valid JSON (line 1, byte 1).")]
+    [InlineData("{\"key\":\"k\",\n\"value\":v}", "body: The body is not valid JSON (line 2, byte 9).")]
+    [InlineData("""{"key":"k","value":"v"}x""", "body: The body is not valid JSON (line 1, byte 24).")]
+    [InlineData("""{"key":"k","value":"v" """, "body: The body is not valid JSON (line 1, byte 24).")]
     public void Anything_else_is_refused_by_the_name_of_the_field(string json, string expected)
     {
         Assert.Null(Parse(json, out var problems));

@@ -53,7 +53,7 @@ public sealed class RequestBodyTests
         using (var second = new RequestBody(memory))
         {
             var busy = await Assert.ThrowsAsync<BusyException>(() => ReadAsync(second, new byte[180_000], maxBytes: 200_000, saysItsLength));
-            Assert.Contains("send fewer", busy.Message, StringComparison.Ordinal);
+            Assert.Contains("Send fewer", busy.Message, StringComparison.Ordinal);
         }
 
         first.Dispose();

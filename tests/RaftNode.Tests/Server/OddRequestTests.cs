@@ -9,7 +9,7 @@ public sealed class OddRequestTests
     [InlineData("SET k v NX\0x", "-ERR syntax error")]
     [InlineData("*1\0", "-ERR Protocol error: invalid multibulk length")]
     [InlineData("*1\r\n$4\0", "-ERR Protocol error: invalid bulk length")]
-    [InlineData("*1\r\n$2\r\nPING", "-ERR Protocol error: a string does not end where its length says")]
+    [InlineData("*1\r\n$2\r\nPING", "-ERR Protocol error: expected CRLF after bulk string")]
     [InlineData("*1\n$4\nPING", "+PONG")]
     public async Task A_malformed_request_is_answered_as_the_command_reference_says(string request, string reply) =>
         Assert.Equal(reply, await AskAsync(request));

@@ -69,7 +69,7 @@ public sealed class RespRequestReaderTests
     [InlineData("*1\r\n$x\r\n", "invalid bulk length")]
     [InlineData("*1\r\n$999999999999\r\n", "invalid bulk length")]
     [InlineData("*1\r\nPING\r\n", "expected '$', got 'P'")]
-    [InlineData("*1\r\n$1\r\nabc\r\n", "does not end")]
+    [InlineData("*1\r\n$1\r\nabc\r\n", "expected CRLF after bulk string")]
     [InlineData("SET k \"open\r\n", "unbalanced quotes in request")]
     [InlineData("SET k 'a'b\r\n", "unbalanced quotes in request")]
     public void What_is_no_request_is_refused(string text, string problem)
