@@ -73,7 +73,8 @@ public sealed class StartTests
     {
         await using var application = await TestApplication.StartAsync(app => app.AddRedisServer("cache"));
         var unknown = Assert.Throws<ArgumentException>(() => application.Topology("cash"));
-        Assert.StartsWith("The application has no Redis topology 'cash'. Available topologies: cache.", unknown.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The application has no Redis topology 'cash'. Available topologies: cache.", unknown.Message, StringComparison.Ordinal);
         var refusal = await Assert.ThrowsAsync<NotSupportedException>(application.Topology("cache").FailOverAsync);
         Assert.Equal("cache has no replica to fail over to. Use a topology that has replicas.", refusal.Message);
     }
