@@ -6,19 +6,24 @@ using TestServers;
 
 namespace AppHost.Tests;
 
-/// <summary>
-/// The whole product, started the way a user starts it, by <c>./run</c>, on ports of its own. Every process that it
-/// starts inherits a mark in its environment, so that what is left afterwards can be found and counted. A Redis server
-/// writes its title over its environment, and is known by the folder that it runs in.
-/// </summary>
+/// <summary>Runs the whole application with <c>./run</c>, as a user would, on free ports.</summary>
+/// <remarks>
+/// Every child process inherits a marker environment variable so that leftover processes can be found. Redis overwrites its environment
+/// with its process title, so Redis servers are identified by their working directory instead.
+/// </remarks>
 public sealed partial class AppHostProcess : IAsyncDisposable
 {
     private const string MarkVariable = "REDIS_TOPOLOGIES_TEST_RUN";
 
-    /// <summary>Fifteen servers, three sentinels, the API and the dashboard on two busy cores, the incremental build included.</summary>
+    /// <summary>
+    /// The startup timeout. It allows for an incremental build and for starting 15 servers, three sentinels, the API and the dashboard on
+    /// two busy cores.
+    /// </summary>
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(120);
 
-    /// <summary>Above the time in which the orchestrator gives up on a process that ignores its signal.</summary>
+    /// <summary>
+    /// The shutdown timeout. It is longer than the time that the orchestrator waits for a process that ignores its termination signal.
+    /// </summary>
     private static readonly TimeSpan StopDeadline = TimeSpan.FromSeconds(30);
 
     private readonly Process _process;
@@ -38,13 +43,13 @@ public sealed partial class AppHostProcess : IAsyncDisposable
 
     public Uri DashboardLogin { get; private set; } = null!;
 
-    /// <summary>The folder below which servers run that keep their data; null where none does.</summary>
+    /// <summary>Gets or sets the parent directory of the servers that persist their data, or null if no server does.</summary>
     public string? KeptData { get; set; }
 
-    /// <summary>All that the run has printed so far.</summary>
+    /// <summary>Gets the console output of the application so far.</summary>
     public string Output => string.Join('\n', _output);
 
-    /// <summary>Starts a run and returns when it has printed its Ready line.</summary>
+    /// <summary>Starts the application and waits until it prints the <c>Ready</c> line.</summary>
     public static async Task<AppHostProcess> StartAsync(params string[] arguments)
     {
         var apphost = Begin(arguments);
@@ -60,14 +65,14 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a run and returns at once.</summary>
+    /// <summary>Starts the application without waiting for it to be ready.</summary>
     public static AppHostProcess Begin(params string[] arguments) => Begin(FreePorts.Next(), FreePorts.Next(), arguments);
 
     /// <inheritdoc cref="Begin(string[])"/>
     public static AppHostProcess Begin(int dashboardPort, int apiPort, params string[] arguments) =>
         Begin(Path.Combine(RepositoryRoot, "run"), [$"--ApiPort={apiPort}", .. arguments], dashboardPort, apiPort);
 
-    /// <summary>Starts a run in a terminal of its own, whose process is the one that <see cref="Signal"/> reaches.</summary>
+    /// <summary>Starts the application in a new pseudoterminal. <see cref="Signal"/> then sends signals to the terminal process.</summary>
     public static AppHostProcess BeginInTerminal(params string[] arguments)
     {
         var apiPort = FreePorts.Next();
@@ -75,7 +80,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         return Begin("script", ["--quiet", "--command", command, "/dev/null"], FreePorts.Next(), apiPort);
     }
 
-    /// <summary>Starts a run that finds only the programs of one folder.</summary>
+    /// <summary>Starts the application with <c>PATH</c> set to a single directory.</summary>
     public static AppHostProcess BeginWithPath(string folder, params string[] arguments)
     {
         var apiPort = FreePorts.Next();
@@ -87,7 +92,8 @@ public sealed partial class AppHostProcess : IAsyncDisposable
     {
         var mark = Guid.NewGuid().ToString("N");
 
-        // A shell has what it starts in the background ignore these, as would all that comes of it.
+        // Restore the default signal handling. A shell's background jobs can ignore these signals, and child processes inherit that
+        // setting.
         var start = new ProcessStartInfo("env", ["--default-signal=HUP,INT", program, .. arguments])
         {
             WorkingDirectory = Path.GetTempPath(),
@@ -98,10 +104,10 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         start.Environment[MarkVariable] = mark;
         start.Environment["ASPNETCORE_URLS"] = $"http://localhost:{dashboardPort}";
 
-        // A run is the same on machines with and without a developer certificate.
+        // Ignore the developer certificate so that the test behaves the same on every machine.
         start.Environment["ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_HTTPS_TERMINATION"] = "false";
 
-        // The test runner's own settings are not a user's.
+        // Remove the test runner's environment variables, which a user wouldn't have.
         foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)
             || name.StartsWith("VSTEST", StringComparison.OrdinalIgnoreCase)).ToArray())
         {
@@ -125,7 +131,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
     {
         try
         {
-            // The last lines arrive after HasExited turns true; this task waits for them too.
+            // Output can still arrive after HasExited becomes true. This task also waits for the remaining output.
             var ended = _process.WaitForExitAsync();
             await Eventually.Is(() => _output.Any(line.IsMatch) || ended.IsCompleted, StartDeadline);
         }
@@ -140,7 +146,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>The processes of this run that live, by id, with their command lines.</summary>
+    /// <summary>Returns the command lines of the application's running processes, keyed by process ID.</summary>
     public IReadOnlyDictionary<int, string> LivingProcesses()
     {
         var found = new Dictionary<int, string>();
@@ -157,19 +163,19 @@ public sealed partial class AppHostProcess : IAsyncDisposable
             }
         }
 
-        // Numbers of processes begin anew one day: servers that came before the AppHost in the list were looked at before their folders were known.
+        // Process IDs wrap around, so servers can be listed before the AppHost. Scan again if this pass discovered their directory prefix.
         return _nodeFolders == foldersBefore ? found : LivingProcesses();
     }
 
-    /// <summary>Sends a signal to what the user's terminal started: one of <see cref="Signals"/>.</summary>
+    /// <summary>Sends one of the <see cref="Signals"/> to the top-level process.</summary>
     public void Signal(int signal) => Signals.Send(_process.Id, signal);
 
-    /// <summary>Waits until no process of this run is left; answers the exit code of the run.</summary>
+    /// <summary>Waits until all of the application's processes have exited, and returns the exit code of the top-level process.</summary>
     public async Task<int> WaitForEndAsync()
     {
         await Eventually.Is(() => _process.HasExited && LivingProcesses().Count == 0, StopDeadline);
 
-        // Its last lines may still be on their way.
+        // Wait for any remaining output.
         await _process.WaitForExitAsync();
         return _process.ExitCode;
     }
@@ -219,7 +225,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         }
     }
 
-    // A process may end while it is looked at; then there is nothing to read.
+    // Returns an empty string if the file can't be read, for example because the process has just exited.
     private static string ReadOrEmpty(string path)
     {
         try

@@ -1,2 +1,2 @@
-// Each run is the whole product; two at a time would only slow each other down on a small machine.
+// Each test run starts the whole application, so parallel tests would only slow each other down on a small machine.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]

@@ -7,7 +7,7 @@ using TestServers;
 
 namespace AppHost.Tests;
 
-/// <summary>A machine with the .NET SDK, and without Redis, a container engine or apt.</summary>
+/// <summary>Tests the application on a machine that has the .NET SDK but no Redis, container engine or apt.</summary>
 [Trait("Duration", "Long")]
 public sealed partial class BareMachineTests
 {
@@ -40,7 +40,7 @@ public sealed partial class BareMachineTests
             Assert.Contains(Cause, await refusal.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
-        // A near cache has statistics unless the AppHost's setting has reached the API.
+        // The near cache is disabled, so it reports no statistics. This shows that the AppHost passed the setting to the API.
         Assert.Null(JsonNode.Parse(await api.GetStringAsync("raft-node/near-cache?key=a"))!["statistics"]);
 
         await using var browser = await Browser.StartAsync();

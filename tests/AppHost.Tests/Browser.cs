@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace AppHost.Tests;
 
-/// <summary>Debian's Chromium without a window; Playwright brings the driver and downloads nothing.</summary>
+/// <summary>Runs the locally installed Chromium in headless mode. Playwright provides the driver and doesn't download a browser.</summary>
 public sealed class Browser : IAsyncDisposable
 {
     private readonly IPlaywright _playwright;
@@ -15,7 +15,7 @@ public sealed class Browser : IAsyncDisposable
         _browser = browser;
     }
 
-    /// <summary>For a page to show what is asked of it; a failover takes a few seconds on a busy machine.</summary>
+    /// <summary>The timeout for page actions and assertions, in milliseconds. A failover takes a few seconds on a busy machine.</summary>
     private const float PatienceMilliseconds = 30_000;
 
     public static async Task<Browser> StartAsync()
@@ -34,7 +34,10 @@ public sealed class Browser : IAsyncDisposable
         return new Browser(playwright, browser);
     }
 
-    /// <summary>Loads an address in the only tab. A new tab costs seconds, and the dashboard draws each change for every tab.</summary>
+    /// <summary>
+    /// Navigates the shared tab to an address. The tab is reused because opening one takes seconds and the dashboard renders every update
+    /// in each tab.
+    /// </summary>
     public async Task<IPage> OpenAsync(Uri address)
     {
         _page ??= await NewPageAsync();
@@ -57,7 +60,7 @@ public sealed class Browser : IAsyncDisposable
         });
         page.SetDefaultTimeout(PatienceMilliseconds);
 
-        // The dashboard stores folded rows and chosen resources, which the next test must not find.
+        // Clear browser storage so that collapsed rows and selected resources don't carry over to the next test.
         await page.AddInitScriptAsync("sessionStorage.clear(); localStorage.clear();");
         return page;
     }

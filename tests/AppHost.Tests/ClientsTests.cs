@@ -4,11 +4,14 @@ using TestServers;
 
 namespace AppHost.Tests;
 
-/// <summary>Clients that are not ours reach every topology by the addresses that its nodes announce.</summary>
+/// <summary>Verifies that third-party clients can reach every topology at the addresses that its nodes announce.</summary>
 [Collection(SharedRunDefinition.Name)]
 public sealed class ClientsTests(SharedRun run)
 {
-    /// <summary>Two libraries in three topologies and in the three ways in which they know a Raft group.</summary>
+    /// <summary>
+    /// The expected number of checks. Each of two libraries connects to three Redis topologies and connects to the Raft group in three
+    /// ways.
+    /// </summary>
     private const int Checks = 12;
 
     [Fact]

@@ -2,10 +2,13 @@ using Microsoft.Playwright;
 
 namespace AppHost.Tests;
 
-/// <summary>The dashboard as a user sees it; every test leaves a screenshot under artifacts/screenshots.</summary>
+/// <summary>A page object for the Aspire dashboard. Screenshots are saved under <c>artifacts/screenshots</c>.</summary>
 public sealed class DashboardPage(IPage page, Uri login)
 {
-    /// <summary>The page answers a click within a fraction of a second, on a busy machine within some.</summary>
+    /// <summary>
+    /// The time to wait for a click to take effect, in milliseconds. The page normally responds in under a second, but can take several
+    /// seconds on a busy machine.
+    /// </summary>
     private const float EffectMilliseconds = 10_000;
 
     private const int MaxClicks = 3;
@@ -19,40 +22,42 @@ public sealed class DashboardPage(IPage page, Uri login)
         return dashboard;
     }
 
-    /// <summary>Opens another page than the table of resources.</summary>
+    /// <summary>Opens the dashboard at the specified path instead of the resources page.</summary>
     public static async Task<DashboardPage> OpenAsync(Browser browser, Uri login, string path) =>
         new(await browser.OpenAsync(new Uri($"{login}&returnUrl={Uri.EscapeDataString(path)}")), login);
 
-    /// <summary>Opens a trace from the list of traces, as soon as it has arrived there.</summary>
+    /// <summary>Waits for a trace to appear on the traces page and then opens it.</summary>
     public static async Task<DashboardPage> OpenTraceAsync(Browser browser, Uri login, string trace)
     {
         var dashboard = await OpenAsync(browser, login, "/traces");
 
-        // The list shows the beginning of an id.
+        // The list shows only the first characters of each trace ID.
         await dashboard.Page.GetByRole(AriaRole.Row).GetByText(trace[..7]).ClickAsync();
         return dashboard;
     }
 
-    /// <summary>The row of a resource in the table of resources.</summary>
+    /// <summary>Locates a resource's row in the resources table.</summary>
     public ILocator Row(string resource) => page.Locator($"td[title$=': {resource}']").Locator("..");
 
-    /// <summary>An instrument in the tree of the page of metrics.</summary>
+    /// <summary>Locates an instrument in the tree on the metrics page.</summary>
     public ILocator Instrument(string name) => page.Locator($"fluent-tree-item[title='{name}']");
 
     public ILocator State(string resource) => Row(resource).Locator("td[col-index='2']");
 
-    /// <summary>The text that stands for a node's address; it names the role first.</summary>
+    /// <summary>Locates the display text of a node's URL, which starts with the node's role.</summary>
     public ILocator Link(string node) => Row(node).Locator("td[col-index='5']");
 
-    /// <summary>
-    /// Chooses a command from the menu of a resource until it shows an effect. The page draws a row anew whenever its resource
-    /// changes, and a click on a menu that goes at that moment does nothing, or leaves the menu open over the page: then the page
-    /// is loaded again and the click made again, as a user would.
-    /// </summary>
-    /// <param name="resource">The resource.</param>
-    /// <param name="command">The name of the command in the menu.</param>
-    /// <param name="effect">The element that is to be seen then.</param>
-    /// <param name="isNested">Whether it is in the menu below <c>Commands</c>, where those of a resource with many are.</param>
+    /// <summary>Selects a command from a resource's menu and retries until the expected element appears.</summary>
+    /// <remarks>
+    /// The dashboard re-renders a row whenever its resource changes. A click during a re-render can be lost or can leave the menu open, so
+    /// this method reloads the page before it retries.
+    /// </remarks>
+    /// <param name="resource">The resource name.</param>
+    /// <param name="command">The display name of the command.</param>
+    /// <param name="effect">The element that appears when the command takes effect.</param>
+    /// <param name="isNested">
+    /// Whether the command is in the <c>Commands</c> submenu, which is used for resources that have many commands.
+    /// </param>
     public async Task ChooseAsync(string resource, string command, ILocator effect, bool isNested = false)
     {
         for (var attempt = 1; ; attempt++)
@@ -84,21 +89,19 @@ public sealed class DashboardPage(IPage page, Uri login)
 
     private ILocator MenuItem(string name) => page.GetByRole(AriaRole.Menuitem, new PageGetByRoleOptions { Name = name, Exact = true });
 
-    /// <summary>The button that agrees when the page asks whether a command is meant.</summary>
+    /// <summary>Gets the Yes button in a command's confirmation dialog.</summary>
     public ILocator Yes => page.Locator("fluent-dialog").GetByText("Yes", new LocatorGetByTextOptions { Exact = true });
 
     private ILocator Spans => page.GetByRole(AriaRole.Region, new PageGetByRoleOptions { Name = "Trace detail" }).GetByRole(AriaRole.Row);
 
-    /// <summary>The row of a span in the trace that was chosen.</summary>
+    /// <summary>Locates a span's row in the selected trace.</summary>
     /// <param name="name">The name of the span.</param>
-    /// <param name="resource">The resource that has sent it.</param>
+    /// <param name="resource">The resource that emitted the span.</param>
     public ILocator Span(string name, string resource) =>
         Spans.Filter(new LocatorFilterOptions { HasText = name }).Filter(new LocatorFilterOptions { Has = page.GetByText(resource, new PageGetByTextOptions { Exact = true }) });
 
-    /// <summary>
-    /// Opens the details of a span in the trace that was chosen until one of them shows. The list of traces, which stays a moment after
-    /// the address has changed, has rows of that name too.
-    /// </summary>
+    /// <summary>Clicks a span in the selected trace and retries until the expected detail appears.</summary>
+    /// <remarks>The trace list remains visible briefly after navigation and contains rows with the same name.</remarks>
     public async Task OpenSpanAsync(string name, ILocator detail)
     {
         var span = Spans.Filter(new LocatorFilterOptions { HasText = name }).First;

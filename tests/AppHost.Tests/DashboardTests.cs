@@ -6,7 +6,7 @@ using TestServers;
 
 namespace AppHost.Tests;
 
-/// <summary>The dashboard in a real browser.</summary>
+/// <summary>Tests the dashboard in a real browser.</summary>
 [Collection(SharedRunDefinition.Name)]
 public sealed class DashboardTests(SharedRun run)
 {
@@ -260,7 +260,7 @@ public sealed class DashboardTests(SharedRun run)
 
     private Task<DashboardPage> OpenAsync(string path) => DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin, path);
 
-    /// <summary>Writes through the API in a trace of the test's own.</summary>
+    /// <summary>Writes a key through the API in a new trace, and returns the trace ID and the response.</summary>
     private static async Task<(string Trace, JsonNode Answer)> WriteInTraceAsync(HttpClient api, string route)
     {
         var trace = ActivityTraceId.CreateRandom().ToHexString();

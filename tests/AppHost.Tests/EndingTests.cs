@@ -4,11 +4,17 @@ using TestServers;
 
 namespace AppHost.Tests;
 
-/// <summary>However a run ends, nothing of it stays. Ctrl+C and SIGTERM end those of <see cref="RestartTests"/>, which are looked at in the same way.</summary>
+/// <summary>
+/// Verifies that no processes or temporary directories remain, however the application is stopped. <see cref="RestartTests"/> runs the same
+/// checks for Ctrl+C and SIGTERM.
+/// </summary>
 [Trait("Duration", "Long")]
 public sealed class EndingTests
 {
-    /// <summary>Three, three with three sentinels, six, and three of a Raft group.</summary>
+    /// <summary>
+    /// The total number of servers: three for master-replica, six for Sentinel (including three sentinels), six for Cluster and three for
+    /// Raft.
+    /// </summary>
     private const int Servers = 18;
 
     [Theory]
@@ -77,10 +83,10 @@ public sealed class EndingTests
         Assert.StartsWith($"The API's port {PortOf(api)} is in use", second.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>Ends a whole run by a signal, and looks whether anything of it stays.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="signal">One of <see cref="Signals"/>.</param>
-    /// <param name="foldersBefore">The <see cref="TemporaryFolders"/> before it was started.</param>
+    /// <summary>Stops the application with a signal and asserts that no processes or temporary directories remain.</summary>
+    /// <param name="run">The running application.</param>
+    /// <param name="signal">One of the <see cref="Signals"/>.</param>
+    /// <param name="foldersBefore">The result of <see cref="TemporaryFolders"/> before the application was started.</param>
     internal static async Task EndAsync(AppHostProcess run, int signal, IEnumerable<string> foldersBefore)
     {
         Assert.Equal(Servers, ServersOf(run));
@@ -96,7 +102,7 @@ public sealed class EndingTests
         }
     }
 
-    /// <summary>The folders that runs have made and not removed.</summary>
+    /// <summary>Returns the temporary directories that currently exist for any AppHost or orchestrator.</summary>
     internal static HashSet<string> TemporaryFolders() =>
         [.. Directory.EnumerateDirectories(Path.GetTempPath(), "redis-topologies-*-*"), .. Directory.EnumerateDirectories(Path.GetTempPath(), "aspire-dcp-*")];
 

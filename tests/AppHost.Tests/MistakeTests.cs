@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AppHost.Tests;
 
-/// <summary>The terminal tells whoever starts the application with a mistake what to write.</summary>
+/// <summary>Verifies that a configuration error at startup prints a message that explains how to fix it.</summary>
 public sealed partial class MistakeTests
 {
     [Fact]

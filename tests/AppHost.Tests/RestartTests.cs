@@ -4,7 +4,7 @@ using TestServers;
 
 namespace AppHost.Tests;
 
-/// <summary>Data that is kept is there again after a restart of everything.</summary>
+/// <summary>Verifies that persistent data survives a restart of the whole application.</summary>
 [Trait("Duration", "Long")]
 public sealed class RestartTests : IDisposable
 {

@@ -1,6 +1,6 @@
 namespace AppHost.Tests;
 
-/// <summary>One run of the product and one browser for all the tests that only look and click.</summary>
+/// <summary>A fixture that shares one running application and one browser among the tests that don't need their own.</summary>
 public sealed class SharedRun : IAsyncLifetime
 {
     public AppHostProcess AppHost { get; private set; } = null!;
@@ -13,7 +13,7 @@ public sealed class SharedRun : IAsyncLifetime
         Browser = await Browser.StartAsync();
     }
 
-    /// <summary>Given, so that clients of other languages can be told it.</summary>
+    /// <summary>Gets the password for all topologies. It is fixed so that tests can pass it to non-.NET clients.</summary>
     public static string Password => "a-password-for-tests";
 
     public async Task DisposeAsync()
@@ -23,7 +23,7 @@ public sealed class SharedRun : IAsyncLifetime
     }
 }
 
-/// <summary>The tests that share one run; they run one after the other.</summary>
+/// <summary>Defines the collection of tests that share one running application. These tests run sequentially.</summary>
 [CollectionDefinition(Name)]
 public sealed class SharedRunDefinition : ICollectionFixture<SharedRun>
 {

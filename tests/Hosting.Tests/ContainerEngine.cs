@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace Hosting.Tests;
 
-/// <summary>The container engine of this machine, if one runs.</summary>
+/// <summary>Provides access to the local container engine, if one is running.</summary>
 internal static class ContainerEngine
 {
     public const string Image = "redis-topologies-test";
@@ -13,14 +13,14 @@ internal static class ContainerEngine
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>Why tests in containers of Redis can not run here, or null when they can.</summary>
+    /// <summary>Gets the reason that the Redis container tests can't run on this machine, or null if they can.</summary>
     public static string? Problem { get; } = ProblemOf(new ContainerImage(Image, Tag), "build-image.sh");
 
-    /// <summary>The same of RaftNode.</summary>
+    /// <summary>Gets the reason that the RaftNode container tests can't run on this machine, or null if they can.</summary>
     public static string? RaftNodeProblem { get; } = ProblemOf(
         new ContainerImage(RaftNodeImage, RaftNodeTag), "build-project-images.sh RaftNode");
 
-    /// <summary>Runs the engine's command line, fails the test when it fails, and returns what it printed.</summary>
+    /// <summary>Runs the container engine's CLI and returns its output. Fails the test if the command fails.</summary>
     public static async Task<string> RunAsync(params string[] arguments)
     {
         var result = await Task.Run(() => BoundedProcess.Run(Limit, Machine.ContainerRuntime.Command, arguments));
@@ -32,14 +32,20 @@ internal static class ContainerEngine
         ?? (Machine.WhyNoImage(Machine.ContainerRuntime, image) is { } missing ? $"{missing}: tests/containers/{script} builds it" : null);
 }
 
-/// <summary>A test that runs where a container engine does; <c>./test --containers</c> starts one.</summary>
+/// <summary>
+/// Marks a test that is skipped unless a container engine and the Redis test image are available. Run <c>./test --containers</c> to start
+/// an engine.
+/// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class ContainerFactAttribute : FactAttribute
 {
     public ContainerFactAttribute() => Skip = ContainerEngine.Problem;
 }
 
-/// <summary>A test that runs where a container engine does, with RaftNode's image; <c>./test --containers</c> sees to both.</summary>
+/// <summary>
+/// Marks a test that is skipped unless a container engine and the RaftNode image are available. Run <c>./test --containers</c> to set up
+/// both.
+/// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class RaftNodeContainerFactAttribute : FactAttribute
 {

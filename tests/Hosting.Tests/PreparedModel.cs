@@ -4,7 +4,7 @@ using RedisTopologies.Hosting.Planning;
 
 namespace Hosting.Tests;
 
-/// <summary>Takes an application through the steps that precede its start, without starting the orchestrator.</summary>
+/// <summary>Runs an application's pre-start steps without starting the orchestrator.</summary>
 internal static class PreparedModel
 {
     public static async Task<DistributedApplication> PrepareAsync(this IDistributedApplicationBuilder builder)
@@ -21,10 +21,10 @@ internal static class PreparedModel
         return application;
     }
 
-    /// <summary>Creates the nodes and returns their plan.</summary>
+    /// <summary>Creates the topology's nodes and returns the topology plan.</summary>
     public static TopologyPlan CreatePlan(this RedisTopologyResource topology) => topology.NodesInModel!.Create().Plan;
 
-    /// <summary>Runs the resource's environment callbacks and returns the values unresolved.</summary>
+    /// <summary>Runs the resource's environment callbacks and returns the variables without resolving their values.</summary>
     public static async Task<Dictionary<string, object>> VariablesAsync(
         this IResource resource, DistributedApplicationExecutionContext mode)
     {
@@ -37,7 +37,7 @@ internal static class PreparedModel
         return context.EnvironmentVariables;
     }
 
-    /// <summary>Returns the value of one variable as a process on this machine would get it.</summary>
+    /// <summary>Resolves an environment variable to the value that a local process would receive.</summary>
     public static async Task<string?> ValueAsync(this Dictionary<string, object> variables, string name) =>
         variables[name] as string ?? await ((IValueProvider)variables[name]).GetValueAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
 }

@@ -9,14 +9,17 @@ using KitApplication = RedisTopologies.Testing.TestApplication;
 namespace Hosting.Tests;
 
 /// <summary>
-/// An application of the test kit, with what tests of the hosting package ask beside that: for resources, states, properties and commands
-/// by their names, also while it starts.
+/// Wraps the test kit's application with helpers for the hosting tests. The helpers access resources, states, properties and commands by
+/// name, and also work while the application is starting.
 /// </summary>
 internal sealed class TestApplication : IAsyncDisposable
 {
     public const string Password = "kept-between-runs";
 
-    /// <summary>A topology needs some three seconds on an idle machine; the tests run beside each other.</summary>
+    /// <summary>
+    /// The time limit for the application's startup and all later waits. A topology starts in about three seconds on an idle machine, but
+    /// tests run in parallel.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly KitApplication _kit;
@@ -37,11 +40,11 @@ internal sealed class TestApplication : IAsyncDisposable
 
     public CancellationToken Deadline => _patience.Token;
 
-    /// <summary>Starts an application and returns while it is starting.</summary>
+    /// <summary>Starts an application without waiting for startup to complete.</summary>
     public static async Task<TestApplication> BeginAsync(Action<IDistributedApplicationBuilder> configure) =>
         new(await KitApplication.BuildAsync(KitApplication.Describe(configure)));
 
-    /// <summary>Starts an application with one topology and returns when that is healthy.</summary>
+    /// <summary>Starts an application with one topology and waits until the topology is healthy.</summary>
     public static async Task<TestApplication> StartAsync<T>(
         Func<IDistributedApplicationBuilder, IResourceBuilder<T>> add, RedisRuntime runtime = RedisRuntime.Process)
         where T : RedisTopologyResource
@@ -60,7 +63,7 @@ internal sealed class TestApplication : IAsyncDisposable
         }
     }
 
-    /// <summary>A builder of an application that does not run.</summary>
+    /// <summary>Creates an application builder for tests that don't start the orchestrator.</summary>
     public static IDistributedApplicationBuilder NewBuilder(params string[] arguments) => DistributedApplication.CreateBuilder(
         new DistributedApplicationOptions
         {
@@ -81,7 +84,7 @@ internal sealed class TestApplication : IAsyncDisposable
             healthy, _starting.ContinueWith(starting => starting.IsFaulted ? starting : healthy, TaskScheduler.Default).Unwrap()).Unwrap());
     }
 
-    /// <summary>Waits until a property of a resource has a value that is wanted, and returns it.</summary>
+    /// <summary>Waits until a resource property matches a predicate, and returns the property's value.</summary>
     public async Task<string> WaitForPropertyAsync(string resource, string property, Func<string?, bool> isWanted)
     {
         var snapshot = await WaitForAsync(resource, snapshot => isWanted(Value(snapshot, property)), $"another {property}");
@@ -91,7 +94,7 @@ internal sealed class TestApplication : IAsyncDisposable
     public Task<CustomResourceSnapshot> WaitForStateAsync(string resource, string state) =>
         WaitForAsync(resource, snapshot => snapshot.State?.Text == state);
 
-    /// <summary>Waits until a resource is as is wanted, and returns how it is then.</summary>
+    /// <summary>Waits until a resource's snapshot matches a predicate, and returns that snapshot.</summary>
     public async Task<CustomResourceSnapshot> WaitForAsync(
         string resource, Func<CustomResourceSnapshot, bool> isWanted, [CallerArgumentExpression(nameof(isWanted))] string what = "")
     {
@@ -106,11 +109,11 @@ internal sealed class TestApplication : IAsyncDisposable
 
     public Task<string?> StateAsync(string resource) => SnapshotAsync(resource, snapshot => snapshot.State?.Text);
 
-    /// <summary>Returns the connection string that an application would get if it started now.</summary>
+    /// <summary>Returns the connection string that an app would receive if it started now.</summary>
     public Task<string?> ConnectionStringAsync(string topology) =>
         Resource<RedisTopologyResource>(topology).ConnectionStringExpression.GetValueAsync(Deadline).AsTask();
 
-    /// <summary>Runs a command as the dashboard does, and fails the test when the command fails.</summary>
+    /// <summary>Executes a dashboard command on a resource. Fails the test if the command fails.</summary>
     public async Task<ExecuteCommandResult> ExecuteAsync(string resource, string command)
     {
         var result = await _application.ResourceCommands.ExecuteCommandAsync(Resource<IResource>(resource), command, Deadline);
@@ -134,7 +137,8 @@ internal sealed class TestApplication : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits; a wait that fails says how every resource is, because a test that failed elsewhere can not be asked any more.
+    /// Awaits a task. If the task fails, adds the state of every resource to the exception so that the failure can be diagnosed from the
+    /// test log.
     /// </summary>
     private async Task ExplainedAsync(string what, Task wait)
     {

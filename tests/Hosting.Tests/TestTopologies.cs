@@ -4,7 +4,7 @@ using RedisTopologies.Hosting.Dashboard;
 
 namespace Hosting.Tests;
 
-/// <summary>The checks of a topology that hold whether its nodes are processes or containers.</summary>
+/// <summary>Provides topology setup helpers and assertions that are shared by the process and container tests.</summary>
 internal static class TestTopologies
 {
     public static IResourceBuilder<RedisTopologyResource> Add(
@@ -16,7 +16,7 @@ internal static class TestTopologies
         _ => builder.AddRedisReplication(name),
     };
 
-    /// <summary>Upgrades an <c>AddRedis</c> resource to a topology whose nodes are processes.</summary>
+    /// <summary>Upgrades an <c>AddRedis</c> resource to a topology whose nodes run as processes.</summary>
     public static IResourceBuilder<RedisResource> Upgrade(IResourceBuilder<RedisResource> redis, RedisMode mode)
     {
         static void AsProcesses(IResourceBuilder<RedisTopologyResource> topology) => topology.WithRuntime(RedisRuntime.Process);
@@ -29,7 +29,7 @@ internal static class TestTopologies
         };
     }
 
-    /// <summary>The node that leads a Raft group, as the dashboard shows it; waits until there is one.</summary>
+    /// <summary>Waits until the dashboard shows a leader for the Raft group, and returns the leader's name.</summary>
     public static async Task<string> LeaderAsync(TestApplication application, string group = "cache")
     {
         const string mark = ", leader ";

@@ -1,6 +1,6 @@
 using RedisLib;
 
-// An application as users of the packages have one: it keeps its orders in the topology 'cache'.
+// A sample app that uses the packages the way a customer would. It stores its orders in the 'cache' topology.
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddRedisService(builder.Configuration, "cache");
 
@@ -12,7 +12,7 @@ app.MapPost("/orders", async (IRedisConnection redis) =>
     return TypedResults.Created($"/orders/{order}");
 });
 
-// Tells how often it was asked, and refuses: a client that tries again by itself gives itself away.
+// This endpoint always fails and reports how many requests it has received, so that tests can detect automatic retries.
 var attempts = 0;
 app.MapPost("/attempts", () => TypedResults.Problem($"attempt {Interlocked.Increment(ref attempts)}", statusCode: StatusCodes.Status503ServiceUnavailable));
 await app.RunAsync();

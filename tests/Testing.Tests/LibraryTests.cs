@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace Testing.Tests;
 
-/// <summary>A library's own tests need a topology and its connection string, and no program.</summary>
+/// <summary>Tests using the test kit from a library's tests, which need a topology and its connection string but no app.</summary>
 public sealed class LibraryTests
 {
     [Fact]

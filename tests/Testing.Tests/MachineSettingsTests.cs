@@ -5,7 +5,9 @@ using TestServers;
 
 namespace Testing.Tests;
 
-/// <summary>The test kit under the settings of other machines. These tests change process-wide state.</summary>
+/// <summary>
+/// Tests the test kit with different proxy, culture and temporary directory settings. These tests modify process-wide state.
+/// </summary>
 public sealed class MachineSettingsTests
 {
     [Fact]
@@ -34,7 +36,7 @@ public sealed class MachineSettingsTests
     [Fact]
     public async Task A_server_ignores_the_culture_of_the_test()
     {
-        // The test projects run without ICU, so this culture combines the signs of Norwegian and German.
+        // The test projects run without ICU, so build a culture that combines Norwegian and German formatting symbols.
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         (culture.NumberFormat.NegativeSign, culture.NumberFormat.NumberDecimalSeparator) = ("\u200e\u2212", ",");
         culture.DateTimeFormat.TimeSeparator = ".";
@@ -101,7 +103,7 @@ public sealed class MachineSettingsTests
         }
     }
 
-    /// <summary>Applies to every host, like <c>HTTP_PROXY</c> without <c>NO_PROXY</c>, and has a port on which nothing listens.</summary>
+    /// <summary>A proxy that applies to every host, like <c>HTTP_PROXY</c> without <c>NO_PROXY</c>. Nothing listens on its port.</summary>
     private sealed class UnreachableProxy : IWebProxy
     {
         public Uri Address { get; } = new($"http://127.0.0.1:{FreePorts.Next()}");

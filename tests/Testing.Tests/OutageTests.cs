@@ -3,7 +3,7 @@ using RedisTopologies.Testing;
 
 namespace Testing.Tests;
 
-/// <summary>The measurement of an outage, of calls whose fate the test decides.</summary>
+/// <summary>Tests outage measurement by using fake calls that succeed or fail on demand.</summary>
 public sealed class OutageTests
 {
     private static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(1);
@@ -40,7 +40,7 @@ public sealed class OutageTests
         Assert.True(outage.Succeeded > 0);
         Assert.Equal(["no master"], outage.Errors);
 
-        // Twenty failures with a pause of 10 ms after each.
+        // The gap includes 20 failures, each followed by a 10 ms delay.
         Assert.True(outage.LongestGap > TimeSpan.FromMilliseconds(190), $"{outage}");
         Assert.EndsWith(" s without a success: no master", outage.ToString(), StringComparison.Ordinal);
     }

@@ -2,7 +2,7 @@ using RedisTopologies.Testing;
 
 namespace Testing.Tests;
 
-/// <summary>One topology of each kind, started once for the tests of a class.</summary>
+/// <summary>A fixture that starts one topology of each kind and shares them among the tests in a class.</summary>
 public sealed class SharedTopologies : IAsyncLifetime
 {
     private TestApplication? _application;
@@ -17,7 +17,7 @@ public sealed class SharedTopologies : IAsyncLifetime
 
     public async Task DisposeAsync() => await _application!.DisposeAsync();
 
-    /// <summary>A topology as it was at the start, whatever the test before has done to it.</summary>
+    /// <summary>Recovers a topology from any faults that the previous test injected, and returns it.</summary>
     public async Task<TestTopology> HealthyAsync(string name)
     {
         var topology = _application!.Topology(name);

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Testing.Tests;
 
-/// <summary>Applications with the programs that use a topology. The examples of Testing/README.md are copied from here.</summary>
+/// <summary>Tests applications in which an app uses a topology. Examples in <c>Testing/README.md</c> are copied from this file.</summary>
 public sealed class ShopTests(ITestOutputHelper output)
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class ShopTests(ITestOutputHelper output)
     [Fact]
     public async Task A_program_listens_when_the_start_is_done_and_gets_each_request_once()
     {
-        // Aspire's proxy would take the connection, and hold it until the program listens.
+        // Disable Aspire's proxy, which would accept the connection and hold it until the app is listening.
         await using var shop = await TestApplication.StartAsync(app => app.AddProject<Projects.Shop>("api", launchProfileName: null)
             .WithHttpEndpoint(port: FreePorts.Next(), isProxied: false).WithReference(app.AddRedisServer("cache")), output.WriteLine);
         using var api = shop.CreateHttpClient("api");

@@ -2,12 +2,12 @@ using RedisTopologies.Testing;
 
 namespace Testing.Tests;
 
-/// <summary>The start of an application: what it waits for, and what it says when that does not come.</summary>
+/// <summary>Tests what application startup waits for and which errors it reports.</summary>
 public sealed class StartTests
 {
     private const string TelemetryVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-    /// <summary>Has a shell print its telemetry endpoint.</summary>
+    /// <summary>A shell command that prints the telemetry endpoint from the environment.</summary>
     private const string Told = "echo told ${" + TelemetryVariable + ":-nothing}";
 
     [Fact]

@@ -2,10 +2,12 @@ using RedisLib;
 
 namespace Testing.Tests;
 
-/// <summary>All that a test can do to a topology, on real servers.</summary>
+/// <summary>Tests the test kit's topology operations against real servers.</summary>
 public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<SharedTopologies>
 {
-    /// <summary>Its slot belongs to the last master of a cluster, so that the first one would be the wrong one to lose.</summary>
+    /// <summary>
+    /// A key whose slot belongs to the last master in a cluster, so that a test fails if the first master is picked by mistake.
+    /// </summary>
     private const string Key = "foo";
 
     [Theory]

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>Finds folders that depend on each other, directly or through their siblings, by the namespaces that their files use.</summary>
+/// <summary>Detects dependency cycles between sibling directories, based on the using directives in their files.</summary>
 public sealed partial class CircleTests
 {
     [Fact]
@@ -29,7 +29,9 @@ public sealed partial class CircleTests
         return found;
     }
 
-    /// <summary>Each using directive, as the two sibling folders at which the paths of the file and of the namespace part.</summary>
+    /// <summary>
+    /// Returns one dependency for each using directive, as the pair of sibling directories where the file's path and the namespace diverge.
+    /// </summary>
     private static IEnumerable<(string From, string To)> Uses() =>
         from file in Repository.ProductCode
         from directive in UsingDirective().Matches(Repository.Read(file))

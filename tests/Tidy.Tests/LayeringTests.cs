@@ -3,17 +3,19 @@ using System.Xml.Linq;
 
 namespace Tidy.Tests;
 
-/// <summary>The rules for who may know whom: projects by their references, folders by the namespaces and the types that their files name.</summary>
+/// <summary>
+/// Enforces the layering rules. Projects are checked by their references, and directories by the namespaces and types that their files use.
+/// </summary>
 public sealed class LayeringTests
 {
-    /// <summary>Each project with the projects that it may reference; design of the tree in ARCHITECTURE.md.</summary>
+    /// <summary>The projects that each project is allowed to reference. ARCHITECTURE.md describes the design.</summary>
     private static readonly Dictionary<string, string[]> ProjectReferences = new()
     {
         ["RedisLib.Resp"] = [],
         ["RedisLib"] = ["RedisLib.Resp"],
         ["ServiceDefaults"] = [],
         ["ApiService"] = ["RedisLib", "ServiceDefaults"],
-        // RaftNode as a program that comes along, of which the code knows nothing.
+        // Hosting references RaftNode only to bundle the executable, and doesn't use its types.
         ["Hosting"] = ["RedisLib", "RaftNode"],
         ["Testing"] = ["Hosting", "RaftNode.Engine"],
         ["AppHost"] = ["Hosting", "ApiService", "RaftNode"],
@@ -21,13 +23,15 @@ public sealed class LayeringTests
         ["RaftNode"] = ["RaftNode.Engine"],
     };
 
-    /// <summary>Each folder here is a feature of the server; what lies beside them is their shape.</summary>
+    /// <summary>
+    /// The directory that has one subdirectory for each server feature. The files at its top level are shared by all features.
+    /// </summary>
     private const string FeatureFolders = "RaftNode/Engine/Server/Features/";
 
-    /// <summary>The only file that knows all features.</summary>
+    /// <summary>The only file that is allowed to reference every feature.</summary>
     private const string FeatureList = $"{FeatureFolders}FeatureList.cs";
 
-    /// <summary>A folder with the words that its files may not name, and why.</summary>
+    /// <summary>The identifiers that are forbidden in each directory, and the reason for each rule.</summary>
     private static readonly (string Folder, string[] Forbidden, string Reason)[] FolderRules =
     [
         ("Resp/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
@@ -139,7 +143,9 @@ public sealed class LayeringTests
         Assert.Empty(offences);
     }
 
-    /// <summary>A parent namespace needs no using directive, so <see cref="CircleTests"/> would miss a circle through it.</summary>
+    /// <summary>
+    /// Types in a parent namespace need no using directive, so <see cref="CircleTests"/> can't detect a cycle that goes through them.
+    /// </summary>
     [Fact]
     public void No_floor_of_the_server_names_a_type_of_its_root()
     {

@@ -2,17 +2,21 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The code that is special to a mode of use stands in the folder of that mode, so that a new mode is a new folder.</summary>
+/// <summary>
+/// Verifies that mode-specific code stays in the directory for that mode, so that a new mode can be added as a new directory.
+/// </summary>
 public sealed partial class ModeTests
 {
     private const string ModeFolders = "RedisLib/Modes/";
 
     private const string TopologyFolders = "Hosting/Topologies/";
 
-    /// <summary>The only file that knows all modes.</summary>
+    /// <summary>The only file that is allowed to reference every mode.</summary>
     private const string ModeTable = "RedisLib/Modes/TopologyModes.cs";
 
-    /// <summary>Each project with the folders and files in which it may name a certain mode. All others ask the mode that they are given.</summary>
+    /// <summary>
+    /// The directories and files in each project that may reference a specific mode. All other code must work with any mode.
+    /// </summary>
     private static readonly Dictionary<string, string[]> PlacesOfModes = new()
     {
         ["RedisLib/"] = [ModeFolders],

@@ -1,9 +1,11 @@
 namespace Tidy.Tests;
 
-/// <summary>The rules that keep the code fit for Windows and macOS, where no test runs.</summary>
+/// <summary>Enforces rules that keep the code portable to Windows and macOS.</summary>
 public sealed class PlatformTests
 {
-    /// <summary>The analyzer of platforms (CA1416) takes a native call without such an attribute for one that every system has.</summary>
+    /// <summary>
+    /// The platform compatibility analyzer (CA1416) assumes that a native call without a platform attribute is available on every platform.
+    /// </summary>
     [Fact]
     public void Every_native_call_or_its_class_names_the_systems_that_have_it()
     {

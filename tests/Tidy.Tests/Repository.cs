@@ -3,25 +3,27 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The files of this repository as git knows them, tracked or about to be, so that build output never counts.</summary>
+/// <summary>
+/// Provides access to the repository's files. The list includes tracked and untracked files, but not ignored files such as build output.
+/// </summary>
 internal static partial class Repository
 {
-    /// <summary>The folder that holds aspire.sln.</summary>
+    /// <summary>Gets the directory that contains <c>aspire.sln</c>.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>Paths relative to <see cref="Root"/>, with forward slashes.</summary>
+    /// <summary>Gets the file paths, relative to <see cref="Root"/> and with forward slashes.</summary>
     public static IReadOnlyList<string> Files { get; } = ListFiles();
 
-    /// <summary>The C# files outside tests and benchmarks.</summary>
+    /// <summary>Gets all C# files except tests and benchmarks.</summary>
     public static IEnumerable<string> ProductCode => CSharp().Except(CSharp("tests/")).Except(CSharp("bench/"));
 
-    /// <summary>The C# files below a folder, <c>""</c> for all.</summary>
+    /// <summary>Returns the C# files under a directory, or all C# files if no directory is specified.</summary>
     public static IEnumerable<string> CSharp(string folder = "") =>
         Files.Where(file => file.EndsWith(".cs", StringComparison.Ordinal) && file.StartsWith(folder, StringComparison.Ordinal));
 
     public static string Read(string file) => File.ReadAllText(Path.Combine(Root, file));
 
-    /// <summary>A file without its comments, which may speak of anything.</summary>
+    /// <summary>Reads a file and strips its line comments, so that code rules don't apply to comment text.</summary>
     public static string ReadCode(string file) => Comments().Replace(Read(file), "");
 
     public static string[] Lines(string file) => File.ReadAllLines(Path.Combine(Root, file));

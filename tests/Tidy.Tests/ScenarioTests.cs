@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The list of scenarios is whole, and what it names is there.</summary>
+/// <summary>Verifies that the scenario list is complete and that the tests it refers to exist.</summary>
 public sealed partial class ScenarioTests
 {
     private const string Document = "docs/reference/scenarios.md";
 
-    /// <summary>The families of scenarios that concern Raft, and how many each has.</summary>
+    /// <summary>The Raft scenario families and the number of scenarios in each.</summary>
     private static readonly (char Family, int Count)[] Families = [('J', 22), ('E', 10), ('K', 3), ('B', 22), ('F', 10)];
 
     [Fact]

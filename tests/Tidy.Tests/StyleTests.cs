@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The rules of CONTRIBUTING.md that no analyzer holds.</summary>
+/// <summary>Enforces the rules in CONTRIBUTING.md that no analyzer checks.</summary>
 public sealed partial class StyleTests
 {
-    /// <summary>A file with more lines than this holds a second idea.</summary>
+    /// <summary>The maximum number of lines in a source file. A longer file usually has more than one responsibility.</summary>
     private const int MaxFileLines = 500;
 
     [Fact]
@@ -35,8 +35,7 @@ public sealed partial class StyleTests
     [Fact]
     public void Tests_wait_for_conditions_and_never_sleep()
     {
-        // The one helper that polls a condition until its deadline is where the delay belongs. Chaos is no test that waits for something: it
-        // is the time between faults.
+        // Delays are allowed in Eventually, which polls a condition until a timeout, and in Chaos, which waits between injected faults.
         var offences = Repository.CSharp("tests/")
             .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal) && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal) && !file.StartsWith("tests/Chaos/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
@@ -51,7 +50,7 @@ public sealed partial class StyleTests
         var command = Repository.Read("test");
         var solution = Repository.Read("aspire.sln").Replace('\\', '/');
 
-        // One with packages that nobody else needs is built and run by a check that an option of the command names.
+        // A project with special package dependencies can be left out of the solution if the test script runs a check script for it.
         Assert.All(projects, project => Assert.True(
             solution.Contains(project, StringComparison.Ordinal) || command.Contains($"tests/{project.Split('/')[1]}/check-{project.Split('/')[1]}.sh", StringComparison.Ordinal), project));
     }

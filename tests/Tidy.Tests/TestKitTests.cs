@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The examples in the test kit's README are lines of tests that run.</summary>
+/// <summary>Verifies that the examples in the test kit's README are copied from real tests.</summary>
 public sealed partial class TestKitTests
 {
     [Fact]

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The rules for lines and comments. The products keep them; in tests and benchmarks the count may only fall.</summary>
+/// <summary>
+/// Enforces the rules for line length and comment wording in product code. In tests and benchmarks, the number of long lines must not
+/// increase.
+/// </summary>
 public sealed partial class WordingTests
 {
     private const int MaxColumns = 140;

@@ -21,7 +21,7 @@ public sealed class CacheResultTests
     [InlineData(200_000)]
     public async Task A_value_of_any_length_comes_through_whole(int repetitions)
     {
-        // The letter before them shifts the two-byte letters over the borders of the pieces that a long text is written in.
+        // The leading "a" offsets the two-byte characters so that some of them span the chunk boundaries of a long value.
         var text = "a" + string.Concat(Enumerable.Repeat("é\"\n", repetitions));
 
         Assert.Equal(text, await ValueAsync(Encoding.UTF8.GetBytes(text)));

@@ -21,13 +21,13 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     {
         var key = NewKey();
 
-        // A connection that is new knows no replica yet.
+        // A new connection hasn't discovered any replicas yet.
         await Eventually.Is(async () => Text(await _api.WriteAsync($"/{mode}/cache", key, "v"), "replica") is not null);
         var write = await _api.WriteAsync($"/{mode}/cache", key, "v");
         AssertAnswer(write, mode, key, "v");
         Assert.Equal(Text(write, "master"), Text(write, "servedBy"));
 
-        // The master answers until a replica is known to have the write.
+        // Reads go to the master until a replica is known to have the write.
         JsonElement read = default;
         await Eventually.Is(async () => Text(read = await _api.GetAsync($"/{mode}/cache?key={key}"), "servedBy") != Text(write, "servedBy"));
         AssertAnswer(read, mode, key, "v");
@@ -220,7 +220,9 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
         return await _api.Client.PostAsync(new Uri("/cache", UriKind.Relative), content);
     }
 
-    /// <summary>A replica has what the master acknowledged a moment later; until then the key is not there.</summary>
+    /// <summary>
+    /// Retries a read until the key is found. Replication is asynchronous, so a replica may not have an acknowledged write yet.
+    /// </summary>
     private async Task<JsonElement> ReadAsync(string path)
     {
         JsonElement answer = default;

@@ -115,7 +115,7 @@ public sealed class HttpResilienceTests : IDisposable
         Assert.Equal(TimeSpan.FromSeconds(followed), HttpResilience.RetryAfter(response));
     }
 
-    /// <summary>Answers as it is told; the last answer stands for all that follow.</summary>
+    /// <summary>An HTTP handler that returns a scripted sequence of status codes and then repeats the last one.</summary>
     private sealed class ScriptedServer : HttpMessageHandler
     {
         private readonly Queue<HttpStatusCode> _answers = [];

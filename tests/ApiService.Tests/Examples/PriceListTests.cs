@@ -9,7 +9,7 @@ using TestServers;
 
 namespace ApiService.Tests.Examples;
 
-/// <summary>The application of docs/reference/aspnet.md, on the Raft group that the tests of the API share.</summary>
+/// <summary>Tests the sample app from <c>docs/reference/aspnet.md</c> against the Raft group that the API tests share.</summary>
 [Collection(Support.Topologies.Collection)]
 public sealed class PriceListTests(Support.Topologies topologies)
 {

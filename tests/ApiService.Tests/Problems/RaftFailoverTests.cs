@@ -4,7 +4,7 @@ using TestServers;
 
 namespace ApiService.Tests.Problems;
 
-/// <summary>A Raft group whose leader is lost, as callers of the API see it.</summary>
+/// <summary>Tests how the API responds while a Raft group loses its leader.</summary>
 public abstract class RaftFailoverTests(string client) : IAsyncLifetime
 {
     private RaftGroupServers? _servers;
@@ -55,7 +55,7 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
         var refused = new List<(HttpStatusCode Status, bool SaysWhen)>();
         await Eventually.Is(async () =>
         {
-            // Only a refusal ends an attempt, since a pause after each write would take a third of the deadline.
+            // Return early only if a write is rejected. Waiting one polling interval after every write would use a third of the timeout.
             for (; acknowledged < Writes; acknowledged++)
             {
                 using var response = await WriteAsync(acknowledged);

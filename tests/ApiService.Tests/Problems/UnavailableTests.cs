@@ -9,10 +9,12 @@ using TestServers;
 
 namespace ApiService.Tests.Problems;
 
-/// <summary>One server that is the whole topology, and goes away.</summary>
+/// <summary>Tests how the API responds when the only server in a topology becomes unavailable.</summary>
 public abstract class UnavailableTests(string client) : IAsyncLifetime
 {
-    /// <summary>The deadline of a call is 1 s; the rest is for a machine that is busy with other tests.</summary>
+    /// <summary>
+    /// The maximum acceptable response time. The operation timeout is 1 second, and the rest is a margin for a busy machine.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private readonly RecordedLogs _logs = new();

@@ -18,7 +18,7 @@ public sealed class PausedMasterTests
         await using var api = new RunningApi(
             new Dictionary<string, string>(Support.Topologies.SettingsFor(servers)) { ["Redis:Client"] = "StackExchange" });
 
-        // Returns when the service's first attempt to connect is over, whatever came of it.
+        // This call returns when the service's first connection attempt completes, whether or not it succeeded.
         _ = Record.Exception(() => api.Services.GetRequiredKeyedService<IConnectionMultiplexer>("sentinel"));
         master.Resume();
 

@@ -3,12 +3,14 @@ using System.Text;
 
 namespace ApiService.Tests.Support;
 
-/// <summary>The service as a process of its own, for what only a process shows: its settings files, exit code and last words.</summary>
+/// <summary>Runs the API service in a separate process so that tests can check its settings files, exit code and error output.</summary>
 internal sealed class ApiProcess : IDisposable
 {
     private const string ListeningOn = "Now listening on: ";
 
-    /// <summary>Starting takes about a second; a machine busy with other tests takes longer.</summary>
+    /// <summary>
+    /// The timeout for waits on the process. Startup takes about a second, but can take longer while other tests are running.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Process _process;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace ApiService.Tests.Support;
 
-/// <summary>The service as it is, on the real web server and a free port of this machine.</summary>
+/// <summary>Hosts the API service in the test process, using Kestrel on a free local port.</summary>
 internal sealed class RunningApi : WebApplicationFactory<Program>
 {
     private readonly IReadOnlyDictionary<string, string> _settings;
@@ -24,10 +24,10 @@ internal sealed class RunningApi : WebApplicationFactory<Program>
 
     protected override void ConfigureWebHost(IWebHostBuilder builder)
     {
-        // Where a developer meets stack traces if anywhere.
+        // Use the Development environment because it is the most likely to expose stack traces in responses.
         builder.UseEnvironment("Development");
 
-        // A port given to the factory is set only after the service has begun to start.
+        // Set the URL here because a port passed to the factory isn't applied until the service has begun to start.
         builder.UseSetting("urls", "http://127.0.0.1:0");
         foreach (var (setting, value) in _settings)
         {
@@ -37,14 +37,14 @@ internal sealed class RunningApi : WebApplicationFactory<Program>
         _configure?.Invoke(builder);
     }
 
-    /// <summary>Asks and reads the JSON of an answer that must have the given status.</summary>
+    /// <summary>Sends a GET request, asserts the status code and returns the JSON response.</summary>
     public async Task<JsonElement> GetAsync(string path, HttpStatusCode status = HttpStatusCode.OK)
     {
         using var response = await Client.GetAsync(new Uri(path, UriKind.Relative));
         return await ReadAsync(response, status);
     }
 
-    /// <summary>Sends a body as application/json and reads the JSON of an answer that must have the given status.</summary>
+    /// <summary>Sends a POST request with a JSON body, asserts the status code and returns the JSON response.</summary>
     public async Task<JsonElement> PostAsync(string path, string body, HttpStatusCode status = HttpStatusCode.OK)
     {
         using var content = new StringContent(body, new System.Net.Http.Headers.MediaTypeHeaderValue("application/json"));

@@ -4,7 +4,10 @@ using TestServers;
 
 namespace ApiService.Tests.Support;
 
-/// <summary>The four topologies, formed, and a service for each client library that uses all of them; shared by the tests that break nothing.</summary>
+/// <summary>
+/// A fixture that starts all four topologies and one API service for each client library. It is shared by the tests that don't inject
+/// faults.
+/// </summary>
 public sealed class Topologies : IAsyncLifetime
 {
     public const string Collection = "topologies";
@@ -15,7 +18,7 @@ public sealed class Topologies : IAsyncLifetime
 
     internal RunningApi Api => _apis["RedisLib"];
 
-    /// <summary>The service whose connections go through the client of this name.</summary>
+    /// <summary>Returns the API service that uses the specified client library.</summary>
     internal RunningApi ApiOver(string client) => _apis[client];
 
     public async Task InitializeAsync()
@@ -28,7 +31,7 @@ public sealed class Topologies : IAsyncLifetime
         var settings = SettingsFor(_groups);
         settings["ConnectionStrings:raft"] = ConnectionString(_raft);
 
-        // Nothing fails here, so a call that is late tells of a busy machine.
+        // These tests inject no faults, so use long timeouts to tolerate a busy machine.
         settings["Redis:OperationTimeout"] = settings["Redis:CommandTimeout"] = "00:00:10";
         _apis["RedisLib"] = new RunningApi(settings);
         _apis["StackExchange"] = new RunningApi(new Dictionary<string, string>(settings) { ["Redis:Client"] = "StackExchange" });
@@ -52,10 +55,10 @@ public sealed class Topologies : IAsyncLifetime
         }
     }
 
-    /// <summary>Makes the servers one topology.</summary>
+    /// <summary>Forms a topology from a group of servers.</summary>
     internal static Task FormAsync(ServerGroup group) => FormAsync(group.Specification);
 
-    /// <summary>The connection string of a Raft group.</summary>
+    /// <summary>Returns the connection string for a Raft group.</summary>
     internal static string ConnectionString(RaftGroupServers group)
     {
         var text = string.Join(',', group.Servers.Select(server => server.Endpoint));
@@ -69,7 +72,9 @@ public sealed class Topologies : IAsyncLifetime
         await administrator.FormAsync(patience.Token);
     }
 
-    /// <summary>The connection strings of the groups; the mode of the first is that of the routes that name none.</summary>
+    /// <summary>
+    /// Returns the API settings for the server groups. The first group's mode is the default for routes that don't specify a mode.
+    /// </summary>
     internal static Dictionary<string, string> SettingsFor(params IReadOnlyList<ServerGroup> groups)
     {
         var settings = groups.ToDictionary(

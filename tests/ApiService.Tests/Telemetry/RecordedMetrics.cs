@@ -4,13 +4,13 @@ using OpenTelemetry.Metrics;
 
 namespace ApiService.Tests.Telemetry;
 
-/// <summary>The metrics as they would be exported.</summary>
+/// <summary>A metric exporter that records metrics in memory for tests to inspect.</summary>
 internal sealed class RecordedMetrics : BaseExporter<Metric>
 {
-    /// <summary>The bucket bounds of each histogram, empty for other instruments.</summary>
+    /// <summary>Gets the bucket boundaries of each metric, keyed by name. The array is empty for metrics that aren't histograms.</summary>
     public ConcurrentDictionary<string, double[]> BoundsByName { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The routes whose requests were counted.</summary>
+    /// <summary>Gets the HTTP routes that appear in the recorded metrics.</summary>
     public ConcurrentDictionary<string, bool> Routes { get; } = new(StringComparer.Ordinal);
 
     public override ExportResult Export(in Batch<Metric> batch)

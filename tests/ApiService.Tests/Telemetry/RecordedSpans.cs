@@ -4,7 +4,7 @@ using OpenTelemetry;
 
 namespace ApiService.Tests.Telemetry;
 
-/// <summary>The spans as they would be exported.</summary>
+/// <summary>A span processor that records the spans that would be exported.</summary>
 internal sealed class RecordedSpans : BaseProcessor<Activity>
 {
     private readonly ConcurrentQueue<Activity> _spans = [];
@@ -13,7 +13,7 @@ internal sealed class RecordedSpans : BaseProcessor<Activity>
 
     public override void OnEnd(Activity data)
     {
-        // An exporter takes nothing else.
+        // Exporters receive only sampled spans.
         if (data.Recorded)
         {
             _spans.Enqueue(data);

@@ -26,10 +26,10 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
         settings["Redis:Client"] = client;
         settings["Redis:OperationTimeout"] = "1000";
 
-        // Nobody listens there; what counts here is what is on its way.
+        // Nothing listens on this port. The endpoint only enables telemetry, which the test captures before it is exported.
         settings["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{FreePorts.Next()}";
 
-        // As Aspire sets it: a span is sampled whatever its parent is.
+        // Match Aspire's configuration, which samples every span regardless of its parent.
         settings["OTEL_TRACES_SAMPLER"] = "always_on";
         _api = new RunningApi(settings, host => host.ConfigureServices(services => services
             .ConfigureOpenTelemetryTracerProvider(tracing => tracing.AddProcessor(_spans))
@@ -96,7 +96,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     {
         var probe = await InTraceAsync(() => Api.GetAsync(path));
 
-        // Spans end in the order of the requests on one connection, so what follows the probe has all of its spans before it.
+        // Requests on one connection complete in order, so any spans for the probe have ended by the time the next request's span ends.
         await RequestSpanAsync(await InTraceAsync(() => Api.GetAsync("/topologies")));
         Assert.DoesNotContain(_spans.All, span => span.TraceId == probe && span.Kind != ActivityKind.Client);
         Assert.DoesNotContain(_spans.All, span => span.TraceId == probe && span.Source.Name == "RedisLib");
@@ -125,7 +125,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
         var asked = await RolesAskedAsync(redis);
         await Eventually.Is(async () => await RolesAskedAsync(redis) > asked);
 
-        // Services of other tests in this process are heard too: only what went to this test's server counts.
+        // The listener also receives spans from other tests in this process, so filter by this test's server port.
         var port = _servers!.DataNodes[0].Endpoint.Port;
         Assert.DoesNotContain(_spans.All, span => span.DisplayName == "ROLE" && port.Equals(span.GetTagItem("server.port")));
     }
@@ -135,7 +135,8 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     {
         string[] names = ["http.server.request.duration", "db.client.operation.duration"];
 
-        // A duration is recorded a moment after its answer; over StackExchange.Redis the commands are those that watch the servers.
+        // Durations are recorded shortly after the response. With StackExchange.Redis, the recorded commands are those that monitor the
+        // servers.
         await Eventually.Is(() =>
         {
             Api.Services.GetRequiredService<MeterProvider>().ForceFlush();
@@ -154,14 +155,17 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
 
     private Task<Activity> RequestSpanAsync(ActivityTraceId trace) => SpanAsync(span => span.Kind == ActivityKind.Server && span.TraceId == trace);
 
-    /// <summary>A span ends a moment after the answer has been received.</summary>
+    /// <summary>Waits for a span that matches a predicate. A span ends shortly after the response is received.</summary>
     private async Task<Activity> SpanAsync(Func<Activity, bool> which)
     {
         await Eventually.Is(() => _spans.All.Any(which));
         return _spans.All.First(which);
     }
 
-    /// <summary>Calls in a trace of its own: other services of this process, run by other tests, are heard too.</summary>
+    /// <summary>
+    /// Runs a call in a new trace and returns the trace ID. The ID distinguishes the call's spans from those of other tests in this
+    /// process.
+    /// </summary>
     private static async Task<ActivityTraceId> InTraceAsync(Func<Task> call)
     {
         using var trace = new Activity("test");

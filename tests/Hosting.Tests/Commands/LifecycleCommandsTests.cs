@@ -56,7 +56,7 @@ public sealed class LifecycleCommandsTests : IDisposable
 
     public void Dispose() => _limit.Dispose();
 
-    /// <summary>An application that does not run, whose nodes are said to be in a state.</summary>
+    /// <summary>Builds an application without starting it, and publishes the given state for every node.</summary>
     private static async Task<DistributedApplication> BuildAsync(
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, string state)
     {

@@ -11,9 +11,12 @@ using Other = StackExchange.Redis;
 namespace Hosting.Tests.Encryption;
 
 /// <summary>
-/// Disrupts a primary of a TLS Cluster while both clients write, and then reads every acknowledged write back. All rounds share one
-/// AppHost. <c>tests/cluster/check-writes.sh</c> describes the environment variables and runs many rounds.
+/// Disrupts a primary in a TLS-enabled cluster while RedisLib and StackExchange.Redis are writing, and then reads back every acknowledged
+/// write.
 /// </summary>
+/// <remarks>
+/// All rounds share one AppHost. <c>tests/cluster/check-writes.sh</c> documents the environment variables and runs many rounds.
+/// </remarks>
 [Trait("Duration", "Long")]
 public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
 {
@@ -24,10 +27,13 @@ public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The pause between the writes of one writer, which leaves CPU time for the nodes.</summary>
+    /// <summary>The delay between consecutive writes from one writer. The delay leaves CPU time for the nodes.</summary>
     private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>One key for each of the three shards. A shard can fail over only once within two node timeouts.</summary>
+    /// <summary>
+    /// One key for each of the three shards. The test rotates through the shards because a shard can fail over only once within two node
+    /// timeouts.
+    /// </summary>
     private static readonly string[] ShardKeys = ["b", "c", "a"];
 
     [Fact]
@@ -53,7 +59,7 @@ public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
                 + string.Concat(unread.Take(3).Select(key => $" {key}"));
             output.WriteLine(line);
 
-            // Replication is asynchronous, so a primary that is killed can take its last writes with it.
+            // Replication is asynchronous, so killing a primary can lose its most recent writes.
             if (unread.Length > (fault == "kill" ? lost.Length : 0))
             {
                 failures.Add(line);
@@ -153,7 +159,9 @@ public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Checks the newest keys first, because they are the ones that a lagging replica lacks.</summary>
+    /// <summary>
+    /// Returns the keys that don't exist. The newest keys are checked first because a lagging replica is most likely to be missing them.
+    /// </summary>
     private static async Task<string[]> FindMissingAsync(string[] keys, Func<string, Task<bool>> exists)
     {
         var missing = new ConcurrentQueue<string>();

@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Encryption;
 
 namespace Hosting.Tests.Encryption;
 
-/// <summary>Gives topologies a developer certificate of the tests, and never that of the machine.</summary>
+/// <summary>Configures topologies with a generated test certificate instead of the machine's developer certificate.</summary>
 internal static class DeveloperMachine
 {
     public static IResourceBuilder<T> WithDeveloperCertificate<T>(this IResourceBuilder<T> topology)
@@ -14,7 +14,7 @@ internal static class DeveloperMachine
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256);
 
-        // Like the real one, it is for servers alone.
+        // Like the real developer certificate, this certificate is valid only for server authentication.
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: true));
         var now = TimeProvider.System.GetUtcNow();
         using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));

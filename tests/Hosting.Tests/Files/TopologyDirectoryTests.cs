@@ -123,7 +123,7 @@ public sealed class TopologyDirectoryTests : IDisposable
             Assert.True(Directory.Exists(_path));
         }
 
-        // As the end of a process does, this let go of the lock and removed nothing.
+        // The lock was released without deleting the directory, which simulates a process that has exited.
         Assert.True(Directory.Exists(_path));
         TemporaryRoot.SweepAbandoned();
         Assert.False(Directory.Exists(_path));

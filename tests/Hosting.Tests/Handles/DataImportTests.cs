@@ -15,7 +15,7 @@ public sealed class DataImportTests : IDisposable
         await SaveAsync("first");
         var original = await File.ReadAllBytesAsync(Snapshot);
 
-        // The first run imports the data, but ends before a node starts.
+        // The first run imports the data but exits before any node starts.
         var interrupted = TestApplication.NewBuilder();
         Add(interrupted, RedisMode.MasterReplica);
         await (await interrupted.PrepareAsync()).DisposeAsync();
@@ -30,7 +30,7 @@ public sealed class DataImportTests : IDisposable
 
         Assert.Equal(original, await File.ReadAllBytesAsync(Snapshot));
 
-        // The AppHost went back to a plain AddRedis, which wrote more data.
+        // Simulate an AppHost that reverted to a plain AddRedis resource and wrote more data.
         await SaveAsync("third");
         Assert.Contains("has changed since it was imported", await FailureAsync(RedisMode.MasterReplica), StringComparison.Ordinal);
     }

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 namespace Hosting.Tests.Handles;
 
 /// <summary>
-/// Each of Aspire's extension methods either takes effect on a topology or fails with a message that names an alternative.
+/// Verifies that each Aspire extension method either takes effect on a topology or fails with a message that suggests an alternative.
 /// </summary>
 public sealed class ExtensionMethodTests
 {

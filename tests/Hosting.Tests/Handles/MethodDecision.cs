@@ -1,15 +1,15 @@
 namespace Hosting.Tests.Handles;
 
-/// <summary>The expected outcome of one of Aspire's extension methods on a topology.</summary>
+/// <summary>Describes the expected result of calling an Aspire extension method on a topology.</summary>
 /// <param name="OnRedis">Calls the method on an <c>AddRedis</c> resource.</param>
-/// <param name="OnTopology">Calls it on a topology, or null if it doesn't compile there.</param>
+/// <param name="OnTopology">Calls the method on a topology, or null if the method isn't available for topologies.</param>
 internal sealed record MethodDecision(
     Action<IResourceBuilder<RedisResource>> OnRedis, Action<IResourceBuilder<RedisTopologyResource>>? OnTopology = null)
 {
-    /// <summary>Checks that the call took effect, or null if the call must fail.</summary>
+    /// <summary>Gets a function that checks whether the call took effect, or null if the call is expected to fail.</summary>
     public Func<PreparedTopology, Task<bool>>? Effect { get; private init; }
 
-    /// <summary>The advice that the error must contain, or null if the call must work.</summary>
+    /// <summary>Gets the text that the error message must contain, or null if the call is expected to succeed.</summary>
     public string? Message { get; private init; }
 
     public bool IsForPublishing { get; private init; }
@@ -23,10 +23,10 @@ internal sealed record MethodDecision(
     public MethodDecision WhenPublished() => this with { IsForPublishing = true };
 }
 
-/// <summary>A topology whose application is about to start.</summary>
+/// <summary>Represents a topology in an application that has run its pre-start steps.</summary>
 internal sealed record PreparedTopology(RedisTopologyResource Topology, IDistributedApplicationBuilder Builder, IServiceProvider Services)
 {
-    /// <summary>Whether a callback has called <see cref="MethodDecisions.Mark"/>.</summary>
+    /// <summary>Gets a value indicating whether a callback has called <see cref="MethodDecisions.Mark"/>.</summary>
     public bool IsMarked => Builder.Configuration[nameof(IsMarked)] is not null;
 
     public bool Has<T>(Func<T, bool>? matches = null) => Topology.Annotations.OfType<T>().Any(matches ?? (_ => true));
@@ -39,7 +39,7 @@ internal sealed record PreparedTopology(RedisTopologyResource Topology, IDistrib
     public Task<Dictionary<string, object>> VariablesOfAsync(string resource) =>
         Builder.Resources.Single(one => one.Name == resource).VariablesAsync(Builder.ExecutionContext);
 
-    /// <summary>Raises an event of the topology and returns whether the AppHost's handler ran.</summary>
+    /// <summary>Publishes a topology event and returns whether the AppHost's handler ran.</summary>
     public async Task<bool> HandlesAsync<T>(T raised)
         where T : Aspire.Hosting.Eventing.IDistributedApplicationEvent
     {

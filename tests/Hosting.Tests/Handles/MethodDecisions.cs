@@ -5,14 +5,16 @@ using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Configuration;
 using Any = Aspire.Hosting.ApplicationModel.IResourceBuilder<Aspire.Hosting.ApplicationModel.IResource>;
 
-// The table includes the methods that are experimental or obsolete.
+// The table includes experimental and obsolete methods.
 #pragma warning disable ASPIRECERTIFICATES001, ASPIRECOMPUTE003, ASPIREDOCKERFILEBUILDER001, ASPIREEXTENSION001, ASPIREMCP001, CS0618
 #pragma warning disable ASPIREPERSISTENCE001, ASPIREPIPELINES001, ASPIREPIPELINES003, ASPIREPROBES001, ASPIREPROCESSCOMMAND001
 #pragma warning disable ASPIREPROJECTS001, ASPIRETERMINAL001, ASPIRECOMMAND001
 
 namespace Hosting.Tests.Handles;
 
-/// <summary>The decision for each extension method of Aspire.Hosting and Aspire.Hosting.Redis that compiles on a topology.</summary>
+/// <summary>
+/// Lists the expected result of each Aspire.Hosting and Aspire.Hosting.Redis extension method that can be called on a topology.
+/// </summary>
 internal static class MethodDecisions
 {
     private const string UseImage = "pass its full name to WithImage";
@@ -123,7 +125,7 @@ internal static class MethodDecisions
         ["WithDeveloperCertificateTrust"] = On(r => r.WithDeveloperCertificateTrust(trust: true)).Fails(UseTls),
         ["WithContainerCertificatePaths"] = On(r => r.WithContainerCertificatePaths("/own")).Fails(UseTls),
 
-        // The server and its data
+        // Server configuration and data
         ["WithArgs"] = On(r => r.WithArgs("--maxmemory", "100mb", "--hz 20"))
             .Works(p => p.Topology.Settings.Configuration is [{ Key: "maxmemory", Value: "100mb" }, { Key: "hz", Value: "20" }]),
         ["WithModule"] = On(r => r.WithModule("/own.so"))

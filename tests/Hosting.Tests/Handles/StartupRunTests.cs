@@ -3,7 +3,7 @@ using RedisLib;
 using RedisTopologies.Hosting.Commands;
 using TestServers;
 
-// The tests cover Aspire's experimental lifetimes and terminals.
+// These tests use Aspire's experimental lifetime and terminal APIs.
 #pragma warning disable ASPIREPERSISTENCE001, ASPIRETERMINAL001
 
 namespace Hosting.Tests.Handles;
@@ -78,7 +78,7 @@ public sealed class StartupRunTests
             {
                 await using var application = await TestApplication.BeginAsync(builder =>
                 {
-                    // An AppHost keeps generated secrets in its user secrets. A test has none.
+                    // An AppHost saves generated secrets in user secrets. Tests have no user secrets, so set fixed values.
                     builder.Configuration[$"Parameters:{name}-password"] = TestApplication.Password;
                     builder.Configuration[$"Parameters:{name}-raft-secret"] = TestApplication.Password;
                     TestTopologies.Upgrade(builder.AddRedis(name), mode).WithPersistentLifetime().WithArgs("--maxmemory", memory)
@@ -130,7 +130,7 @@ public sealed class StartupRunTests
                 .Contains($"monitor mymaster 127.0.0.1 {ports[1]}", StringComparison.Ordinal));
             Kill(processes);
 
-            // The orchestrator would adopt a killed process that hasn't been reaped yet. A reboot leaves none.
+            // Wait until the killed processes are reaped, as they would be after a reboot. Otherwise, the orchestrator would adopt them.
             await Eventually.Is(() => !processes.Exists(id => Directory.Exists($"/proc/{id}")));
             await using var restarted = await StartAsync();
             Assert.Equal("after", (await restarted.RunAsync($"{name}-1", "GET", "key")).AsString());

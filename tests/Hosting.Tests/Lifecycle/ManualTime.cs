@@ -1,6 +1,6 @@
 namespace Hosting.Tests.Lifecycle;
 
-/// <summary>Time that passes when a test says so.</summary>
+/// <summary>A time provider whose timestamp advances only when the test advances it.</summary>
 internal sealed class ManualTime : TimeProvider
 {
     private long _ticks;

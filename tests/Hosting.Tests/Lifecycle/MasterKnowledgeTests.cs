@@ -62,7 +62,10 @@ public sealed class MasterKnowledgeTests
         Assert.Empty(Look(known, 3, Master(1), Replica(0, of: 1), Replica(2, of: 1)).OnTheirOwn);
     }
 
-    /// <summary>The knowledge after a look at nodes of which the first that is a master is the topology's.</summary>
+    /// <summary>
+    /// Returns the updated state after one poll of the given nodes. The first node with the master role is treated as the topology's
+    /// master.
+    /// </summary>
     private static MasterKnowledge Look(MasterKnowledge known, int second, params NodeDescription[] nodes) => known.After(
         new TopologyDescription(
             RedisMode.MasterReplica,

@@ -30,7 +30,7 @@ public sealed class MasterMemoryTests
         Assert.Equal(toCopy, memory.MasterToCopy("cache-1"));
     }
 
-    /// <summary>The topology with its nodes in the model, which are put there when they are asked for.</summary>
+    /// <summary>Forces the topology's lazily created nodes to be added to the application model, and returns the topology.</summary>
     private static RedisTopologyResource Placed(RedisTopologyResource topology)
     {
         Assert.NotEmpty(topology.Nodes);

@@ -93,7 +93,7 @@ public sealed class TopologyWatcherTests : IDisposable
     private static TopologyDescription Describe(RedisEndpoint master) => new(
         RedisMode.MasterReplica, TopologyHealth.Healthy, [], [master], [], [new(master, NodeRole.Master, null, [], Problem: null)]);
 
-    /// <summary>A topology whose descriptions come when the test gives them.</summary>
+    /// <summary>A fake administrator whose <c>DescribeAsync</c> calls complete when the test supplies their results.</summary>
     private sealed class Answers : ITopologyAdministrator
     {
         private readonly TaskCompletionSource<TopologyDescription>[] _answers = [new(), new()];
@@ -111,7 +111,7 @@ public sealed class TopologyWatcherTests : IDisposable
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 
-    /// <summary>A topology of which a failover and a formation end only when they are given up.</summary>
+    /// <summary>A fake administrator whose failover and formation operations block until they are canceled.</summary>
     private sealed class Endless : ITopologyAdministrator
     {
         private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -137,7 +137,7 @@ public sealed class TopologyWatcherTests : IDisposable
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 
-    /// <summary>Time in which the seconds that a repair is waited for are moments.</summary>
+    /// <summary>A time provider that runs 50 times faster than real time, which shortens the delay before a repair.</summary>
     private sealed class FastTime : TimeProvider
     {
         private const int Factor = 50;

@@ -24,7 +24,9 @@ public sealed class ExportTests
     public void Every_export_has_a_unique_id() =>
         Assert.Distinct(Methods.Where(method => ExportOf(method) is not null).Select(IdOf), StringComparer.Ordinal);
 
-    /// <summary>Generated SDKs have no overloads. If two exports have the same name on one type, Aspire drops one of them.</summary>
+    /// <summary>
+    /// Generated SDKs don't support overloads. If two exports on the same type have the same name, Aspire drops one of them.
+    /// </summary>
     [Theory]
     [InlineData(typeof(RedisResource))]
     [InlineData(typeof(RedisSentinelResource))]

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hosting.Tests.Model;
 
-/// <summary>The settings that users know from Aspire's own <c>AddRedis</c>.</summary>
+/// <summary>Tests the topology methods that mirror the settings of Aspire's <c>AddRedis</c>.</summary>
 public sealed class FamiliarSettingsTests : IDisposable
 {
     private readonly string _path = Path.Combine(Path.GetTempPath(), $"hosting-tests-{Guid.NewGuid():N}");
@@ -75,7 +75,7 @@ public sealed class FamiliarSettingsTests : IDisposable
     private static IEnumerable<int?> Ports(IResourceBuilder<RedisTopologyResource> topology) => topology.Resource.DataNodes.Select(node =>
         node.Annotations.OfType<EndpointAnnotation>().Single(endpoint => endpoint.Protocol == ProtocolType.Tcp).Port);
 
-    /// <summary>The message with which the start of an application is refused.</summary>
+    /// <summary>Asserts that application startup fails, and returns the error message.</summary>
     private static async Task<string> RefusalAsync(IDistributedApplicationBuilder builder)
     {
         await using var application = builder.Build();

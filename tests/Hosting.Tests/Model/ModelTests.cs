@@ -6,7 +6,7 @@ using RedisTopologies.Hosting.Files;
 
 namespace Hosting.Tests.Model;
 
-/// <summary>The resources that the extensions put into the application model.</summary>
+/// <summary>Tests the resources that the extension methods add to the application model.</summary>
 public sealed class ModelTests
 {
     [Fact]
@@ -254,7 +254,9 @@ public sealed class ModelTests
         Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddRedisRaft("cache", nodes: 0));
     }
 
-    /// <summary>All that the orchestrator gets to start a node, from the node's own callbacks.</summary>
+    /// <summary>
+    /// Runs a node's callbacks and returns the command-line arguments and environment variable values that the orchestrator would receive.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> ArgumentsAndVariablesAsync(
         IResource node, DistributedApplicationExecutionContext execution)
     {

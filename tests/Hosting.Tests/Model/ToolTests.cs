@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace Hosting.Tests.Model;
 
-/// <summary>The tools in which people browse the data of topologies.</summary>
+/// <summary>Tests the integration with the RedisInsight and Redis Commander data browsers.</summary>
 public sealed class ToolTests
 {
     [Fact]

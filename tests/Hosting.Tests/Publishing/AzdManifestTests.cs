@@ -11,7 +11,7 @@ public sealed class AzdManifestTests : IDisposable
 
     public void Dispose() => _project.Dispose();
 
-    /// <summary>Without this file azd searches for an AppHost, and fails because several test projects are AppHosts too.</summary>
+    /// <summary>Without <c>azure.yaml</c>, azd searches for an AppHost and fails because several test projects are also AppHosts.</summary>
     [Fact]
     public void The_project_file_names_the_apphost_as_its_only_service()
     {
@@ -58,7 +58,7 @@ public sealed class AzdManifestTests : IDisposable
         Assert.True(File.Exists(Path.Combine(_project.PathOf(entry["build"]!["context"]), "RaftNode.dll")));
         Assert.Contains("USER 999", await File.ReadAllTextAsync(_project.PathOf(entry["build"]!["dockerfile"])), StringComparison.Ordinal);
 
-        // azd pushes to the registry in the first output, and prints the dashboard's link if it has the second.
+        // azd pushes images to the registry named by the first output, and uses the second output to print the dashboard URL.
         Assert.Contains("AZURE_CONTAINER_REGISTRY_ENDPOINT", _project.ExportedOutputs);
         Assert.Contains("AZURE_CONTAINER_APPS_ENVIRONMENT_DEFAULT_DOMAIN", _project.ExportedOutputs);
     }
@@ -75,7 +75,7 @@ public sealed class AzdManifestTests : IDisposable
         Assert.Contains("Set RaftNodeSource to the root of a RaftNode checkout", error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>azd shows the AppHost's output only if the AppHost fails.</summary>
+    /// <summary>The problem must be reported as an error because azd shows the AppHost's output only if the AppHost fails.</summary>
     [Fact]
     public async Task An_app_with_a_named_volume_fails_the_apphost()
     {

@@ -7,8 +7,8 @@ using TestServers;
 namespace Hosting.Tests.Publishing;
 
 /// <summary>
-/// A published manifest, read by the rules that azd applies to it. <see cref="EvaluateAsync"/> resolves the parameters of every Bicep file
-/// and has the Bicep CLI compute the resulting Azure resources offline.
+/// Publishes a manifest and interprets it the way azd does. <see cref="EvaluateAsync"/> resolves the parameters of every Bicep file and
+/// uses the Bicep CLI to compute the resulting Azure resources offline.
 /// </summary>
 internal sealed partial class AzdProject : IDisposable
 {
@@ -17,24 +17,30 @@ internal sealed partial class AzdProject : IDisposable
     private readonly PublishedApp _application = new();
     private readonly TemporaryDirectory _appHost = new();
 
-    /// <summary>The resources of the manifest, by name.</summary>
+    /// <summary>Gets the resources in the manifest, keyed by name.</summary>
     public JsonObject Entries { get; private set; } = [];
 
-    /// <summary>Values of azd parameters. Any other parameter has the value <c>value-of-NAME</c>.</summary>
+    /// <summary>Gets the values of azd parameters. A parameter that isn't listed defaults to <c>value-of-NAME</c>.</summary>
     public Dictionary<string, string> Parameters { get; } = new(StringComparer.Ordinal);
 
     public string AppHostDirectory => _appHost.Path;
 
     public string Log => _application.Log;
 
-    /// <summary>azd generates an environment and key vaults unless a Bicep entry has an empty <c>userPrincipalId</c>.</summary>
+    /// <summary>
+    /// Gets a value indicating whether azd generates the environment and key vaults. It does so unless a Bicep entry has an empty
+    /// <c>userPrincipalId</c> parameter.
+    /// </summary>
     public bool AzdCreatesEnvironment => !Entries.Any(entry => (string?)entry.Value!["params"]?["userPrincipalId"] is "");
 
-    /// <summary>The names of the parameters for which azd prompts, because they have no default.</summary>
+    /// <summary>Gets the names of the parameters that azd prompts for because they have no default value.</summary>
     public IEnumerable<string> Prompts =>
         Entries.Where(entry => entry.Value!["inputs"]?["value"] is { } input && input["default"] is null).Select(entry => entry.Key);
 
-    /// <summary>The outputs that azd saves after provisioning: those that connection strings, variables and services refer to.</summary>
+    /// <summary>
+    /// Gets the outputs that azd saves after provisioning. An output is saved if a connection string, environment variable or service
+    /// references it.
+    /// </summary>
     public IEnumerable<string> ExportedOutputs => Entries
         .SelectMany(entry => ValuesOf(entry.Value!["env"]).Concat(ValuesOf(entry.Value["deployment"]?["params"]))
             .Append((string?)entry.Value["connectionString"] ?? string.Empty))
@@ -52,7 +58,7 @@ internal sealed partial class AzdProject : IDisposable
         });
         Entries = JsonNode.Parse(files["aspire-manifest.json"])!["resources"]!.AsObject();
 
-        // azd resolves these even for a service that has its own Bicep file, and fails if it can't.
+        // azd resolves these values even for a service that has its own Bicep file, and fails if any of them can't be resolved.
         foreach (var (name, entry) in Entries)
         {
             foreach (var text in ValuesOf(entry!["env"]).Append((string?)entry["connectionString"] ?? string.Empty))
@@ -62,7 +68,9 @@ internal sealed partial class AzdProject : IDisposable
         }
     }
 
-    /// <summary>Returns the resources that <c>azd up</c> deploys, by their IDs after <c>providers/</c>.</summary>
+    /// <summary>
+    /// Returns the resources that <c>azd up</c> would deploy, keyed by the part of the resource ID after <c>providers/</c>.
+    /// </summary>
     public async Task<IReadOnlyDictionary<string, JsonNode>> EvaluateAsync()
     {
         using var folder = new TemporaryDirectory();
@@ -114,8 +122,8 @@ internal sealed partial class AzdProject : IDisposable
         return $"module {BicepText.Identifier(name)} '{name}.bicep' = {{\n  name: '{name}'\n  params: {{\n{string.Concat(lines)}  }}\n}}\n";
     }
 
-    /// <summary>Returns the content of a Bicep string for a manifest value.</summary>
-    /// <param name="text">The value.</param>
+    /// <summary>Converts a manifest value to the contents of a Bicep string literal.</summary>
+    /// <param name="text">The manifest value.</param>
     /// <param name="service">The service that is being deployed, or null during provisioning.</param>
     private string Resolve(string text, string? service) => Reference().Replace(text, match =>
     {

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>Tests the Azure resources that the published Bicep files evaluate to.</summary>
+/// <summary>Evaluates the published Bicep files and verifies the resulting Azure resources.</summary>
 public sealed class AzureResourceTests : IDisposable
 {
     /// <summary>The result of <c>uniqueString</c> for the resource group in <see cref="AzdProject"/>.</summary>
@@ -52,7 +52,7 @@ public sealed class AzureResourceTests : IDisposable
         Assert.Equal("registry.example/raftnode:1.0", (string?)AppOf(resources, "raft-1")["template"]!["containers"]![0]!["image"]);
     }
 
-    /// <summary>Azure creates a revision when the template of an app changes.</summary>
+    /// <summary>Azure Container Apps creates a new revision when an app's template changes, so this test compares the templates.</summary>
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData("raft-password", "raft-1 shop")]
@@ -122,7 +122,7 @@ public sealed class AzureResourceTests : IDisposable
         Assert.Equal("chosen", VariableOf(AppOf(resources, "custom"), "AZURE_CLIENT_ID"));
     }
 
-    /// <summary>azd prefers a parameter file that <c>azd infra gen</c> saved to the parameters in the manifest.</summary>
+    /// <summary>A parameter file saved by <c>azd infra gen</c> takes precedence over the parameters in the manifest.</summary>
     [Fact]
     [Trait("Duration", "Long")]
     public async Task An_app_deploys_with_a_saved_parameter_file_that_lacks_the_salt_and_the_client_id()
@@ -142,7 +142,7 @@ public sealed class AzureResourceTests : IDisposable
             .WithEnvironment("KEY", builder.AddParameter("key", "unused", secret: true));
     }
 
-    /// <summary>Existing deployments have their data under these names.</summary>
+    /// <summary>Asserts that the resource names haven't changed. Existing deployments store their data under these names.</summary>
     private static void AssertStableNames(IReadOnlyDictionary<string, JsonNode> resources)
     {
         Assert.Contains($"Microsoft.Network/virtualNetworks/vnet-{Token}", resources);

@@ -3,8 +3,8 @@ using Aspire.Hosting.Publishing;
 namespace Hosting.Tests.Publishing;
 
 /// <summary>
-/// Stands in for a resource of Aspire's Azure packages. Like those, it adds its well-known parameters, without values, only while it
-/// writes its manifest entry.
+/// A stub for a resource from Aspire's Azure packages. Like the real resources, it doesn't add its well-known parameters, which have no
+/// values, until it writes its manifest entry.
 /// </summary>
 internal class BicepStandIn : Resource, IResourceWithParameters
 {
@@ -37,10 +37,10 @@ internal class BicepStandIn : Resource, IResourceWithParameters
     }
 }
 
-/// <summary>Stands in for the resource that <c>AddAzureContainerAppEnvironment</c> adds.</summary>
+/// <summary>A stub for the resource that <c>AddAzureContainerAppEnvironment</c> adds.</summary>
 internal sealed class ContainerAppsStandIn() : BicepStandIn("aca", string.Empty, "userPrincipalId"), IComputeEnvironmentResource;
 
-/// <summary>Stands in for a reference to a secret in an Azure Key Vault named <c>vault</c>.</summary>
+/// <summary>A stub for a reference to a secret in an Azure Key Vault named <c>vault</c>.</summary>
 internal sealed class VaultSecretStandIn(string name) : IValueProvider, IManifestExpressionProvider
 {
     public string ValueExpression => $"{{vault.secrets.{name}}}";

@@ -6,7 +6,7 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>Published files after people's editors and shells have had them.</summary>
+/// <summary>Tests publishing over files that users have modified with an editor or a shell.</summary>
 public sealed class EditedFileTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();

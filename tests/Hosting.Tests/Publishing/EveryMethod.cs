@@ -1,21 +1,21 @@
 using System.Net.Sockets;
 
-// Users call Aspire's experimental methods too.
+// This app also covers Aspire's experimental methods, because users call them.
 #pragma warning disable ASPIREPROBES001, ASPIRECONTAINERSHELLEXECUTION001, ASPIRECERTIFICATES001, ASPIREPIPELINES003, ASPIRECOMPUTE003
 #pragma warning disable ASPIREDOCKERFILEBUILDER001, ASPIRECOMMAND001, ASPIREMCP001, ASPIREINTERACTION001
 
 namespace Hosting.Tests.Publishing;
 
 /// <summary>
-/// An application that uses Aspire's methods for projects, containers, parameters and endpoints, and the settings of topologies.
-/// tests/containers/check-programs.sh starts its recorded folder for Docker Compose.
+/// Defines an application that exercises the topology settings and Aspire's methods for projects, containers, parameters and endpoints.
 /// </summary>
+/// <remarks><c>tests/containers/check-programs.sh</c> runs the recorded Docker Compose output of this application.</remarks>
 internal static class EveryMethod
 {
     private const string Project = "../../ApiService/ApiService.csproj";
     private const string Image = "redis-topologies-test";
 
-    /// <summary>Adds all of it. Volumes and UDP do not apply to Azure.</summary>
+    /// <summary>Adds all of the application's resources. Volumes and UDP endpoints are omitted when publishing to Azure.</summary>
     public static void Add(IDistributedApplicationBuilder builder, bool isForAzure, bool hasOwnServers = true)
     {
         var seed = builder.AddContainer("seed", Image, "7.0").WithEntrypoint("/bin/sh").WithArgs("echo", "seeded", ">/shared/note");

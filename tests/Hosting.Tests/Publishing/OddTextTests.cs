@@ -6,7 +6,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>Seeded odd texts are published, and the targets' own programs read the same texts back.</summary>
+/// <summary>
+/// Publishes unusual strings, generated from a fixed seed, and verifies that each deployment target's tools read them back unchanged.
+/// </summary>
 public sealed class OddTextTests : IDisposable
 {
     private const int Seed = 20_261;
@@ -64,7 +66,7 @@ public sealed class OddTextTests : IDisposable
 
         var template = JsonNode.Parse(await Tool.RunAsync(TargetTools.Bicep, ["build", "--stdout", _application.PathOf("odd.bicep")]))!;
 
-        // In a template, brackets around a text make it an expression unless the first one is doubled.
+        // In an ARM template, a string enclosed in brackets is an expression unless the opening bracket is doubled.
         static string Literal(JsonNode? node) => (string)node! is ['[', '[', .., ']'] text ? text[1..] : (string)node!;
         var container = template["resources"]![0]!["properties"]!["template"]!["containers"]![0]!;
         Assert.Equal(Texts, container["env"]!.AsArray().Take(Texts.Length).Select(variable => Literal(variable!["value"])));
@@ -108,7 +110,7 @@ public sealed class OddTextTests : IDisposable
         return Enumerable.Range(0, RandomTexts).Select(_ => string.Concat(random.GetItems(Pieces, random.Next(2, 6))));
     }
 
-    /// <summary>Applies the rule by which a kubelet expands a text, which also undoes the doubled signs in Compose's output.</summary>
+    /// <summary>Expands a string the way the kubelet does. This also unescapes the doubled dollar signs in Docker Compose output.</summary>
     private static string Unescaped(string text) => Regex.Replace(
         text, @"\$\$|\$\(\w+\)", match => match.Value == "$$" ? "$" : "x", RegexOptions.None, TimeSpan.FromSeconds(5));
 
@@ -118,7 +120,10 @@ public sealed class OddTextTests : IDisposable
         return builder.AddContainer("odd", "odd").WithEntrypoint("/my app/$run");
     }
 
-    /// <summary>Each text is a variable, and stands twice in an argument: around a parameter, or around nothing.</summary>
+    /// <summary>
+    /// Adds each test string as an environment variable and as an argument. The argument contains the string twice, optionally with a
+    /// parameter in between.
+    /// </summary>
     private static void AddTexts(IDistributedApplicationBuilder builder, bool hasParameter)
     {
         var program = AddProgram(builder);
@@ -136,7 +141,9 @@ public sealed class OddTextTests : IDisposable
         }
     }
 
-    /// <summary>Returns the numbers of the texts that the log does not name as left out.</summary>
+    /// <summary>
+    /// Publishes each test string as a parameter default, and returns the indexes of the strings that the log doesn't report as omitted.
+    /// </summary>
     private async Task<int[]> PublishDefaultsAsync(string target)
     {
         await _application.PublishAsync(target, builder =>

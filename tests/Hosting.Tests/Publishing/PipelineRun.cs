@@ -4,21 +4,25 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>Runs an AppHost the way the Aspire CLI does for a pipeline command, with a private output folder and state.</summary>
+/// <summary>
+/// Runs an AppHost the way the Aspire CLI does for a pipeline command, with an isolated output directory and deployment state.
+/// </summary>
 internal sealed class PipelineRun : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly TemporaryDirectory _folder = new();
 
-    /// <summary>The log of the last run.</summary>
+    /// <summary>Gets the log output of the most recent run.</summary>
     public string Log { get; private set; } = string.Empty;
 
     public string PathOf(string file) => Path.Combine(_folder.Path, "output", file);
 
     public void ForgetState() => Directory.Delete(Path.Combine(_folder.Path, "home"), recursive: true);
 
-    /// <summary>Runs a step, or all steps if it's null, and returns the errors. The result is empty if the run succeeded.</summary>
+    /// <summary>
+    /// Runs a pipeline step, or all steps if <paramref name="step"/> is null. Returns the errors, or an empty string if the run succeeded.
+    /// </summary>
     public async Task<string> RunAsync(string? step, Action<IDistributedApplicationBuilder> configure, params string[] settings)
     {
         using var logs = new RecordedLogs();

@@ -7,7 +7,7 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>The programs of an application beside its topologies, as people write them.</summary>
+/// <summary>Tests how typical projects and containers are published alongside topologies.</summary>
 public sealed class ProgramTests
 {
     private const string Project = "../../ApiService/ApiService.csproj";

@@ -4,7 +4,7 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>The form that a topology takes in a published application.</summary>
+/// <summary>Tests how a topology is represented in a published application.</summary>
 public sealed class PublicationTests
 {
     [Theory]
@@ -46,8 +46,8 @@ public sealed class PublicationTests
     }
 
     /// <summary>
-    /// Resources as people name and join them: capitals, a caller by HTTPS, two waits for the same server, a value that depends on a
-    /// certificate.
+    /// Covers common AppHost patterns: names with uppercase letters, a reference to an HTTPS endpoint, two waits for the same resource, and
+    /// a conditional expression that selects the URI scheme.
     /// </summary>
     [Theory]
     [InlineData("compose")]
@@ -157,7 +157,7 @@ public sealed class PublicationTests
         Assert.Equal(isFound ? file : null, AzdParameters.FindFile(appHost, "cache-connectionstring"));
     }
 
-    /// <summary>Aspire's own publishers of programs know nothing of nodes, and ask for the connection string.</summary>
+    /// <summary>Aspire's built-in publishers don't know about topology nodes, so they prompt for the connection string.</summary>
     [Fact]
     public async Task An_application_that_aspire_publishes_elsewhere_asks_for_the_connection_string()
     {
@@ -188,8 +188,8 @@ public sealed class PublicationTests
     }
 
     /// <summary>
-    /// Azure's own compiler knows the resources and their properties. That a secret comes out of a text, and not of a parameter alone, it
-    /// only warns of.
+    /// Compiles the published files with the Bicep CLI, which knows the Azure resource types and their properties. A secret that is built
+    /// from a string rather than passed directly as a parameter causes only a warning.
     /// </summary>
     [Fact]
     [Trait("Duration", "Long")]

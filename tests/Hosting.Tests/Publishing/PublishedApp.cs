@@ -5,20 +5,23 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>An application with every kind of topology and a project, as it is published.</summary>
+/// <summary>
+/// Publishes a test application to a temporary directory. <see cref="AddAll"/> adds a project and every kind of topology.
+/// </summary>
 internal sealed class PublishedApp : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
     private readonly RecordedLogs _logs = new();
 
-    /// <summary>The lines about differences between the AppHost and the published application.</summary>
+    /// <summary>Gets the log messages that describe differences between the AppHost and the published application.</summary>
     public string Log =>
         string.Concat(_logs.Entries.Where(line => line.Fields.ContainsKey("Subject")).Select(line => $"{line.Level}: {line.Text}\n"));
 
     public string PathOf(string file) => Path.Combine(_folder.Path, file);
 
     /// <summary>
-    /// Publishes all of it for a target as <c>dotnet run --project AppHost -- --publisher TARGET --output-path FOLDER</c> does.
+    /// Publishes the application to a target and returns the generated files. This is equivalent to <c>dotnet run --project AppHost --
+    /// --publisher TARGET --output-path DIRECTORY</c>.
     /// </summary>
     public async Task<IReadOnlyDictionary<string, string>> PublishAsync(string target, Action<IDistributedApplicationBuilder> configure)
     {
@@ -55,7 +58,7 @@ internal sealed class PublishedApp : IDisposable
             .WithReference(existing).WaitFor(existing);
     }
 
-    /// <summary>The manifest names projects by the way to them, which is another one on each machine.</summary>
+    /// <summary>Removes the directory prefix from project paths in the manifest, because the prefix differs between machines.</summary>
     private static string WithoutWay(string text) =>
         Regex.Replace(text, @"""[^""]*/(?=ApiService[/""])", "\"", RegexOptions.None, TimeSpan.FromSeconds(5));
 

@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Hosting.Tests.Publishing;
 
 /// <summary>
-/// The published files are the recorded ones. With PUBLISHING_RECORD=1 they are recorded anew, to be read before they are committed.
+/// Compares the published files with recorded baselines. Set <c>PUBLISHING_RECORD=1</c> to regenerate the baselines, and review them before
+/// committing.
 /// </summary>
 public sealed class PublishedFilesTests
 {
@@ -25,7 +26,7 @@ public sealed class PublishedFilesTests
     });
 
     /// <summary>
-    /// An application that was published when topologies had no servers of their own goes on with its configured servers.
+    /// Verifies that an application that was published before topologies had their own nodes keeps using its configured servers.
     /// </summary>
     [Theory]
     [InlineData("compose")]
@@ -63,7 +64,7 @@ public sealed class PublishedFilesTests
             Record(record, published);
         }
 
-        // The recorded files name the shared ones that belong to them.
+        // Include the shared scripts that the recorded files reference.
         var own = Directory.GetFiles(FolderOf(record, ""));
         var text = string.Concat(own.Where(file => Path.GetExtension(file) is ".yaml" or ".json").Select(File.ReadAllText));
         var shared = Directory.EnumerateFiles(FolderOf(record, ScriptEnding))
@@ -92,7 +93,8 @@ public sealed class PublishedFilesTests
     private static string PathOf(string record, string file) => Path.Combine(FolderOf(record, file), Path.GetFileName(file));
 
     /// <summary>
-    /// The scripts of nodes and the fixed Bicep files are the same wherever they are published, so there is one record of them.
+    /// Returns the baseline directory for a file. Node scripts and static Bicep files are the same in every test, so they share one
+    /// directory.
     /// </summary>
     private static string FolderOf(string record, string file) => Path.Combine(
         FolderOfThisFile(),

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>Secrets stand in no published file but those that people fill in.</summary>
+/// <summary>Verifies that secrets appear only in the published files that users fill in.</summary>
 public sealed class SecretTests
 {
     [Fact]
@@ -34,7 +34,9 @@ public sealed class SecretTests
         Assert.Contains("name: first-secrets", files["kubernetes/second.yaml"], StringComparison.Ordinal);
     }
 
-    /// <summary>Kubernetes makes a Secret of a file in which a value was forgotten, and such a server would accept every client.</summary>
+    /// <summary>
+    /// Kubernetes creates a Secret even if a value in the file was left empty, and a server without a password would accept any client.
+    /// </summary>
     [Theory]
     [InlineData("", "is empty")]
     [InlineData("\r\n", "is empty")]
@@ -74,7 +76,7 @@ public sealed class SecretTests
         }
     }
 
-    /// <summary>Returns the arguments with which env runs a published node on this machine.</summary>
+    /// <summary>Publishes a node and returns the <c>env</c> arguments that run it locally.</summary>
     private static async Task<string[]> PublishNodeAsync(PublishedApp application, string password, string lineEnd, int port)
     {
         var files = await application.PublishAsync(

@@ -3,7 +3,7 @@ using RedisLib.Connections;
 
 namespace Hosting.Tests.Relay;
 
-/// <summary>A client that knows only one address, as an app that reads <c>NAME_URI</c> does.</summary>
+/// <summary>Creates a client that connects to a single address, like an app that reads <c>NAME_URI</c>.</summary>
 internal static class PlainClient
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

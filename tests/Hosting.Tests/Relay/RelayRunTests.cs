@@ -83,7 +83,7 @@ public sealed class RelayRunTests
     {
         await using var application = await TestApplication.BeginAsync(builder =>
         {
-            // The tunnel needs an image that would have to be pulled, and the relay doesn't use it.
+            // Disable the container tunnel. It requires pulling an image, and the relay doesn't use it.
             builder.Configuration["ASPIRE_ENABLE_CONTAINER_TUNNEL"] = "false";
             var redis = builder.AddRedis("cache").WithImage(ContainerEngine.Image, ContainerEngine.Tag)
                 .WithReplication(topology => topology.WithRuntime(runtime), replicas: 1);
@@ -106,7 +106,7 @@ public sealed class RelayRunTests
         return application;
     }
 
-    /// <summary>Sends the command again after a lost connection, as most clients do. An error reply fails the test.</summary>
+    /// <summary>Increments the counter and retries if the connection is lost, as most clients do. An error reply fails the test.</summary>
     private static async Task<long> IncrementAsync(NodeConnection client)
     {
         using var timeout = new CancellationTokenSource(Timeout);

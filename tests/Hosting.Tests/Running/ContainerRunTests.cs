@@ -6,7 +6,7 @@ using KitApplication = RedisTopologies.Testing.TestApplication;
 
 namespace Hosting.Tests.Running;
 
-/// <summary>Topologies of containers, and clients on both sides of the container network.</summary>
+/// <summary>Tests topologies that run in containers, with clients both inside and outside the container network.</summary>
 public sealed class ContainerRunTests
 {
     [ContainerTheory]

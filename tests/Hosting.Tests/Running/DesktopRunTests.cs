@@ -4,8 +4,8 @@ using TestServers;
 namespace Hosting.Tests.Running;
 
 /// <summary>
-/// The addresses of Docker Desktop, played by processes on loopback addresses: applications are given localhost, nodes announce another
-/// address, and that address changes when a laptop joins another network.
+/// Simulates Docker Desktop networking with processes on loopback addresses. Apps connect to localhost, while nodes announce a different
+/// address that changes when the machine joins another network.
 /// </summary>
 [Trait("Duration", "Long")]
 public sealed class DesktopRunTests

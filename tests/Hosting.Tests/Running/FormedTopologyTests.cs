@@ -4,7 +4,7 @@ using RedisTopologies.Hosting.Dashboard;
 
 namespace Hosting.Tests.Running;
 
-/// <summary>Tests that move no role. Those of a mode share one application.</summary>
+/// <summary>Contains tests that don't change any node's role, so the tests for each mode can share one application.</summary>
 public abstract class FormedTopologyTests(SharedTopology shared, RedisMode mode, string summary) : IClassFixture<SharedTopology>
 {
     [Fact]

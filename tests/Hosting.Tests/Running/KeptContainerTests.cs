@@ -4,7 +4,7 @@ using TestServers;
 
 namespace Hosting.Tests.Running;
 
-/// <summary>Data that containers keep over restarts of the application.</summary>
+/// <summary>Tests that containers persist their data across application restarts.</summary>
 public sealed class KeptContainerTests : IDisposable
 {
     private readonly string _path = Path.Combine(Path.GetTempPath(), $"hosting-tests-{Guid.NewGuid():N}");
@@ -13,7 +13,7 @@ public sealed class KeptContainerTests : IDisposable
     [ContainerFact]
     public async Task Data_in_volumes_survives_a_restart_and_only_temporary_volumes_are_removed()
     {
-        // The names of kept volumes are made of the application's and the node's.
+        // The names of persistent volumes are derived from the application name and the node name.
         var before = await VolumesAsync();
         IReadOnlyList<string> kept = [];
         try
@@ -89,7 +89,9 @@ public sealed class KeptContainerTests : IDisposable
                 .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true))),
             RedisRuntime.Container);
 
-    /// <summary>The volumes of this test's topology; others of the machine come and go meanwhile.</summary>
+    /// <summary>
+    /// Lists the volumes that belong to these tests. Other volumes are ignored because they can be created or removed concurrently.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> VolumesAsync() =>
     [
         .. (await ContainerEngine.RunAsync("volume", "ls", "--quiet")).Split('\n', StringSplitOptions.RemoveEmptyEntries)

@@ -2,7 +2,7 @@ using RedisLib;
 
 namespace Hosting.Tests.Running;
 
-/// <summary>One application for the tests of a class. The first test starts it.</summary>
+/// <summary>A fixture that shares one application among the tests in a class. The first test starts the application.</summary>
 public sealed class SharedTopology : IAsyncLifetime
 {
     private TestApplication? _application;
@@ -11,7 +11,10 @@ public sealed class SharedTopology : IAsyncLifetime
 
     public Task DisposeAsync() => _application?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    /// <summary>The masters keep their roles through the stalls of a busy machine.</summary>
+    /// <summary>
+    /// Returns the shared application, starting it on first use. The failover settings prevent a stall on a busy machine from triggering a
+    /// failover.
+    /// </summary>
     internal async Task<TestApplication> StartedAsync(RedisMode mode) => _application ??= await TestApplication.StartAsync(builder =>
         TestTopologies.Add(builder, mode)
             .WithFailoverTimes(downAfter: TimeSpan.FromSeconds(30))

@@ -9,7 +9,7 @@ using TestServers;
 
 namespace Hosting.Tests.Running;
 
-/// <summary>The end and the start of a topology: leftovers, the return of kept data, and the messages of a failed start.</summary>
+/// <summary>Tests topology startup and shutdown, including cleanup, restoring persistent data and startup error messages.</summary>
 [Trait("Duration", "Long")]
 public sealed class TopologyLifetimeTests : IDisposable
 {
@@ -61,7 +61,7 @@ public sealed class TopologyLifetimeTests : IDisposable
         await using var second = await StartKeptAsync(builder => builder.AddRedisCluster("cache"));
         Assert.Equal(port, second.Resource<IRedisNodeResource>("cache-1").GetEndpoint("tcp").Port);
 
-        // Nodes end one after the other, and a replica may have taken the place of a master by then.
+        // Connect through a cluster client. Nodes shut down one at a time, so a replica may have been promoted during the shutdown.
         await using var reader = await ConnectAsync(second);
         Assert.Equal("value", (await reader.ReadAsync("key")).Text);
     }
@@ -244,13 +244,16 @@ public sealed class TopologyLifetimeTests : IDisposable
         where T : RedisTopologyResource => topology.WithRuntime(RedisRuntime.Process).WithDataDirectory(_path)
             .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true));
 
-    /// <summary>Leaves kept data of a run whose first master died with more keys than the others have since, one of them new.</summary>
+    /// <summary>
+    /// Creates persistent data in which the original master is stale. That node is killed while it has three keys, and the remaining nodes
+    /// then replace those keys with one new key.
+    /// </summary>
     private async Task RunUntilTheFirstHasFallenBehindAsync()
     {
         await using var first = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
         await first.RunAsync("cache-1", "MSET", "a", "old", "b", "old", "c", "old");
 
-        // A replica that lacks what another one has does not take over.
+        // Wait for both replicas, because a replica that is behind another replica can't be promoted.
         Assert.Equal(2, (await first.RunAsync("cache-1", "WAIT", 2, 0)).AsInt64());
         await WaitUntilOnAllDisksAsync(first);
         await first.ExecuteAsync("cache-1", NodeCommands.Kill);
@@ -263,8 +266,8 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     /// <summary>
-    /// Waits until no node has anything left to write: a replica that has just got its first copy has it in its append-only file
-    /// only when that is written anew, and nothing of it before.
+    /// Waits until no node has a pending full resynchronization or AOF rewrite. After its initial synchronization, a replica has no data in
+    /// its append-only file until the rewrite completes.
     /// </summary>
     private static async Task WaitUntilOnAllDisksAsync(TestApplication application)
     {
@@ -283,7 +286,7 @@ public sealed class TopologyLifetimeTests : IDisposable
         Assert.True((await application.RunAsync("cache-1", "WAIT", 1, 0)).AsInt64() >= 1);
     }
 
-    /// <summary>Connects as an application does, to whatever nodes there are now.</summary>
+    /// <summary>Connects to the topology with its current connection string, as an app would.</summary>
     private static async Task<IRedisConnection> ConnectAsync(TestApplication application)
     {
         var topology = application.Resource<RedisTopologyResource>("cache");
@@ -299,7 +302,7 @@ public sealed class TopologyLifetimeTests : IDisposable
             TaskContinuationOptions.OnlyOnRanToCompletion,
             TaskScheduler.Default);
 
-    /// <summary>The first of so many free ports that follow each other.</summary>
+    /// <summary>Finds a range of consecutive free ports and returns the first port.</summary>
     private static int FreeBlock(int length)
     {
         var first = 7400;
@@ -319,7 +322,10 @@ public sealed class TopologyLifetimeTests : IDisposable
         }
     }
 
-    /// <summary>The processes whose working directory is inside a directory; a server's is its data directory.</summary>
+    /// <summary>
+    /// Returns the working directories of the processes that are running under a directory. A server's working directory is its data
+    /// directory.
+    /// </summary>
     private static IReadOnlyList<string> ProcessesIn(string directory) =>
     [
         .. Directory.EnumerateDirectories("/proc").Select(process => WorkingDirectoryOf(process)).OfType<string>()

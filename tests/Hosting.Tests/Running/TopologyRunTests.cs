@@ -6,7 +6,7 @@ using TestServers;
 
 namespace Hosting.Tests.Running;
 
-/// <summary>Topologies of real servers under the real orchestrator.</summary>
+/// <summary>Tests topologies that run real servers under the Aspire orchestrator.</summary>
 public sealed class TopologyRunTests
 {
     public static TheoryData<RedisMode, string> Modes => new()

@@ -4,7 +4,7 @@ using RedisTopologies.Hosting.Files;
 
 namespace Hosting.Tests.Runtime;
 
-/// <summary>The application model with kept data, whatever this machine offers.</summary>
+/// <summary>Tests which runtime is selected when persistent data exists, regardless of the runtimes available on the machine.</summary>
 public sealed class KeptRuntimeTests : IDisposable
 {
     private readonly string _path = Path.Combine(Path.GetTempPath(), $"hosting-tests-{Guid.NewGuid():N}");

@@ -4,7 +4,10 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace Hosting.Tests.Runtime;
 
-/// <summary>RaftNode in the place of Redis: by a method, by a setting, and where Redis is missing.</summary>
+/// <summary>
+/// Tests the ways that RaftNode can replace Redis: through a method call, through configuration, or as a fallback when Redis isn't
+/// installed.
+/// </summary>
 public sealed class RaftNodeChoiceTests
 {
     [Fact]

@@ -51,7 +51,7 @@ public sealed class RuntimeDecisionTests
             decision.Problem);
     }
 
-    /// <summary>The default image is redis's, and would be taken for a server of ours wherever an engine has it.</summary>
+    /// <summary>RaftNode must not fall back to the default image, because that would run Redis on any machine that has the image.</summary>
     [Fact]
     public void A_server_that_no_image_is_known_of_runs_as_a_process_whatever_engine_there_is()
     {

@@ -1,6 +1,6 @@
 namespace Hosting.Tests.Publishing.Deployment;
 
-/// <summary>Deployments to a simulated Docker Compose. tests/containers/check-deploy.sh uses the real one.</summary>
+/// <summary>Tests deployment to a simulated Docker Compose. <c>tests/containers/check-deploy.sh</c> tests against the real tool.</summary>
 public sealed class ComposeDeploymentTests : DeploymentTest
 {
     [Fact]

@@ -6,7 +6,7 @@ using RedisTopologies.Hosting.Publishing.Deployment;
 
 namespace Hosting.Tests.Publishing.Deployment;
 
-/// <summary>The base of tests that run <c>aspire deploy</c> and <c>aspire destroy</c> against fake tools.</summary>
+/// <summary>The base class for tests that run <c>aspire deploy</c> and <c>aspire destroy</c> against fake tools.</summary>
 public abstract class DeploymentTest : IDisposable
 {
     protected const string Compose = "--Deployment:Target=compose";
@@ -16,7 +16,7 @@ public abstract class DeploymentTest : IDisposable
 
     private protected FakeTools Tools { get; } = new();
 
-    /// <summary>Adds the resources of the application.</summary>
+    /// <summary>Gets or sets the callback that adds the application's resources.</summary>
     protected Action<IDistributedApplicationBuilder> Application { get; set; } =
         builder => builder.AddContainer("app", "app").WithReference(builder.AddRedisReplication("cache", replicas: 1));
 

@@ -1,6 +1,6 @@
 namespace Hosting.Tests.Publishing.Deployment;
 
-/// <summary>The parameter values that <c>aspire deploy</c> writes into .env files.</summary>
+/// <summary>Tests the parameter values that <c>aspire deploy</c> writes to <c>.env</c> files.</summary>
 public sealed class DeploymentValueTests : DeploymentTest
 {
     private string EnvFile => Run.PathOf("compose/.env");

@@ -6,23 +6,25 @@ using RedisTopologies.Hosting.Publishing.Deployment;
 
 namespace Hosting.Tests.Publishing.Deployment;
 
-/// <summary>Stands in for docker, Docker Compose, kubectl and Aspire's image builder, and records each call.</summary>
+/// <summary>Simulates docker, Docker Compose, kubectl and Aspire's image builder, and records each call.</summary>
 internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
 {
     private readonly ConcurrentQueue<string> _commands = [];
 
-    /// <summary>The state of each container by service, as <c>docker inspect</c> prints it.</summary>
+    /// <summary>Gets the state of each container in <c>docker inspect</c> format, keyed by service name.</summary>
     public Dictionary<string, string> Containers { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Returns the state in which a service ends up when it's started.</summary>
+    /// <summary>Gets or sets a function that returns the state of a service after it is started.</summary>
     public Func<string, string> StateAfterStart { get; set; } = _ => "running healthy 0 0";
 
-    /// <summary>Results for the commands that contain a text. They take precedence over the simulation.</summary>
+    /// <summary>
+    /// Gets the canned results, keyed by a substring of the command line. A matching result takes precedence over the simulation.
+    /// </summary>
     public Dictionary<string, CommandResult> Replies { get; } = new(StringComparer.Ordinal);
 
     public IReadOnlyCollection<string> Commands => _commands;
 
-    /// <summary>The services of each <c>up</c> command.</summary>
+    /// <summary>Gets the services that were started, with one entry for each <c>up</c> command.</summary>
     public IEnumerable<string> Started => Commands.Where(command => command.Contains(" up ", StringComparison.Ordinal))
         .Select(command => string.Join(' ', ServicesOf(command)));
 

@@ -1,6 +1,6 @@
 namespace Hosting.Tests.Publishing.Deployment;
 
-/// <summary>Deployments through a simulated kubectl.</summary>
+/// <summary>Tests deployment to Kubernetes with a simulated kubectl.</summary>
 public sealed class KubernetesDeploymentTests : DeploymentTest
 {
     [Theory]

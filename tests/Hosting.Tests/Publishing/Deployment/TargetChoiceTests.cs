@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hosting.Tests.Publishing.Deployment;
 
-/// <summary>When <c>aspire deploy</c> acts, and how it learns where to deploy.</summary>
+/// <summary>Tests when <c>aspire deploy</c> deploys the topologies and how it selects the deployment target.</summary>
 public sealed class TargetChoiceTests : DeploymentTest
 {
     [Theory]
@@ -29,7 +29,7 @@ public sealed class TargetChoiceTests : DeploymentTest
         var service = DispatchProxy.Create<IInteractionService, ChoosingUser>();
         Application += builder =>
         {
-            // The AppHost would wait for a real CLI if the setting were present before or after the pipeline.
+            // Set the backchannel path only while the pipeline runs. Otherwise, the AppHost would wait for a real CLI to connect.
             Task SetCliPath(string? path) => Task.FromResult(builder.Configuration["ASPIRE_BACKCHANNEL_PATH"] = path);
             builder.Eventing.Subscribe<BeforePublishEvent>((_, _) => SetCliPath(string.Empty));
             builder.Eventing.Subscribe<AfterPublishEvent>((_, _) => SetCliPath(null));
@@ -55,7 +55,7 @@ public sealed class TargetChoiceTests : DeploymentTest
     [InlineData(null)]
     public async Task Other_commands_neither_deploy_nor_destroy(string? step)
     {
-        // Running every step would contact the machine's container engine, so the run stops once the steps are known.
+        // Stop the run as soon as the steps are known, because running all of them would contact the local container engine.
         Application += builder => builder.Pipeline.AddPipelineConfiguration(
             context => throw new DistributedApplicationException(string.Join(' ', context.Steps.Select(one => one.Name))));
 
@@ -78,7 +78,7 @@ public sealed class TargetChoiceTests : DeploymentTest
         Assert.NotEmpty(Tools.Started);
     }
 
-    /// <summary>An interaction service whose user picks the last option of each prompt.</summary>
+    /// <summary>A fake interaction service that selects the last option in each prompt.</summary>
     public class ChoosingUser : DispatchProxy
     {
         public List<string> Options { get; } = [];

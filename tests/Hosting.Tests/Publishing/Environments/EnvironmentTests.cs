@@ -3,7 +3,7 @@ using RedisLib;
 
 namespace Hosting.Tests.Publishing.Environments;
 
-/// <summary>Topologies in an application that a compute environment publishes.</summary>
+/// <summary>Tests topologies in an application that is published by a compute environment.</summary>
 public sealed class EnvironmentTests : IDisposable
 {
     private readonly PipelineRun _run = new();

@@ -5,7 +5,7 @@ using Aspire.Hosting.Pipelines;
 
 namespace Hosting.Tests.Publishing.Environments;
 
-/// <summary>A compute environment that records what it would publish. It names each host <c>NAME-service</c>.</summary>
+/// <summary>A fake compute environment that records what it would publish. Host names have the form <c>NAME-service</c>.</summary>
 internal class StandInEnvironment : Resource, IComputeEnvironmentResource
 {
     public StandInEnvironment(string name)
@@ -16,7 +16,7 @@ internal class StandInEnvironment : Resource, IComputeEnvironmentResource
             RequiredBySteps = [WellKnownPipelineSteps.Publish, WellKnownPipelineSteps.Deploy],
         }));
 
-    /// <summary>The published resources by name.</summary>
+    /// <summary>Gets the published resources, keyed by name.</summary>
     public Dictionary<string, Workload> Workloads { get; } = new(StringComparer.Ordinal);
 
     private static string Resolve(object value) => value switch

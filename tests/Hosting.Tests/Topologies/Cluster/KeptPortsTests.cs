@@ -5,7 +5,10 @@ using RedisTopologies.Hosting.Topologies.Cluster;
 
 namespace Hosting.Tests.Topologies.Cluster;
 
-/// <summary>The ports of a kept cluster, whose replicas copy any server at the address of their master.</summary>
+/// <summary>
+/// Tests port assignment for a persistent cluster. Port reuse matters because a replica synchronizes with any server that listens at its
+/// master's address.
+/// </summary>
 public sealed class KeptPortsTests : IDisposable
 {
     private const int FirstPort = 7400;
@@ -73,7 +76,7 @@ public sealed class KeptPortsTests : IDisposable
 
     private static int[] Ports(IResourceBuilder<RedisClusterResource> cluster) => [.. Endpoints(cluster.Resource)];
 
-    /// <summary>Leaves what a run has that ends with these nodes' files in place.</summary>
+    /// <summary>Writes the state left by a previous run, with cluster configuration files for only the specified nodes.</summary>
     private void Keep(string[] remembering, bool haveMet = true)
     {
         using var directory = new TopologyDirectory(_path, "cache", isKept: true);

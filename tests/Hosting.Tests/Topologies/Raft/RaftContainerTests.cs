@@ -6,7 +6,7 @@ using RedisTopologies.Hosting.Topologies.Raft;
 
 namespace Hosting.Tests.Topologies.Raft;
 
-/// <summary>Raft groups of containers of RaftNode's own image.</summary>
+/// <summary>Tests Raft groups that run in containers built from the RaftNode image.</summary>
 public sealed class RaftContainerTests
 {
     [RaftNodeContainerFact]

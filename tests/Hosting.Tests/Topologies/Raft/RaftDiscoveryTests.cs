@@ -2,7 +2,9 @@ using Other = StackExchange.Redis;
 
 namespace Hosting.Tests.Topologies.Raft;
 
-/// <summary>Sentinel clients find the leader of a Raft group with the variables of a reference.</summary>
+/// <summary>
+/// Verifies that Sentinel clients can discover the leader of a Raft group by using the variables from a resource reference.
+/// </summary>
 public sealed class RaftDiscoveryTests
 {
     [Fact]

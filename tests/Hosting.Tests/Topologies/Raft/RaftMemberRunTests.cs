@@ -6,7 +6,7 @@ using static Hosting.Tests.Topologies.Raft.RaftRuns;
 
 namespace Hosting.Tests.Topologies.Raft;
 
-/// <summary>Members of Raft groups of real servers come, go, and are the same ones again after a restart.</summary>
+/// <summary>Tests adding and removing nodes in real Raft groups, and verifies that the membership survives a restart.</summary>
 public sealed class RaftMemberRunTests
 {
     [Fact]

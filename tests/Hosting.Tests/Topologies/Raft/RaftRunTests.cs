@@ -7,7 +7,7 @@ using static Hosting.Tests.Topologies.Raft.RaftRuns;
 
 namespace Hosting.Tests.Topologies.Raft;
 
-/// <summary>Raft groups of real servers under the real orchestrator.</summary>
+/// <summary>Tests Raft groups that run real servers under the Aspire orchestrator.</summary>
 public sealed class RaftRunTests
 {
     [Fact]

@@ -2,7 +2,7 @@ using RedisTopologies.Hosting.Figures;
 
 namespace Hosting.Tests.Topologies.Raft;
 
-/// <summary>Starts a Raft group under the real orchestrator, and knows its nodes.</summary>
+/// <summary>Provides helpers that start a Raft group under the Aspire orchestrator and query its nodes.</summary>
 internal static class RaftRuns
 {
     public static readonly string[] Nodes = ["cache-1", "cache-2", "cache-3"];
@@ -14,12 +14,12 @@ internal static class RaftRuns
         return folder is null ? group : group.WithDataDirectory(folder);
     });
 
-    /// <summary>Starts a group that keeps its leader through the stalls of a busy machine.</summary>
+    /// <summary>Starts a Raft group with a long election timeout so that a stall on a busy machine doesn't trigger an election.</summary>
     public static Task<TestApplication> StartSteadyAsync() =>
         TestApplication.StartAsync(builder => builder.AddRedisRaft("cache").WithRedisConfiguration("raft.election-timeout", "4000")
             .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true)));
 
-    /// <summary>Its id and the ports of its nodes.</summary>
+    /// <summary>Returns a string that contains the Raft group's ID and the ports of its nodes.</summary>
     public static async Task<string> GroupAsync(TestApplication application)
     {
         var info = ReplyFields.OfInfo(await application.RunAsync("cache-1", "RAFT.INFO"));

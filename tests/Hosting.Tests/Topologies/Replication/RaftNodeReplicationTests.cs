@@ -5,7 +5,7 @@ using Kit = RedisTopologies.Testing.TestApplication;
 
 namespace Hosting.Tests.Topologies.Replication;
 
-/// <summary>A master with replicas whose servers are RaftNode.</summary>
+/// <summary>Tests a master-replica topology that runs on RaftNode.</summary>
 [Trait("Duration", "Long")]
 public sealed class RaftNodeReplicationTests
 {
@@ -44,7 +44,7 @@ public sealed class RaftNodeReplicationTests
         await AddKeyAsync(onRedis.Topology("cache"), 5);
     }
 
-    /// <summary>Writes the key of that number, and waits until each node has it and all before it.</summary>
+    /// <summary>Writes the next numbered key and waits until every node has all the keys written so far.</summary>
     private static async Task AddKeyAsync(TestTopology cache, int number)
     {
         await using var redis = RedisConnection.Create(cache.Options with { OperationTimeout = Patience, CommandTimeout = Patience });
