@@ -137,12 +137,13 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         }
         catch (TimeoutException late)
         {
-            throw new InvalidOperationException($"The run did not print '{line}' within {StartDeadline.TotalSeconds} s:\n{Output}", late);
+            throw new InvalidOperationException(
+                $"The AppHost did not print '{line}' within {StartDeadline.TotalSeconds} s:\n{Output}", late);
         }
 
         if (!_output.Any(line.IsMatch))
         {
-            throw new InvalidOperationException($"The run ended with {_process.ExitCode} before it printed '{line}':\n{Output}");
+            throw new InvalidOperationException($"The AppHost exited with code {_process.ExitCode} before printing '{line}':\n{Output}");
         }
     }
 
@@ -243,7 +244,8 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         var folder = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(folder, "aspire.sln")))
         {
-            folder = Path.GetDirectoryName(folder) ?? throw new InvalidOperationException("aspire.sln is in no folder above the tests.");
+            folder = Path.GetDirectoryName(folder)
+                ?? throw new InvalidOperationException("aspire.sln wasn't found in any parent directory.");
         }
 
         return folder;

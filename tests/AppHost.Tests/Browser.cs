@@ -67,5 +67,5 @@ public sealed class Browser : IAsyncDisposable
 
     private static string FindChromium() =>
         new[] { "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome" }.FirstOrDefault(File.Exists)
-        ?? throw new InvalidOperationException("The browser tests need Chromium: 'apt-get install chromium', or run ./test, which installs it.");
+        ?? throw new InvalidOperationException("Chromium wasn't found. Run 'apt-get install chromium' or ./test to install it.");
 }

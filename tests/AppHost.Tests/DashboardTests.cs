@@ -286,6 +286,6 @@ public sealed class DashboardTests(SharedRun run)
             }
         }
 
-        throw new InvalidOperationException($"No node of the topology shows itself as its {role}.");
+        throw new InvalidOperationException($"The dashboard shows no node with the {role} role.");
     }
 }

@@ -29,7 +29,9 @@ internal static class ContainerEngine
     }
 
     private static string? ProblemOf(ContainerImage image, string script) => Machine.ContainerRuntime.Problem
-        ?? (Machine.WhyNoImage(Machine.ContainerRuntime, image) is { } missing ? $"{missing}: tests/containers/{script} builds it" : null);
+        ?? (Machine.WhyNoImage(Machine.ContainerRuntime, image) is { } missing
+            ? $"{missing}. Run tests/containers/{script} to build it."
+            : null);
 }
 
 /// <summary>

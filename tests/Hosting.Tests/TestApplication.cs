@@ -87,7 +87,7 @@ internal sealed class TestApplication : IAsyncDisposable
     /// <summary>Waits until a resource property matches a predicate, and returns the property's value.</summary>
     public async Task<string> WaitForPropertyAsync(string resource, string property, Func<string?, bool> isWanted)
     {
-        var snapshot = await WaitForAsync(resource, snapshot => isWanted(Value(snapshot, property)), $"another {property}");
+        var snapshot = await WaitForAsync(resource, snapshot => isWanted(Value(snapshot, property)), $"the expected value of {property}");
         return Value(snapshot, property)!;
     }
 
@@ -148,7 +148,7 @@ internal sealed class TestApplication : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            throw new InvalidOperationException($"Waited for {what}: {failure.Message}\n{_kit.Report}", failure);
+            throw new InvalidOperationException($"Failed while waiting for {what}: {failure.Message}\n{_kit.Report}", failure);
         }
     }
 

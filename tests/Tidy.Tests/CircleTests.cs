@@ -16,7 +16,7 @@ public sealed partial class CircleTests
             .Select(parent => $"{parent.Key}: {string.Join(' ', parent)}")
             .ToList();
 
-        Assert.True(circles.Count == 0, $"These folders are in circles:\n{string.Join('\n', circles)}");
+        Assert.True(circles.Count == 0, $"These directories have circular dependencies:\n{string.Join('\n', circles)}");
     }
 
     private static HashSet<string> Reachable(ILookup<string, string> uses, string folder, HashSet<string> found)

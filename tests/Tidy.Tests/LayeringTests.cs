@@ -35,59 +35,59 @@ public sealed class LayeringTests
     private static readonly (string Folder, string[] Forbidden, string Reason)[] FolderRules =
     [
         ("Resp/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
-            "the codec is pure: bytes in, values out"),
+            "the RESP codec must be pure, with no I/O, clock, threads or randomness"),
         ("RedisLib/Slots/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
-            "slot arithmetic is pure"),
+            "slot calculations must be pure, with no I/O, clock, threads or randomness"),
         ("RedisLib/Slots/", ["RedisLib.Connections", "RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Telemetry"],
-            "slot arithmetic reads replies and asks nobody"),
+            "slot code parses replies and must not send requests"),
         ("RedisLib/Connections/", ["RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Slots"],
-            "a connection knows one node, not the topology"),
+            "a connection talks to one node and must not depend on the topology"),
         ("RedisLib/NearCaching/", ["RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration"],
-            "a near cache is told its masters and its protocol"),
+            "a near cache receives its masters and protocol from the caller"),
         ("RedisLib/Administration/", ["RedisLib.Routing"],
-            "forming a topology does not need the client that uses it"),
+            "topology administration must not depend on client routing"),
         ("RedisLib/Routing/", ["RedisLib.Modes"],
-            "a call finds its node in the same way in all modes"),
+            "routing must work the same way in every mode"),
         ("RedisLib/Caching/", ["RedisLib.Connections", "RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Slots", "RedisLib.Locks"],
-            "caches use a connection as any application does, so that they work in all modes"),
+            "caches must use the same connection API as apps so that they work in every mode"),
         ("RedisLib/Locks/", ["RedisLib.Connections", "RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Slots", "RedisLib.Caching"],
-            "locks use a connection as any application does, so that they work in all modes"),
+            "locks must use the same connection API as apps so that they work in every mode"),
         ("RaftNode/Engine/Store/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
-            "the store is pure: it is told the time and owns nothing but memory"),
+            "the store must only manage memory and must receive the current time from the caller"),
         ("RaftNode/Engine/Lua/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "System.Threading", "ILogger", "File.", "RaftNode.Persistence", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
-            "a script knows nothing of the server but what it is given"),
+            "the Lua runtime must access the server only through what the caller passes in"),
         ("RaftNode/Engine/Commands/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Server", "RaftNode.Network"],
-            "a command gives the same result wherever and whenever it is applied"),
+            "commands must be deterministic so that they give the same result on every node"),
         ("RaftNode/Engine/Acl/", ["System.Net", "Socket", "TimeProvider", "Task", "Thread", "ILogger", "File.", "RaftNode.Server"],
-            "a verdict is a function of a user and a request"),
+            "an ACL check must depend only on the user and the request"),
         ("RaftNode/Engine/Raft/Core/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "DateTime", "Task", "Thread", "Random.Shared", "new Random", "ILogger", "File.", "RaftNode.Store", "RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Raft.Wal", "RaftNode.Raft.Host", "RaftNode.Telemetry", "RaftNode.Server"],
-            "consensus is a function of what it is told: no clock, chance, disk or network of its own"),
+            "the Raft core must be deterministic, with no direct access to a clock, randomness, disk or network"),
         ("RaftNode/Engine/Persistence/Rdb/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Commands", "RaftNode.Server"],
-            "a format is a function of bytes and data"),
+            "the RDB codec must only convert between bytes and data"),
         ("RaftNode/Engine/Persistence/Snapshots/", ["System.Net", "Socket", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Persistence.Aof"],
-            "a snapshot writes to what it is given"),
+            "a snapshot must write to the destination that the caller provides"),
         ("RaftNode/Engine/Telemetry/Logging/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Network"],
-            "what is logged is told from above"),
+            "logging must not depend on the components that use it"),
         ("RaftNode/Engine/Raft/Wal/", ["Socket", "ILogger", "RaftNode.Store", "RaftNode.Raft.Transport", "RaftNode.Persistence.Aof", "RaftNode.Persistence.Rdb", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
-            "the log keeps what consensus gives it, whatever it means"),
+            "the write-ahead log must store entries without interpreting them"),
         ("RaftNode/Engine/Persistence/", ["RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
-            "files hold data; commands and clients are above them"),
+            "persistence must not depend on commands, the server or networking"),
         ("RaftNode/Engine/Network/", ["RaftNode.Commands", "RaftNode.Telemetry", "RaftNode.Persistence", "RaftNode.Raft", "RaftNode.Server", "RaftNode.Store"],
-            "sockets and pollers know bytes; whose they are is known above"),
+            "the network layer transfers bytes and must not depend on higher layers"),
         ("RaftNode/Engine/Backups/", ["RaftNode.Server", "RaftNode.Store"],
-            "a backup copies entries and snapshots; what is in them is the server's"),
+            "backups must treat entries and snapshots as opaque data"),
         ("RaftNode/Engine/Raft/Host/", ["RaftNode.Server", "RaftNode.Store"],
-            "consensus is about entries and snapshots; what is in them is the server's"),
+            "the Raft host must treat entries and snapshots as opaque data"),
         ("RaftNode/Engine/Raft/Transport/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Raft.Core.RaftMember", "RaftNode.Raft.Wal"],
-            "a transport carries messages; what follows from them is decided above"),
+            "the transport delivers messages and must leave their handling to higher layers"),
         ("RaftNode/Engine/Raft/Transport/Framing/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network", "RaftNode.Raft.Core"],
-            "frames are found in bytes, wherever those come from"),
+            "framing must not depend on the source of the bytes or on the message types"),
         ("RaftNode/Engine/Raft/Transport/Handshakes/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
-            "a handshake is a function of frames and of what was chosen by chance for it"),
+            "a handshake must depend only on frames and on random values that the caller provides"),
         ("RaftNode/Engine/Raft/Transport/Codec/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
-            "a codec is a function of bytes and messages"),
+            "the codec must only convert between bytes and messages"),
         ("RaftNode/Engine/Raft/Transport/Sending/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
-            "what waits is a matter of counts and limits"),
+            "send queues must depend only on counts and limits"),
     ];
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class LayeringTests
             let code = Repository.ReadCode(file)
             from word in rule.Forbidden
             where Regex.IsMatch(code, $@"(?<![\w.]){Regex.Escape(word)}(?!\w)|\b{Regex.Escape(word)}\.", RegexOptions.None, TimeSpan.FromSeconds(5))
-            select $"{file} names {word}: {rule.Reason}";
+            select $"{file} must not use {word} because {rule.Reason}";
 
         Assert.Empty(offences);
     }
@@ -137,7 +137,7 @@ public sealed class LayeringTests
             from feature in features
             where !file.StartsWith($"{FeatureFolders}{feature}/", StringComparison.Ordinal)
             where Regex.IsMatch(code, $@"\bFeatures\.{feature}\b", RegexOptions.None, TimeSpan.FromSeconds(5))
-            select $"{file} knows {feature}: features reach each other through what the server has for all, in ServerContext";
+            select $"{file} references the {feature} feature. Features must communicate through ServerContext.";
 
         Assert.NotEmpty(features);
         Assert.Empty(offences);

@@ -34,7 +34,7 @@ public sealed partial class ModeTests
             from file in Repository.CSharp(project.Key)
             where !project.Value.Any(place => file.StartsWith(place, StringComparison.Ordinal))
             from Match mode in ModeValue().Matches(Repository.ReadCode(file))
-            select $"{file} names {mode.Value}";
+            select $"{file} must not reference {mode.Value}";
 
         Assert.Empty(offences);
     }
@@ -50,7 +50,7 @@ public sealed partial class ModeTests
             from mode in modes
             where !file.StartsWith($"{mode}/", StringComparison.Ordinal)
             where code.Contains(mode!.Replace('/', '.'), StringComparison.Ordinal) || code.Contains($"RedisMode.{Path.GetFileName(mode)}", StringComparison.Ordinal)
-            select $"{file} knows {mode}";
+            select $"{file} must not reference {mode}";
 
         Assert.NotEmpty(modes);
         Assert.Empty(offences);
@@ -68,7 +68,7 @@ public sealed partial class ModeTests
             from type in types
             where !file.StartsWith($"{type.Folder}/", StringComparison.Ordinal)
             where Regex.IsMatch(code, $@"\b{type.Type}\b", RegexOptions.None, TimeSpan.FromSeconds(5))
-            select $"{file} knows {type.Type}";
+            select $"{file} must not reference {type.Type}";
 
         Assert.NotEmpty(types);
         Assert.Empty(offences);

@@ -33,7 +33,8 @@ internal static partial class Repository
         var folder = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(folder, "aspire.sln")))
         {
-            folder = Path.GetDirectoryName(folder) ?? throw new InvalidOperationException("aspire.sln is in no folder above the tests.");
+            folder = Path.GetDirectoryName(folder)
+                ?? throw new InvalidOperationException("aspire.sln wasn't found in any parent directory.");
         }
 
         return folder;

@@ -78,7 +78,7 @@ internal sealed class ApiProcess : IDisposable
             }
         }
 
-        _address.TrySetException(new InvalidOperationException($"The service ended: {await _errors}"));
+        _address.TrySetException(new InvalidOperationException($"The service exited: {await _errors}"));
         return text.ToString();
     }
 }

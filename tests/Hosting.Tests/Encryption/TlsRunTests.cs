@@ -185,5 +185,5 @@ public sealed class TlsRunTests
             ? failure is RedisServerException refusal && refusal.Code == error
             : error is null,
         Patience,
-        $"{node} answers {command} with {error ?? "no error"}");
+        $"{node} replies to {command} with {error ?? "no error"}");
 }

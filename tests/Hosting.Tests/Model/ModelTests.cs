@@ -21,7 +21,7 @@ public sealed class ModelTests
             Assert.Contains(node, builder.Resources);
             Assert.Contains(
                 node.Annotations.OfType<ResourceRelationshipAnnotation>(), one => one is { Type: "Parent" } && one.Resource == topology);
-            Assert.False(node is IResourceWithParent, "with that interface a node would wait for its own topology");
+            Assert.False(node is IResourceWithParent, "A node that implements IResourceWithParent would wait for its own topology.");
         }
     }
 

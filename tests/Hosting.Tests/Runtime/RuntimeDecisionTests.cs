@@ -126,7 +126,7 @@ public sealed class RuntimeDecisionTests
 
     private static Lazy<string?> None => new((string?)null);
 
-    private static Lazy<string?> NotAsked => new(() => throw new InvalidOperationException("not to be asked"));
+    private static Lazy<string?> NotAsked => new(() => throw new InvalidOperationException("This runtime must not be probed."));
 
     private static RuntimeDecision Decide(RedisRuntime runtime, string? containerProblem, string? processProblem) => RuntimeDecision.Decide(
         runtime, new(containerProblem), None, new(processProblem), Image, "redis-server");
