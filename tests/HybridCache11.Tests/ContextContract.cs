@@ -9,7 +9,10 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace HybridCache11.Tests;
 
-/// <summary>The additions of version 11: factories that take a <see cref="HybridCacheEntryContext"/>, and <c>LocalSize</c>.</summary>
+/// <summary>
+/// Contract tests for the features added in HybridCache 11: factories that take a <see cref="HybridCacheEntryContext"/>, and
+/// <c>LocalSize</c>.
+/// </summary>
 public abstract class ContextContract(Implementation implementation) : ContractSuite(implementation)
 {
     private static readonly HybridCacheEntryFlags[] WriteFlags =

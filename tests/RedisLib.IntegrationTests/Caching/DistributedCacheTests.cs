@@ -13,7 +13,10 @@ namespace RedisLib.IntegrationTests.Caching;
 
 public sealed class DistributedCacheTests
 {
-    /// <summary>Many times what a failover takes: how fast it is, the benchmarks measure.</summary>
+    /// <summary>
+    /// The maximum time to wait for a failover. The limit is generous because failover speed is measured by the benchmarks, not by these
+    /// tests.
+    /// </summary>
     private static readonly TimeSpan FailoverDeadline = TimeSpan.FromSeconds(60);
 
     private static readonly byte[] Value = [0, 1, 255];
@@ -81,7 +84,7 @@ public sealed class DistributedCacheTests
         await Eventually.Is(async () => await IsSharedAsync() && losing.IsCompletedSuccessfully, FailoverDeadline);
         await losing;
 
-        // Every request is answered, whatever the servers do; an entry is shared when the second application finds what the first has made.
+        // Requests must succeed even during the failover. An entry is shared if the second app reads the value that the first app cached.
         async Task<bool> IsSharedAsync()
         {
             var key = $"key:{requests++}";
@@ -123,7 +126,7 @@ public sealed class DistributedCacheTests
         Assert.Equal(Value, await theirs.GetAsync("ours"));
         foreach (var (reader, key) in new (IDistributedCache, string)[] { (ours, "theirs"), (theirs, "ours") })
         {
-            // The absolute time bounds the sliding one, so that both have understood the two.
+            // The absolute expiration caps the sliding expiration, so the renewed TTL shows that each implementation parsed both values.
             await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", $"shop:{key}", 60_000));
             await reader.RefreshAsync(key);
             Assert.InRange((await connection.ExecuteAsync(RedisCommand.Create("PTTL", $"shop:{key}"))).AsInt64(), 240_000, 300_000);

@@ -1,6 +1,6 @@
 namespace RedisLib.IntegrationTests.Caching;
 
-/// <summary>The clock of a machine that is ahead, or with a negative difference behind.</summary>
+/// <summary>A clock that is offset from the system clock. A negative offset simulates a machine whose clock is behind.</summary>
 internal sealed class LaterClock(TimeSpan difference) : TimeProvider
 {
     public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + difference;

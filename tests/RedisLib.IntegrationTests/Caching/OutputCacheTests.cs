@@ -12,7 +12,10 @@ namespace RedisLib.IntegrationTests.Caching;
 
 public sealed class OutputCacheTests
 {
-    /// <summary>Many times what a failover takes: how fast it is, the benchmarks measure.</summary>
+    /// <summary>
+    /// The maximum time to wait for a failover. The limit is generous because failover speed is measured by the benchmarks, not by these
+    /// tests.
+    /// </summary>
     private static readonly TimeSpan FailoverDeadline = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -58,7 +61,7 @@ public sealed class OutputCacheTests
         Assert.InRange((await connection.ExecuteAsync(RedisCommand.Create("PTTL", "output-tag:tag"))).AsInt64(), 3_600_000, 3_660_000);
         Assert.Equal(2, (await connection.ExecuteAsync(RedisCommand.Create("ZCARD", "output-tag:tag"))).AsInt64());
 
-        // A web server whose clock is ahead drops the response that has ended, and no other.
+        // A web server whose clock is ahead must remove only the expired response from the tag.
         var ended = TimeProvider.System.GetUtcNow().AddSeconds(-30).ToUnixTimeMilliseconds();
         await connection.ExecuteAsync(RedisCommand.Create("ZADD", "output-tag:tag", ended, "short"));
         await tomorrow.SetAsync("new", [1], ["tag"], 2 * Hour, CancellationToken.None);
@@ -81,7 +84,8 @@ public sealed class OutputCacheTests
         await Eventually.Is(async () => await IsSharedAsync() && losing.IsCompletedSuccessfully, FailoverDeadline);
         await losing;
 
-        // Every request is answered, whatever the servers do; a page is shared when the second application serves what the first has rendered.
+        // Requests must succeed even during the failover. A page is shared if the second app serves the response that the first app
+        // rendered.
         async Task<bool> IsSharedAsync()
         {
             var page = $"page-{requests++}";
@@ -96,7 +100,7 @@ public sealed class OutputCacheTests
         }
     }
 
-    /// <summary>Starts an application whose pages say who rendered them.</summary>
+    /// <summary>Starts a web app whose pages return the name of the app that rendered them.</summary>
     private static async Task<WebApplication> StartAsync(AnyTopology topology, string name)
     {
         var builder = WebApplication.CreateSlimBuilder();

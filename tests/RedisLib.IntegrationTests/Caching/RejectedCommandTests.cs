@@ -12,7 +12,9 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Caching;
 
-/// <summary>A command that Redis rejects shows in the log and the health check, even where a cache or a lock swallows the error.</summary>
+/// <summary>
+/// Verifies that a command rejected by Redis appears in the log and the health check, even if a cache or lock suppresses the error.
+/// </summary>
 public sealed class RejectedCommandTests : IAsyncLifetime
 {
     private readonly RecordedLogs _logs = new();
@@ -113,7 +115,7 @@ public sealed class RejectedCommandTests : IAsyncLifetime
         return true;
     });
 
-    /// <summary>Uses a feature, and throws if it doesn't work.</summary>
+    /// <summary>Exercises the specified feature and throws if it fails.</summary>
     private async Task UseAsync(string feature)
     {
         var key = $"{Guid.NewGuid()}";

@@ -5,7 +5,7 @@ using RedisLib.Locks;
 
 namespace RedisLib.IntegrationTests.Caching;
 
-/// <summary>The rights that docs/reference/client.md asks for are enough for the parts of an application, too.</summary>
+/// <summary>Verifies that the ACL permissions listed in docs/reference/client.md are also sufficient for the caches and locks.</summary>
 public sealed class RightsTests
 {
     [Theory]

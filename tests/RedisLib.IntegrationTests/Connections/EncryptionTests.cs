@@ -144,7 +144,7 @@ public sealed class EncryptionTests : IDisposable
         Assert.Contains("Check that the port uses TLS", await RefusalAsync(connection), StringComparison.Ordinal);
     }
 
-    /// <summary>A server whose own check of its start takes any certificate.</summary>
+    /// <summary>Starts a TLS server. The startup readiness check accepts any server certificate.</summary>
     private Task<RedisProcess> StartAsync(params string[] lines) =>
         RedisProcess.StartAsync(new RedisProcessOptions { Certificates = _certificates, ConfigLines = lines });
 

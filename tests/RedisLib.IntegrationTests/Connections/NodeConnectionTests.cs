@@ -236,7 +236,7 @@ public sealed class NodeConnectionTests
     {
         await using var server = await RedisProcess.StartAsync();
 
-        // Nothing but the end of the test breaks the link, so that a sender that is held stays so.
+        // Use a long timeout so that a blocked sender stays blocked until the test drops the connection.
         await using var connection = await ConnectAsync(server, options => options with { CommandTimeout = TimeSpan.FromMinutes(10) });
         var value = new byte[16 * 1024 * 1024];
         server.Pause();
@@ -314,7 +314,8 @@ public sealed class NodeConnectionTests
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
 
-        // The continuation of a lonely reply runs on the reading thread; here it waits there for a reply that thread would read.
+        // The continuation of a single reply runs on the reader thread. Block that thread on another reply, which it would normally read
+        // itself.
         var blocked = Task.Run(async () =>
         {
             await connection.ExecuteAsync(RedisCommand.Create("DEBUG", "SLEEP", 0.05));

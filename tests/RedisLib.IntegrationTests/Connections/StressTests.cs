@@ -63,14 +63,14 @@ public sealed class StressTests
                     await cancellation.CancelAsync();
                 }
 
-                // One caller blocks a thread of the pool, or the reading thread, now and then instead of awaiting.
+                // One caller occasionally blocks a thread pool thread or the reader thread instead of awaiting.
                 var reply = caller == 0 && random.Next(20) == 0 ? call.GetAwaiter().GetResult() : await call;
                 Assert.Equal(text, reply.AsString());
                 onReply();
             }
             catch (Exception exception) when (exception is OperationCanceledException or RedisConnectionException)
             {
-                // Cancelled by this caller, or dropped by the other task.
+                // This caller canceled the command, or the other task dropped the connection.
             }
         }
     }

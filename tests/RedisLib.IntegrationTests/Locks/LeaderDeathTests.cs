@@ -5,7 +5,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Locks;
 
-/// <summary>A lock on a Raft group whose leader is killed; the table in docs/design/client.md has the same steps.</summary>
+/// <summary>Tests locks on a Raft group whose leader is killed. The scenarios match the table in docs/design/client.md.</summary>
 public sealed class LeaderDeathTests
 {
     private const int Owners = 6;
@@ -33,7 +33,7 @@ public sealed class LeaderDeathTests
         var unheard = await claim.TakeAsync(CancellationToken.None);
         await KillLeaderAsync(group);
 
-        // The owner asks again, and has it under a token that is greater than the one that it never heard of.
+        // The owner retries and acquires the lock with a greater fencing token than the one in the lost reply.
         Assert.True(await claim.TakeAsync(CancellationToken.None) > unheard);
         Assert.Null(await new LockClaim(group.Connection, "orders", Lease).TakeAsync(CancellationToken.None));
     }
@@ -81,7 +81,7 @@ public sealed class LeaderDeathTests
         await held!.DisposeAsync();
         await killing;
 
-        // At the latest at the end of the lease.
+        // The lock becomes available no later than when the lease expires.
         await using var next = await locks.TryAcquireAsync("orders", Lease, Patience);
         Assert.True(next!.Token > held.Token);
     }
@@ -123,7 +123,7 @@ public sealed class LeaderDeathTests
         }
     }
 
-    /// <summary>Calls are to end well however busy the machine is.</summary>
+    /// <summary>Extends the operation timeout so that calls succeed on a busy machine.</summary>
     private static RedisOptions Patiently(RedisOptions options) => options with { OperationTimeout = Patience };
 
     private static async Task KillLeaderAsync(RaftGroup group) => await (await group.Servers.LeaderAsync()).KillAsync();

@@ -60,7 +60,7 @@ public sealed class LockTests
         await using var next = await new RedisLocks(connection).TryAcquireAsync("orders", Lease, Patience);
         Assert.True(next!.Token > token);
 
-        // What comes too late does nothing.
+        // Renewing, releasing or reacquiring after the lease has expired must not affect the new owner.
         Assert.False(await dead.KeepAsync(CancellationToken.None));
         await dead.ReleaseAsync();
         Assert.Null(await dead.TakeAsync(CancellationToken.None));

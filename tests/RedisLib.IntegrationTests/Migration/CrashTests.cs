@@ -4,7 +4,10 @@ using static RedisLib.IntegrationTests.Migration.Sides;
 
 namespace RedisLib.IntegrationTests.Migration;
 
-/// <summary>One party of a migration crashes at one of its steps. A second run then has to end with all data on the target.</summary>
+/// <summary>
+/// Crashes the source, the target or the migrator at each step of a migration, then verifies that a second run moves all data to the
+/// target.
+/// </summary>
 public sealed class CrashTests
 {
     private const string Follow = "REPLICAOF\r\n$9\r\n127.0.0.1";
@@ -37,7 +40,11 @@ public sealed class CrashTests
         AfterPromotion,
     }
 
-    /// <summary>A group has no role to save. <see cref="RestartedSourceTests"/> covers the crash of a redis-server's source.</summary>
+    /// <summary>Gets the crash scenarios to test.</summary>
+    /// <remarks>
+    /// Saving the role is skipped when the source is a Raft group, which has no role to save. Source crashes between two Redis servers are
+    /// covered by <see cref="RestartedSourceTests"/>.
+    /// </remarks>
     public static IEnumerable<object[]> Cases =>
         from way in Enum.GetValues<Way>()
         from party in Enum.GetValues<Party>()

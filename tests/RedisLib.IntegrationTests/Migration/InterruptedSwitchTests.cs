@@ -4,7 +4,7 @@ using static RedisLib.IntegrationTests.Migration.Sides;
 
 namespace RedisLib.IntegrationTests.Migration;
 
-/// <summary>The migrator is gone, and applications are left with a retired source.</summary>
+/// <summary>Tests how apps behave when the migrator exits in the middle of a switchover, after the source has been retired.</summary>
 public sealed class InterruptedSwitchTests
 {
     private static readonly RedisCommand Get = RedisCommand.Create("GET", "key");

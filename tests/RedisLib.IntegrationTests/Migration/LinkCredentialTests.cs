@@ -5,7 +5,9 @@ using static RedisLib.IntegrationTests.Migration.Sides;
 
 namespace RedisLib.IntegrationTests.Migration;
 
-/// <summary>The target needs the source's password while it follows, but must not keep it in its configuration file.</summary>
+/// <summary>
+/// Verifies that the target doesn't save the source's password in its configuration file, although it needs the password while replicating.
+/// </summary>
 public sealed class LinkCredentialTests
 {
     private const string SourcePassword = "source-secret";
@@ -77,7 +79,7 @@ public sealed class LinkCredentialTests
         await migration.WaitUntilCaughtUpAsync();
     }
 
-    /// <summary>Recovers the switch as an application does.</summary>
+    /// <summary>Recovers an interrupted switchover the same way that a client app does.</summary>
     private static async Task RecoverAsync(RedisProcess source, RedisProcess target)
     {
         await using var from = new MigrationSide(source.Options());

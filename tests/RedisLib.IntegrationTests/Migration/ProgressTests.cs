@@ -40,7 +40,8 @@ public sealed class ProgressTests
         await using var migration = new RedisMigration(source.Options.To(target.Options) with { MaxFullSyncs = 2 });
         await source.AskAsync("HSET hash field 1");
 
-        // The redis-server on the PATH may support every data type, but none can replace a directory with the snapshot.
+        // The redis-server on the PATH may support every data type, so force the load to fail by creating a directory at the snapshot's
+        // path.
         var file = InfoReply.Parse((await target.AskAsync("INFO server"))!)["config_file"];
         Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(file)!, "dump.rdb"));
 

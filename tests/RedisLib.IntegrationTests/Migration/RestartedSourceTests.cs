@@ -6,7 +6,7 @@ using static RedisLib.IntegrationTests.Migration.Sides;
 
 namespace RedisLib.IntegrationTests.Migration;
 
-/// <summary>The source is replaced while the target follows it.</summary>
+/// <summary>Tests migrations whose source is restarted or replaced while the target is replicating from it.</summary>
 public sealed class RestartedSourceTests
 {
     [Fact]
@@ -28,7 +28,7 @@ public sealed class RestartedSourceTests
         Assert.Equal(("2", "READONLY"), (await target.AskAsync("INCR", "key"), await source.AskAsync("INCR", "key")));
     }
 
-    /// <summary>A proxy rewrites the version to Redis 7, to simulate an older RaftNode that lacks replica-protect-data.</summary>
+    /// <summary>Uses a proxy that reports Redis version 7 to simulate an older RaftNode without <c>replica-protect-data</c>.</summary>
     [Theory]
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Raft)]
@@ -96,7 +96,9 @@ public sealed class RestartedSourceTests
         Assert.Equal("1", await target.AskAsync("EXISTS key"));
     }
 
-    /// <summary>Writes after the full synchronization, so that the RDB files that it leaves behind are out of date.</summary>
+    /// <summary>
+    /// Starts replication and then writes to the source, so that the RDB files left by the full resynchronization are out of date.
+    /// </summary>
     private static async Task CopyAsync(RedisMigration migration, Func<Task> write)
     {
         await migration.PointAsync();

@@ -5,7 +5,10 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Migration;
 
-/// <summary>A side of a migration that can crash: a redis-server without persistence but SAVE, or a Raft group of one node.</summary>
+/// <summary>
+/// Represents a migration source or target that a test can crash. The server is either a single-node Raft group or a redis-server that
+/// persists data only on <c>SAVE</c>.
+/// </summary>
 internal sealed class Side(RedisProcess? redis, RaftGroupServers? group) : IAsyncDisposable
 {
     public RedisEndpoint Endpoint => redis?.Endpoint ?? group!.Servers[0].Endpoint;
@@ -17,14 +20,16 @@ internal sealed class Side(RedisProcess? redis, RaftGroupServers? group) : IAsyn
         ? new Side(redis: null, await InProcess.FormGroupAsync(1, "--raft.election-timeout", "300"))
         : new Side(await Sides.StartAsync(), group: null);
 
-    /// <summary>Kills the server, and starts it from its files.</summary>
+    /// <summary>Kills the server and restarts it from its data files.</summary>
     public async Task CrashAsync()
     {
         await (redis?.RestartAsync() ?? group!.RestartAsync(group.Servers[0]));
         await (group?.LeaderAsync() ?? Task.CompletedTask);
     }
 
-    /// <summary>Returns the reply as text, the code of an error, or null.</summary>
+    /// <summary>
+    /// Sends a command and returns the reply as text, the error code of an error reply, or <see langword="null"/> for a null reply.
+    /// </summary>
     public async Task<string?> AskAsync(string line)
     {
         var words = line.Split(' ');

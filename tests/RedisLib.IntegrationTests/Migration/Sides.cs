@@ -5,10 +5,13 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Migration;
 
-/// <summary>Starts and asks the sides of migrations.</summary>
+/// <summary>Helper methods for starting and querying the source and target servers of a migration.</summary>
 internal static class Sides
 {
-    /// <summary>The copy begins at once, and no ping moves the offset behind a test's back.</summary>
+    /// <summary>
+    /// Configuration lines that start a full resynchronization without delay and keep replication pings from advancing the offset during a
+    /// test.
+    /// </summary>
     public static readonly string[] QuickCopy = ["repl-diskless-sync no", "repl-ping-replica-period 3600"];
 
     public static Task<RedisProcess> StartAsync(params string[] lines) => RedisProcess.StartAsync([.. QuickCopy, .. lines]);
@@ -16,11 +19,11 @@ internal static class Sides
     public static RedisOptions Options(this RedisProcess server) =>
         new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint], Password = server.Password }.Patiently();
 
-    /// <summary>A migration whose pause is long enough for a busy machine.</summary>
+    /// <summary>Creates migration options with a maximum write pause that is long enough for a busy machine.</summary>
     public static MigrationOptions To(this RedisOptions source, RedisOptions target) =>
         new() { Source = source, Target = target, MaxPause = TimeSpan.FromSeconds(10) };
 
-    /// <summary>Returns the reply as text, or the code of an error.</summary>
+    /// <summary>Sends a command and returns the reply as text, or the error code of an error reply.</summary>
     public static async Task<string> AskAsync(this RedisProcess server, string command, params RedisArgument[] arguments)
     {
         await using var node = new NodeConnection(new() { Endpoint = server.Endpoint, Password = server.Password });

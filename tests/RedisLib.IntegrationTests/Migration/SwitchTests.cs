@@ -92,7 +92,7 @@ public sealed class SwitchTests : IAsyncLifetime
         await writer.WaitForAsync(20);
         Assert.Equal(new WriteCounts(), await writer.CountAsync());
 
-        // The client repeats a refused write, which mostly succeeds. Only the server's count shows each refusal.
+        // The client retries rejected writes, usually with success, so check the server's error statistics for rejections.
         Assert.DoesNotContain("READONLY", await _source.AskAsync("INFO", "errorstats"), StringComparison.Ordinal);
         await AssertOnlyWritableAsync(_source);
     }

@@ -75,7 +75,8 @@ public sealed class TrialTests
 
             Assert.Equal((0, 0, 0), (result.WrongKeys, result.Writes.Lost, result.Writes.Twice));
 
-            // An election may fail a write whose repetition would overtake a later one. A switch alone fails none.
+            // A leader election may fail a write if retrying it would reorder it with a later write. Without injected faults, no write may
+            // fail.
             Assert.True(fault is not null || result.Writes == new WriteCounts(), result.ToString());
             Assert.Equal(way.Target.Mode, application.Mode);
         }

@@ -4,7 +4,9 @@ using System.Text;
 
 namespace RedisLib.IntegrationTests.Migration;
 
-/// <summary>A TCP proxy that runs an action once, just before a server gets a certain request or just after it has replied.</summary>
+/// <summary>
+/// A TCP proxy that runs an action once, either just before the server receives a matching request or just after the server replies to it.
+/// </summary>
 internal sealed class Tripwire : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -23,13 +25,13 @@ internal sealed class Tripwire : IAsyncDisposable
 
     public RedisEndpoint Endpoint { get; }
 
-    /// <summary>Changes the server's replies, which are given as Latin-1 text.</summary>
+    /// <summary>Gets a function that rewrites the server's replies, which are passed as Latin-1 text.</summary>
     public Func<string, string> EditReply { get; init; } = static bytes => bytes;
 
-    /// <summary>Sets the action for the next request that contains a text.</summary>
+    /// <summary>Sets the action to run for the next request that contains the specified text.</summary>
     public void Arm(string request, bool afterReply, Func<Task> action) => _trigger = new Trigger(request, afterReply, action);
 
-    /// <summary>Closes all connections, and forwards nothing from now on.</summary>
+    /// <summary>Closes all connections and stops forwarding traffic.</summary>
     public Task CutAsync() => _cut.CancelAsync();
 
     public async ValueTask DisposeAsync()
@@ -77,7 +79,7 @@ internal sealed class Tripwire : IAsyncDisposable
             return true;
         }
 
-        // The reply is lost if the action has killed the server.
+        // Drop the reply if the action killed the server.
         async Task<bool> OnReplyAsync(string bytes)
         {
             if (Interlocked.Exchange(ref pending, null) is not { } action)

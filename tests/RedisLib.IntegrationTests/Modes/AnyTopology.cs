@@ -4,7 +4,9 @@ using RedisLib.IntegrationTests.Modes.Raft;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>A topology of any mode whose master can be lost, for what has to work in all of them.</summary>
+/// <summary>
+/// Wraps a topology of any mode, for tests that must pass in every mode. Tests can kill the master to trigger a failover.
+/// </summary>
 internal sealed class AnyTopology : IAsyncDisposable
 {
     private readonly FormedTopology? _topology;
@@ -24,10 +26,13 @@ internal sealed class AnyTopology : IAsyncDisposable
         ? new AnyTopology(await RaftGroup.CreateAsync())
         : new AnyTopology(await FormedTopology.CreateAsync(mode));
 
-    /// <summary>Connects once more, for calls that are to end well however busy the machine is.</summary>
+    /// <summary>Creates an additional connection with timeouts that are long enough for a busy machine.</summary>
     public IRedisConnection ConnectPatiently() => RedisConnection.Create(Options.Patiently());
 
-    /// <summary>Kills the master of a key. Where nobody else promotes a replica, an operator does.</summary>
+    /// <summary>
+    /// Kills the master that owns the specified key. In master-replica mode, which has no automatic failover, this method also promotes a
+    /// replica.
+    /// </summary>
     public async Task LoseMasterAsync(string key)
     {
         var master = (await Connection.WriteAsync(key, "1"u8.ToArray())).ServedBy;
@@ -44,7 +49,7 @@ internal sealed class AnyTopology : IAsyncDisposable
         }
     }
 
-    /// <summary>An application that refers to the topology as <c>cache</c>.</summary>
+    /// <summary>Configures an app to connect to this topology under the connection name <c>cache</c>.</summary>
     public void Configure(IHostApplicationBuilder builder)
     {
         var options = Options;

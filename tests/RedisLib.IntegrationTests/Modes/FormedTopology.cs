@@ -6,10 +6,13 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>A formed topology of real servers with a connection to it.</summary>
+/// <summary>Represents a running topology of real Redis servers and a client connection to it.</summary>
 internal sealed class FormedTopology : IAsyncDisposable
 {
-    /// <summary>Many times what a failover takes: how fast it is, the benchmarks measure.</summary>
+    /// <summary>
+    /// The maximum time to wait for a failover. The limit is generous because failover speed is measured by the benchmarks, not by these
+    /// tests.
+    /// </summary>
     private static readonly TimeSpan FailoverDeadline = TimeSpan.FromSeconds(60);
 
     private FormedTopology(ServerGroup servers, ITopologyAdministrator administrator, IRedisConnection connection)
@@ -27,9 +30,9 @@ internal sealed class FormedTopology : IAsyncDisposable
 
     public IRedisClusterConnection Cluster => (IRedisClusterConnection)Connection;
 
-    /// <summary>Forms the servers and connects to them.</summary>
-    /// <param name="servers">The servers; disposed of with the topology.</param>
-    /// <param name="change">Makes the changes to the options that the test wants.</param>
+    /// <summary>Forms a topology from the specified servers and connects to it.</summary>
+    /// <param name="servers">The servers, which are disposed with the topology.</param>
+    /// <param name="change">An optional callback that customizes the connection options.</param>
     public static async Task<FormedTopology> CreateAsync(ServerGroup servers, Func<RedisOptions, RedisOptions>? change = null)
     {
         var specification = servers.Specification;
@@ -46,7 +49,7 @@ internal sealed class FormedTopology : IAsyncDisposable
         return topology;
     }
 
-    /// <summary>Forms the usual servers of a mode and connects to them.</summary>
+    /// <summary>Starts the default set of servers for the specified mode, forms the topology and connects to it.</summary>
     public static async Task<FormedTopology> CreateAsync(RedisMode mode, Func<RedisOptions, RedisOptions>? change = null) =>
         await CreateAsync(
             mode switch
@@ -70,7 +73,7 @@ internal sealed class FormedTopology : IAsyncDisposable
 
     public RedisProcess Server(RedisEndpoint? endpoint) => Servers.DataNodes.Single(server => server.Endpoint == endpoint);
 
-    /// <summary>Runs a command on one node.</summary>
+    /// <summary>Runs a command directly on the specified node.</summary>
     public async Task<RespValue> RunAsync(RedisEndpoint node, RedisCommand command)
     {
         await using var connection = new NodeConnection(new() { Endpoint = node, Password = Servers.Password });
@@ -78,7 +81,9 @@ internal sealed class FormedTopology : IAsyncDisposable
         return await connection.ExecuteAsync(command);
     }
 
-    /// <summary>Waits until a write is acknowledged by another master than before.</summary>
+    /// <summary>
+    /// Waits until a write is acknowledged by a master other than <paramref name="before"/>, and returns that master's endpoint.
+    /// </summary>
     public async Task<RedisEndpoint> WriteToAnotherMasterAsync(RedisEndpoint before)
     {
         RedisEndpoint? master = null;
@@ -87,14 +92,17 @@ internal sealed class FormedTopology : IAsyncDisposable
         return master!.Value;
     }
 
-    /// <summary>Waits until every replica of the master has what was written. One that has just synced gets the first writes up to a second late.</summary>
+    /// <summary>
+    /// Waits until every replica has received all writes. A replica that has just synchronized can receive its first writes up to a second
+    /// late.
+    /// </summary>
     public async Task EveryReplicaHasAllAsync()
     {
         var replicas = Servers.DataNodes.Count - 1;
         await using var master = new NodeConnection(new() { Endpoint = Connection.MasterEndpoint!.Value, Password = Servers.Password });
         await master.WaitUntilConnectedAsync();
 
-        // WAIT counts from the last write of its own connection.
+        // WAIT covers only writes up to the last one on its own connection, so write a key first.
         await master.ExecuteAsync(RedisCommand.Create("SET", "everywhere", "1"));
         await Eventually.Is(async () => (await master.ExecuteAsync(RedisCommand.Create("WAIT", replicas, 100))).AsInt64() == replicas);
     }

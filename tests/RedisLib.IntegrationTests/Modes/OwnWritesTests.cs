@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>The writes of a connection, in the modes whose replicas lag behind their master. All keys are of one slot.</summary>
+/// <summary>
+/// Tests read-your-writes consistency and write retries in the modes that replicate asynchronously. All keys hash to the same slot.
+/// </summary>
 public sealed class OwnWritesTests
 {
     public static TheoryData<RedisMode> Modes => [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];
@@ -17,7 +19,7 @@ public sealed class OwnWritesTests
         await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).Patiently());
         var (master, replicas) = await ReplicateAsync(connection, "{a}old");
 
-        // A replica whose writes are paused applies nothing of its master's, and still answers reads.
+        // A replica with paused writes stops applying its master's updates but still serves reads.
         await RunOnAllAsync(topology, replicas, RedisCommand.Create("CLIENT", "PAUSE", 60_000, "WRITE"));
         await connection.WriteAsync("{a}1", "new"u8.ToArray());
         await connection.ExecuteAsync(RedisCommand.Create("MSET", "{a}other", "new", "{a}2", "new"));
@@ -79,7 +81,7 @@ public sealed class OwnWritesTests
         Assert.Equal(1, await CallsAsync(topology, successor, "set"));
     }
 
-    /// <summary>Gives a key and three others an old value, and waits until each replica serves it.</summary>
+    /// <summary>Sets the specified key and three other keys to "old", then waits until every replica serves the specified key.</summary>
     private static async Task<(RedisEndpoint Master, RedisEndpoint[] Replicas)> ReplicateAsync(IRedisConnection connection, string key)
     {
         await connection.ExecuteAsync(RedisCommand.Create("MSET", "{a}1", "old", "{a}2", "old", "{a}3", "old"));
@@ -93,7 +95,9 @@ public sealed class OwnWritesTests
     private static async Task RunOnAllAsync(FormedTopology topology, RedisEndpoint[] nodes, RedisCommand command) =>
         await Task.WhenAll(nodes.Select(node => topology.RunAsync(node, command)));
 
-    /// <summary>Reads <c>cmdstat_set:calls=1,usec=7,...</c>.</summary>
+    /// <summary>
+    /// Returns how many times a node has run a command, parsed from an <c>INFO</c> line such as <c>cmdstat_set:calls=1,usec=7,...</c>.
+    /// </summary>
     private static async Task<int> CallsAsync(FormedTopology topology, RedisEndpoint node, string command)
     {
         var figures = InfoReply.Parse((await topology.RunAsync(node, RedisCommand.Create("INFO", "commandstats"))).AsString());

@@ -1,12 +1,17 @@
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>Times for calls that are to end well however busy the machine is. A test of a deadline names its own.</summary>
+/// <summary>
+/// Provides timeout presets for tests. The long timeouts let calls succeed on a busy machine. Tests of timeout behavior set their own
+/// values.
+/// </summary>
 internal static class PatientOptions
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public static RedisOptions Patiently(this RedisOptions options) => options with { CommandTimeout = Patience, OperationTimeout = Patience };
 
-    /// <summary>For calls that are to fail: the default deadline waits for a failover.</summary>
+    /// <summary>
+    /// Sets a short operation timeout for calls that are expected to fail. The default timeout is long enough to wait for a failover.
+    /// </summary>
     public static RedisOptions Briefly(this RedisOptions options) => options with { OperationTimeout = TimeSpan.FromSeconds(1) };
 }

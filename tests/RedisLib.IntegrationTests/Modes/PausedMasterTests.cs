@@ -3,8 +3,8 @@ using TestServers;
 namespace RedisLib.IntegrationTests.Modes;
 
 /// <summary>
-/// A master that stops answering, such as one on a machine that hangs, still takes itself for a master when it goes on. What it
-/// then acknowledges is lost as soon as it hears that another one has taken over.
+/// Tests writes to a master that hangs and is replaced. When the old master resumes, it still acts as a master, and any writes that it
+/// acknowledges are lost once it is demoted.
 /// </summary>
 public sealed class PausedMasterTests
 {
@@ -16,15 +16,18 @@ public sealed class PausedMasterTests
     [MemberData(nameof(Modes))]
     public Task A_write_on_its_way_to_a_paused_master_ends_when_another_one_has_taken_over(RedisMode mode) => CheckAsync(mode, goesOn: false);
 
-    /// <summary>In a cluster nobody can tell from outside when a client has heard of a new master of one shard.</summary>
+    /// <summary>
+    /// Verifies that a late acknowledgment from a replaced master isn't reported as success. Cluster mode is excluded because a test can't
+    /// observe when the client learns of a shard's new master.
+    /// </summary>
     [Theory]
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     public Task A_write_that_it_acknowledges_when_it_goes_on_is_not_taken_for_written(RedisMode mode) => CheckAsync(mode, goesOn: true);
 
-    /// <summary>Writes to a master that is paused while another server takes its place.</summary>
-    /// <param name="mode">The mode.</param>
-    /// <param name="goesOn">Whether it answers once the client has heard of another master.</param>
+    /// <summary>Writes to a master that is paused while another server replaces it.</summary>
+    /// <param name="mode">The topology mode.</param>
+    /// <param name="goesOn">Whether to resume the old master after the client has discovered the new master.</param>
     private static async Task CheckAsync(RedisMode mode, bool goesOn)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);

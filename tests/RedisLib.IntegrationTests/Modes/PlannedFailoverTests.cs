@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>An operator's failover is no accident: whoever had a write acknowledged still has it afterwards.</summary>
+/// <summary>Verifies that a manual failover doesn't lose any acknowledged writes.</summary>
 public sealed class PlannedFailoverTests
 {
     private const int Failovers = 3;
@@ -38,9 +38,11 @@ public sealed class PlannedFailoverTests
         Assert.Empty(lost);
     }
 
-    /// <summary>
-    /// The old master holds writes up while it hands over, and then refuses them. Whoever hears of the new one from other clients first has to wait for that.
-    /// </summary>
+    /// <summary>Verifies that every write has a known outcome during a manual failover.</summary>
+    /// <remarks>
+    /// The old master pauses writes during the failover and then rejects them. A client that discovers the new master early must wait for
+    /// those rejections.
+    /// </remarks>
     [Theory]
     [MemberData(nameof(Modes))]
     public async Task A_failover_by_command_leaves_nobody_in_doubt_about_a_write(RedisMode mode)
@@ -80,8 +82,8 @@ public sealed class PlannedFailoverTests
         Assert.Equal(first, (await topology.Administrator.FailOverAsync(first, CancellationToken.None)).NewMaster);
     }
 
-    /// <summary>Counts until it is told to end.</summary>
-    /// <returns>The counts that were acknowledged.</returns>
+    /// <summary>Increments a counter until cancellation is requested.</summary>
+    /// <returns>The number of acknowledged increments.</returns>
     private static async Task<long> CountAsync(IRedisConnection client, string key, CancellationToken ending)
     {
         var count = 0L;
@@ -107,7 +109,7 @@ public sealed class PlannedFailoverTests
             }
             catch (RedisUnavailableException)
             {
-                // Not acknowledged, so that nothing is promised.
+                // The write wasn't acknowledged, so it may or may not have been applied.
             }
         }
 

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>Reads from anywhere are for those who want every node to have the same share of the work.</summary>
+/// <summary>Verifies that random reads are distributed evenly across the master and its replicas.</summary>
 public sealed class RandomReadTests
 {
     private const int Reads = 3000;

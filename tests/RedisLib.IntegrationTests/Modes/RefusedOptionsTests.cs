@@ -1,6 +1,6 @@
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>Options that can not work are refused where the connection is made, and not by every call on it.</summary>
+/// <summary>Verifies that invalid options are rejected when the connection is created, rather than on each call.</summary>
 public sealed class RefusedOptionsTests
 {
     public static TheoryData<RedisMode> Modes => [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];

@@ -4,12 +4,17 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>Administrators rename the commands that tell or change much. The client does without them what can be done, and says once what cannot.</summary>
+/// <summary>
+/// Tests servers on which administrative commands have been renamed. The client must keep working and log each unavailable command at most
+/// once.
+/// </summary>
 public sealed class RenamedCommandsTests
 {
     private const string Hidden = "HIDDEN";
 
-    /// <summary>The mode, the command that is renamed in it, and whether something is always lost that is to be told.</summary>
+    /// <summary>
+    /// Gets the test cases. Each case has the mode, the renamed command, and whether the client must log that the command is unavailable.
+    /// </summary>
     public static TheoryData<RedisMode, string, bool> Renamed => new()
     {
         { RedisMode.MasterReplica, "ROLE", true },
@@ -43,7 +48,7 @@ public sealed class RenamedCommandsTests
         await Eventually.Is(async () =>
             await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy == connection.MasterEndpoint == (command == "READONLY"));
 
-        // A replica that was not known yet may still have been connected to when the master served the read.
+        // The client may still be connecting to a newly discovered replica when the master serves the read, so wait for the log entry.
         int Told() => logs.Entries.Count(entry => Equals(entry.Fields.GetValueOrDefault("Command"), command));
         await Eventually.Is(() => Told() > 0 || !isTold);
         Assert.InRange(Told(), 0, 1);
@@ -92,7 +97,7 @@ public sealed class RenamedCommandsTests
         await administrator.FormAsync(CancellationToken.None);
     }
 
-    /// <summary>Servers that are a topology, and how to connect to it.</summary>
+    /// <summary>Holds the servers of a running topology and the options for connecting to it.</summary>
     private sealed class Running(RedisOptions options, params IAsyncDisposable[] servers) : IAsyncDisposable
     {
         public RedisOptions Options { get; } = options;

@@ -2,7 +2,9 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>Answers of scripts and functions are told from refusals of their server.</summary>
+/// <summary>
+/// Verifies that the client distinguishes errors returned by scripts and functions from errors raised by the server itself.
+/// </summary>
 public sealed class ScriptErrorTests
 {
     private const string Count = "redis.call('INCR', KEYS[1]) return redis.error_reply(ARGV[1])";

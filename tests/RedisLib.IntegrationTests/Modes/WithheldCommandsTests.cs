@@ -2,10 +2,12 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes;
 
-/// <summary>Servers that do not let a client run every command: managed services, and those of cautious administrators.</summary>
+/// <summary>Tests servers that restrict which commands a client can run, such as managed services and hardened deployments.</summary>
 public sealed class WithheldCommandsTests
 {
-    /// <summary>The commands that docs/reference/client.md says are sent beside one's own.</summary>
+    /// <summary>
+    /// ACL rules that allow <c>GET</c>, <c>SET</c> and the commands that the client itself sends, as listed in docs/reference/client.md.
+    /// </summary>
     private const string Documented = "-@all +get +set +hello +ping +role +info";
 
     [Theory]

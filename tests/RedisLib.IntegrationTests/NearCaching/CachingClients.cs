@@ -4,13 +4,13 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.NearCaching;
 
-/// <summary>The steps that the tests of near caches share.</summary>
+/// <summary>Helper methods shared by the near cache tests.</summary>
 internal static class CachingClients
 {
     public static IRedisConnection ConnectCaching(this RedisOptions options, RecordedLogs? logs = null) =>
         RedisConnection.Create(options.Patiently() with { NearCache = new() }, logs);
 
-    /// <summary>Reads until this value comes from memory.</summary>
+    /// <summary>Reads a key until the expected value is served from the near cache.</summary>
     public static Task CachesAsync(this IRedisConnection connection, string key, string? value) => Eventually.Is(
         async () => await connection.ReadAsync(key) is { IsLocal: true } read && read.Text == value,
         TimeSpan.FromSeconds(60),
@@ -19,7 +19,7 @@ internal static class CachingClients
     public static ValueTask<RespValue> RunAsync(this IRedisConnection connection, string name, params ReadOnlySpan<RedisArgument> words) =>
         connection.ExecuteAsync(RedisCommand.Create(name, words));
 
-    /// <summary>Checks that reads go to the server, and that the log has the reason once.</summary>
+    /// <summary>Asserts that reads bypass the near cache and that the reason is logged exactly once.</summary>
     public static async Task CachesNothingAsync(this RedisOptions options, IRedisConnection writer, string reason)
     {
         using var logs = new RecordedLogs();

@@ -24,13 +24,13 @@ public sealed class ChangingTopologyTests
         }
         else
         {
-            // A replica of a cluster that has had no write does not take over.
+            // Wait for the write to replicate, because a cluster replica that hasn't received any writes isn't promoted.
             await Eventually.Is(async () => await topology.Connection.ReadAsync("after") is { Text: "1" } read
                 && read.ServedBy != before.ServedBy);
             await topology.Server(before.ServedBy).KillAsync();
         }
 
-        // A former master that lives on replicates the new value. The reader may cache it from there until its next look at the roles.
+        // A demoted master replicates the new value, and the reader may cache it from there until the next topology refresh.
         var master = await topology.WriteToAnotherMasterAsync(before.ServedBy);
         await Eventually.Is(
             async () => await reader.ReadAsync("after") is { IsLocal: true, Text: "2" } read && read.ServedBy == master,

@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.NearCaching;
 
-/// <summary>A near cache on a Raft group. A read after an acknowledged write has the new value, with no wait in between.</summary>
+/// <summary>
+/// Tests the near cache on a Raft group, where a read that immediately follows an acknowledged write must return the new value.
+/// </summary>
 public sealed class ExactCacheTests
 {
     [Fact]
@@ -57,7 +59,7 @@ public sealed class ExactCacheTests
             Assert.Equal("OK", (await RaftGroupServers.AskAsync(group.Servers.Servers[0], ["ACL", "SETUSER", "app", .. rules])).AsString());
     }
 
-    /// <summary>Caches a key, injects a fault and overwrites the key. The next read must return the new value.</summary>
+    /// <summary>Caches a key, injects a fault and overwrites the key, then asserts that the next read returns the new value.</summary>
     private static async Task AssertFreshReadAfterAsync(Func<RaftGroup, HangingLinks, Task> injectFault)
     {
         await using var group = await RaftGroup.CreateAsync(options => options.Patiently());
@@ -81,7 +83,7 @@ public sealed class ExactCacheTests
     private static Task SendToLeaderAsync(RaftGroup group, params string[] command) =>
         Eventually.Is(async () => !(await RaftGroupServers.AskAsync(await group.Servers.LeaderAsync(), command)).IsError);
 
-    /// <summary>The machine's clock, which can skip a pause.</summary>
+    /// <summary>A system clock that a test can advance to skip a delay.</summary>
     private sealed class LeapingClock : TimeProvider
     {
         private long _lead;

@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.NearCaching;
 
-/// <summary>A near cache on one redis-server.</summary>
+/// <summary>Tests the near cache against a single Redis server.</summary>
 public sealed class TrackingTests : IAsyncLifetime
 {
     private RedisProcess _server = null!;

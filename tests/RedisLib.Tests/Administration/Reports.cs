@@ -3,7 +3,7 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Tests.Administration;
 
-/// <summary>Reports that nodes may give, in short. All nodes are on one host and told apart by their ports.</summary>
+/// <summary>Creates data node reports for tests. All nodes share one host name and are identified by port.</summary>
 internal static class Reports
 {
     public static RedisEndpoint At(int port) => new("h", port);

@@ -7,7 +7,7 @@ using TestServers;
 
 namespace RedisLib.Tests.Caching;
 
-/// <summary>New sliding times, in situations into which the real server of the tests cannot be brought.</summary>
+/// <summary>Tests sliding expiration renewal in scenarios that can't be reproduced with a real server.</summary>
 public sealed class ProlongingTests
 {
     private readonly ManualClock _clock = new();

@@ -1,6 +1,6 @@
 namespace RedisLib.Tests.Connections;
 
-/// <summary>A clock that stands still until it is moved on; its timers then fire as often as they are due.</summary>
+/// <summary>A fake clock that advances only when the test calls <see cref="Advance"/>. Each call fires the timers that are due.</summary>
 internal sealed class ManualClock : TimeProvider
 {
     private readonly Lock _lock = new();

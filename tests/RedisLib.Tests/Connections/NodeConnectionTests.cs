@@ -10,7 +10,10 @@ public sealed class NodeConnectionTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>For a first attempt on a loaded machine; those who wait for a connection that never comes wait all of it.</summary>
+    /// <summary>
+    /// A connect timeout that is long enough for the first attempt on a busy machine. Tests that expect the connection to fail wait for the
+    /// full timeout.
+    /// </summary>
     private static readonly TimeSpan Enough = TimeSpan.FromSeconds(1);
 
     private static RedisCommand Get { get; } = RedisCommand.Create("GET", "k");
@@ -152,7 +155,7 @@ public sealed class NodeConnectionTests
     [Fact]
     public async Task A_peer_that_does_not_even_accept_is_given_up_after_the_connect_timeout()
     {
-        // Linux drops connection requests once the queue of those not yet accepted is full, as a firewall would.
+        // Linux drops connection requests when the accept queue is full, which simulates a firewall.
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen(0);
@@ -326,7 +329,8 @@ public sealed class NodeConnectionTests
         });
         await connection.WaitUntilConnectedAsync();
 
-        // Bytes keep coming, so the server is alive; the reply does not, so its caller must not wait.
+        // The push message shows that the server is alive, so the connection stays open. The command still times out because its reply is
+        // late.
         var slow = connection.ExecuteAsync(Get).AsTask();
         clock.Advance(Short / 2);
         isLate.SetResult();

@@ -5,8 +5,8 @@ using System.Text;
 namespace RedisLib.Tests.Connections;
 
 /// <summary>
-/// A peer that answers by a script: for each connection, what it is to read and what it then writes. For what no real server
-/// can be made to do.
+/// A fake server that runs a test-supplied script for each connection. Used to simulate behavior that a real server can't be made to
+/// produce.
 /// </summary>
 internal sealed class ScriptedPeer : IAsyncDisposable
 {
@@ -60,25 +60,25 @@ internal sealed class ScriptedPeer : IAsyncDisposable
             }
             catch (Exception exception) when (exception is IOException or OperationCanceledException)
             {
-                // The connection under test hung up, or the test is over.
+                // The client closed the connection, or the test has finished.
             }
         }
     }
 
-    /// <summary>A connection to the peer.</summary>
-    /// <param name="client">Its socket.</param>
-    /// <param name="number">1 for the first one.</param>
-    /// <param name="ending">Ends with the test.</param>
+    /// <summary>Represents a client connection to the fake server.</summary>
+    /// <param name="client">The accepted connection.</param>
+    /// <param name="number">The connection's sequence number, starting at 1.</param>
+    /// <param name="ending">A token that is canceled when the server is disposed.</param>
     internal sealed class Session(TcpClient client, int number, CancellationToken ending)
     {
         private readonly List<byte> _read = [];
 
         public int Number => number;
 
-        /// <summary>Ends with the test.</summary>
+        /// <summary>Gets a token that is canceled when the server is disposed.</summary>
         public CancellationToken Ending => ending;
 
-        /// <summary>Reads until one of some texts has come, and answers all that came up to its end.</summary>
+        /// <summary>Reads until one of the specified strings arrives, and returns the text up to and including that string.</summary>
         public async Task<string> ReadAsync(params string[] texts)
         {
             var buffer = new byte[4096];
@@ -99,7 +99,7 @@ internal sealed class ScriptedPeer : IAsyncDisposable
             }
         }
 
-        /// <summary>Takes so many bytes of a long command, whatever they are.</summary>
+        /// <summary>Reads and discards the specified number of bytes.</summary>
         public async Task TakeAsync(int bytes)
         {
             var taken = Math.Min(bytes, _read.Count);
@@ -109,10 +109,10 @@ internal sealed class ScriptedPeer : IAsyncDisposable
 
         public async Task WriteAsync(string resp) => await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(resp), ending);
 
-        /// <summary>Says nothing more until the test is over.</summary>
+        /// <summary>Keeps the connection open without sending anything until the server is disposed.</summary>
         public Task StayAsync() => new TaskCompletionSource().Task.WaitAsync(ending);
 
-        /// <summary>Does HELLO as a server without it does, and the PING that follows.</summary>
+        /// <summary>Rejects <c>HELLO</c> as an unknown command, then replies to the <c>PING</c> that the client sends next.</summary>
         public async Task RefuseHelloAsync()
         {
             await ReadAsync("HELLO\r\n$1\r\n3\r\n");
@@ -121,7 +121,7 @@ internal sealed class ScriptedPeer : IAsyncDisposable
             await WriteAsync("+PONG\r\n");
         }
 
-        /// <summary>Does HELLO as a server that has it.</summary>
+        /// <summary>Reads <c>HELLO 3</c> and replies with a successful RESP3 handshake.</summary>
         public async Task AcceptHelloAsync()
         {
             await ReadAsync("HELLO\r\n$1\r\n3\r\n");

@@ -3,13 +3,13 @@ using RedisLib.Resp;
 
 namespace RedisLib.Tests.Connections;
 
-/// <summary>Answers commands and the transactions of a lock as a test says.</summary>
+/// <summary>A fake connection that returns test-defined replies to commands and lock transactions.</summary>
 internal sealed class ScriptedTopology : IRedisConnection
 {
-    /// <summary>Whether the owner that asks has the lock; null when no server answers.</summary>
+    /// <summary>Gets or sets whether the caller owns the lock. Set to <see langword="null"/> to simulate an unavailable server.</summary>
     public bool? IsOwners { get; set; } = true;
 
-    /// <summary>Answers single commands.</summary>
+    /// <summary>Gets the callback that produces the reply to a single command.</summary>
     public Func<RedisCommand, RespValue> Answer { get; init; } = _ => throw new NotSupportedException();
 
     public string Name => "locks";
@@ -20,7 +20,7 @@ internal sealed class ScriptedTopology : IRedisConnection
 
     public RedisEndpoint? ReplicaEndpoint => null;
 
-    /// <summary>Ends when the server answers.</summary>
+    /// <summary>Gets or sets a task that delays the replies to writes and transactions until it completes.</summary>
     public Task Answering { get; set; } = Task.CompletedTask;
 
     public async ValueTask<IReadOnlyList<RespValue>> ExecuteTransactionAsync(

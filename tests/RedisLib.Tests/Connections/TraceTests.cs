@@ -4,7 +4,7 @@ using RedisLib.Telemetry;
 
 namespace RedisLib.Tests.Connections;
 
-/// <summary>The requests that tell a server of traces, byte for byte.</summary>
+/// <summary>Tests the exact bytes that the client sends to propagate trace context to the server.</summary>
 public sealed class TraceTests : IDisposable
 {
     private const string Get = "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n";
@@ -15,7 +15,7 @@ public sealed class TraceTests : IDisposable
 
     public TraceTests()
     {
-        // Other tests of this process are heard as well: they are no part of the trace, and stay without spans.
+        // The listener also sees activities from other tests in this process, so sample only those in this test's trace.
         _listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName,

@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RedisLib.Tests.Connections;
 
-/// <summary>A value may take longer than a command, as long as it keeps moving.</summary>
+/// <summary>Tests transfers of large values, which may exceed the command timeout as long as they keep making progress.</summary>
 public sealed class TransferTests
 {
     private const int Pieces = 4;
@@ -142,7 +142,7 @@ public sealed class TransferTests
         await arrived.Task.WaitAsync(Eventually.DefaultDeadline);
     }
 
-    /// <summary>A GET whose reply comes in pieces, each when the test wants it, under a clock that the test moves.</summary>
+    /// <summary>Runs a <c>GET</c> command whose reply arrives in chunks. The test controls the clock and when each chunk is sent.</summary>
     private sealed class Transfer : IAsyncDisposable
     {
         private readonly SemaphoreSlim _pieces = new(0);

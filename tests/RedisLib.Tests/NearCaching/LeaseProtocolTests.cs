@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RedisLib.Tests.NearCaching;
 
-/// <summary>The near cache with a leader that does as it is told. The clock stands still, so no timer sends anything.</summary>
+/// <summary>
+/// Tests the near cache lease protocol against a scripted leader. The clock is frozen, so timers don't send any requests.
+/// </summary>
 public sealed class LeaseProtocolTests
 {
     private const string Info = "raft_dbid:abc\r\nraft_node_id:1\r\nraft_state:up\r\nraft_role:leader\r\nraft_is_voting:yes\r\n"
@@ -16,7 +18,7 @@ public sealed class LeaseProtocolTests
     private const string Close = "CLOSE\r\n";
     private const string FieldTimes = "FIELDS\r\n$1\r\n1\r\n$5\r\nfield\r\n";
 
-    /// <summary>The replies, by the ends of their requests.</summary>
+    /// <summary>The scripted replies, keyed by the suffix of the matching request.</summary>
     private readonly Dictionary<string, string> _replies = new()
     {
         ["HELLO\r\n$1\r\n3\r\n"] = "%1\r\n$5\r\nproto\r\n:3\r\n",

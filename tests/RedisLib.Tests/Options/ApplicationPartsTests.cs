@@ -10,7 +10,10 @@ using RedisLib.Locks;
 
 namespace RedisLib.Tests.Options;
 
-/// <summary>The services that <see cref="RedisHostApplicationBuilderExtensions"/> registers. Nothing listens where the connections go.</summary>
+/// <summary>
+/// Tests the services that <see cref="RedisHostApplicationBuilderExtensions"/> registers. No server is listening on the configured
+/// endpoints.
+/// </summary>
 public sealed class ApplicationPartsTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using RedisLib.Connections;
 
 namespace RedisLib.Tests.Options;
 
-/// <summary>Checks that the reason for rejecting a setting applies to the value that was given.</summary>
+/// <summary>Verifies that the error for an invalid setting describes what is wrong with the specified value.</summary>
 public sealed class RejectionReasonTests
 {
     [Theory]

@@ -3,7 +3,9 @@ using StackExchange.Redis;
 
 namespace RedisLib.Tests.Options;
 
-/// <summary>Compares with the parser of StackExchange.Redis. The strings are only parsed: no host is resolved or connected to.</summary>
+/// <summary>
+/// Compares connection string parsing with StackExchange.Redis. The tests only parse the strings and don't resolve or connect to any host.
+/// </summary>
 public sealed class StackExchangeStringsTests
 {
     private static readonly string[] Hosts =
@@ -94,6 +96,9 @@ public sealed class StackExchangeStringsTests
         }
     }
 
-    /// <summary>Each client has defaults of its own for these options. A later option of the same name wins.</summary>
+    /// <summary>
+    /// Prepends explicit values for the options whose defaults differ between the two clients. The input can override them because the last
+    /// occurrence of an option wins.
+    /// </summary>
     private static string WithEqualDefaults(string text) => $"connectTimeout=9,syncTimeout=9,checkCertificateRevocation=false,sslHost=,{text}";
 }

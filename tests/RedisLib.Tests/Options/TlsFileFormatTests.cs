@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RedisLib.Tests.Options;
 
-/// <summary>Reads the files that OpenSSL writes. Each shell command writes a file named <c>out</c>.</summary>
+/// <summary>
+/// Tests reading the certificate and key formats that OpenSSL produces. Each shell command writes a file named <c>out</c>.
+/// </summary>
 public sealed class TlsFileFormatTests : IDisposable
 {
     private const string Password = "pä55 word";

@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RedisLib.Tests.Resp;
 
-/// <summary>Requests as a server writes them to a log, and all that can be wrong with them.</summary>
+/// <summary>Tests reading valid and malformed requests from a server's command log.</summary>
 public sealed class RespLogReaderTests
 {
     private readonly RespLogReader _reader = new();

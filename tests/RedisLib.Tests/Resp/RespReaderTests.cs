@@ -178,7 +178,7 @@ public sealed class RespReaderTests
     [Fact]
     public void A_large_value_in_many_pieces_costs_linear_time()
     {
-        // A million items in pieces of 7 bytes: read from the start each time, this would take hours.
+        // Feed one million items in 7-byte chunks. This would take hours if the reader started over for each chunk.
         const int Items = 1_000_000;
         var bytes = RespSamples.Bytes($"*{Items}\r\n" + string.Concat(Enumerable.Repeat("$1\r\nx\r\n", Items)));
         var reader = new RespReader();
@@ -206,7 +206,7 @@ public sealed class RespReaderTests
         }
         catch (RespProtocolException)
         {
-            // The one answer allowed for bytes that are not RESP.
+            // This is the only exception that invalid RESP input may cause.
         }
         catch (Exception exception)
         {

@@ -229,7 +229,7 @@ public sealed class RespRequestReaderTests
             }
             catch (RespProtocolException)
             {
-                // The one answer allowed for bytes that are no request.
+                // This is the only exception that a malformed request may cause.
             }
         }
     }

@@ -3,10 +3,10 @@ using RedisLib.Resp;
 
 namespace RedisLib.Tests.Resp;
 
-/// <summary>Bytes and what they mean, shared by the tests that read, split and write them.</summary>
+/// <summary>Sample RESP encodings and their values, shared by the reader, splitter and writer tests.</summary>
 internal static class RespSamples
 {
-    /// <summary>Values whose bytes are the only way to write them in RESP3.</summary>
+    /// <summary>Gets sample values keyed by their canonical RESP3 encoding.</summary>
     public static IReadOnlyDictionary<string, RespValue> Canonical { get; } = new Dictionary<string, RespValue>(StringComparer.Ordinal)
     {
         ["+OK\r\n"] = RespValue.SimpleString("OK"),
@@ -42,7 +42,7 @@ internal static class RespSamples
             RespType.Push, RespValue.BulkString("message"), RespValue.BulkString("hi")),
     };
 
-    /// <summary>Other ways to write a value: RESP2's nulls, streamed types, attributes, signs.</summary>
+    /// <summary>Gets samples with alternative encodings, such as RESP2 nulls, streamed types, attributes and explicit signs.</summary>
     public static IReadOnlyDictionary<string, RespValue> Alternative { get; } = new Dictionary<string, RespValue>(StringComparer.Ordinal)
     {
         ["$-1\r\n"] = RespValue.Null,
@@ -67,7 +67,7 @@ internal static class RespSamples
 
     public static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
-    /// <summary>Says whether two values are the same to the last byte; the nulls of RESP2 and RESP3 are.</summary>
+    /// <summary>Returns whether two values have the same type and bytes. RESP2 and RESP3 nulls are considered equal.</summary>
     public static bool AreSame(RespValue left, RespValue right) =>
         left.Type == right.Type && (left.IsAggregate
             ? left.AsArray().Count == right.AsArray().Count && left.AsArray().Zip(right.AsArray()).All(pair => AreSame(pair.First, pair.Second))

@@ -5,7 +5,7 @@ namespace RedisLib.Tests.Resp;
 
 public sealed class RespSplitterTests
 {
-    /// <summary>All samples but those of a length that is not known yet.</summary>
+    /// <summary>All samples except streamed values, which have no length prefix.</summary>
     private static readonly string[] Values = [.. RespSamples.All.Select(sample => sample.Key).Where(text => !text.Contains('?', StringComparison.Ordinal))];
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class RespWriterTests
     [Fact]
     public void An_item_that_no_buffer_holds_is_left_out_and_what_was_written_is_not_whole()
     {
-        // Of its bytes there is only the first, and none is looked at.
+        // Only the first byte of this span is valid memory. The writer checks the length and doesn't read the contents.
         byte first = 0;
         var longest = MemoryMarshal.CreateReadOnlySpan(ref first, Array.MaxLength);
         var writer = new RespWriter();

@@ -2,7 +2,7 @@ using RedisLib.Resp;
 
 namespace RedisLib.Tests.Resp;
 
-/// <summary>The reader has a quick way for complete requests and a resumable way for the others.</summary>
+/// <summary>Verifies that the reader's fast path for complete requests matches its resumable path for partial requests.</summary>
 public sealed class WholeRequestTests
 {
     [Fact]

@@ -18,7 +18,7 @@ public sealed class DeadlineTests
             await mayServe.Task.WaitAsync(session.Ending);
             await session.AcceptHelloAsync();
 
-            // An answer that comes too late on a busy machine is asked for again.
+            // The client sends ROLE again if the reply is late, which can happen on a busy machine.
             while ((await session.ReadAsync("ROLE\r\n", "value\r\n")).EndsWith("ROLE\r\n", StringComparison.Ordinal))
             {
                 await session.WriteAsync("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n");

@@ -47,7 +47,7 @@ public sealed class MasterAbsenceTests
 
     private RedisOptions OptionsFor(RedisEndpoint master) => new() { Mode = RedisMode.Raft, Endpoints = [master], TimeProvider = _clock };
 
-    /// <summary>A mode whose nodes go on naming a dead master, and which therefore sees no reason to look again.</summary>
+    /// <summary>A connection whose topology refresh keeps returning a dead master and doesn't request an early refresh.</summary>
     private sealed class DeadMasterConnection : SingleMasterConnection
     {
         private int _looks;

@@ -18,7 +18,7 @@ public sealed class ServingNodesTests : IAsyncLifetime
 
     private NodeConnection Stale => _nodes[3];
 
-    /// <summary>A node that no connection leads to.</summary>
+    /// <summary>Gets a node that is unreachable.</summary>
     private NodeConnection Dead => _nodes[4];
 
     private ServingNodes All => new(Master, [First, Second], [Stale]);

@@ -5,7 +5,9 @@ using RedisLib.Telemetry;
 
 namespace RedisLib.Tests.Telemetry;
 
-/// <summary>Listens to the spans and metrics of the whole process, which others count.</summary>
+/// <summary>
+/// Tests OpenTelemetry registration. The tests don't run in parallel because their listeners are process-wide and would affect other tests.
+/// </summary>
 [Collection(nameof(CollectionTests))]
 [CollectionDefinition(nameof(CollectionTests), DisableParallelization = true)]
 public sealed class CollectionTests

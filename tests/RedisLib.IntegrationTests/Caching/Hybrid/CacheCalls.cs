@@ -11,11 +11,15 @@ internal static class CacheCalls
     public static Task<string?> PeekAsync(this HybridCache cache, string key, HybridCacheEntryFlags flags = default) =>
         cache.GetAsync<string?>(key, "computed against the flag", flags | HybridCacheEntryFlags.DisableUnderlyingData);
 
-    /// <summary>Reads until the value comes from memory. Only such a read is the same string twice.</summary>
+    /// <summary>
+    /// Reads a key until its value is served from local memory, which is detected by two reads returning the same string instance.
+    /// </summary>
     public static Task WarmAsync(this HybridCache cache, string key, string value) => Eventually.Is(async () =>
         await cache.PeekAsync(key) is var first && first == value && ReferenceEquals(first, await cache.PeekAsync(key)));
 
-    /// <summary>Begins a computation that the test ends. The entry has its key as a tag.</summary>
+    /// <summary>
+    /// Starts a <c>GetOrCreateAsync</c> call whose factory waits until the test supplies a result. The entry is tagged with its key.
+    /// </summary>
     public static async Task<(Task<string> Call, TaskCompletionSource<string> Result)> BeginAsync(
         this HybridCache cache, string key, HybridCacheEntryFlags? flags = null)
     {

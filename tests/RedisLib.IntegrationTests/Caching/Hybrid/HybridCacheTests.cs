@@ -5,7 +5,7 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid;
 
-/// <summary>The promises of the hybrid cache, on each topology.</summary>
+/// <summary>Tests the guarantees of the hybrid cache. Each topology has a derived test class.</summary>
 public abstract class HybridCacheTests(Instances instances)
 {
     public static TheoryData<string, HybridCacheEntryFlags> Changes => new()
@@ -174,14 +174,17 @@ public abstract class HybridCacheTests(Instances instances)
         Assert.InRange(await instances.ExecuteAsync("TTL", StoredKey), 49 * 60, 50 * 60);
     }
 
-    /// <summary>Waits until the first instance has heard of a removal of the wildcard, the only tag that it may have in memory.</summary>
+    /// <summary>
+    /// Waits until the first instance has received earlier invalidations. This matters for the wildcard tag, the only tag that the instance
+    /// may have cached locally.
+    /// </summary>
     private async Task CatchUpAsync()
     {
         await Second.SetAsync($"{Key}-mark", "mark");
         await instances.ExpectAsync(First, $"{Key}-mark", "mark");
     }
 
-    /// <summary>Changes the entry on the second instance, and returns its value after that.</summary>
+    /// <summary>Applies the specified change through the second instance and returns the entry's expected value afterward.</summary>
     private async Task<string?> ChangeAsync(string change)
     {
         await (change switch

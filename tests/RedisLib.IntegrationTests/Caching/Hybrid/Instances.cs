@@ -7,7 +7,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid;
 
-/// <summary>A topology and instances of an application on it, which the tests of a class share.</summary>
+/// <summary>A test fixture that provides a Redis topology and multiple app instances connected to it.</summary>
 public abstract class Instances(RedisMode mode) : IAsyncLifetime
 {
     private readonly List<IHost> _hosts = [];
@@ -49,7 +49,10 @@ public abstract class Instances(RedisMode mode) : IAsyncLifetime
         (await _hosts[0].Services.GetRequiredKeyedService<IRedisConnection>("cache").ExecuteAsync(RedisCommand.Create(name, arguments)))
         .AsInt64();
 
-    /// <summary>A Raft group shows a change at once; the other topologies show it when their invalidation has arrived.</summary>
+    /// <summary>
+    /// Asserts that the cache returns the expected value. A Raft group must return it immediately, while other topologies may take until
+    /// the invalidation arrives.
+    /// </summary>
     internal async Task ExpectAsync(HybridCache cache, string key, string? value)
     {
         if (mode == RedisMode.Raft)

@@ -9,7 +9,9 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid;
 
-/// <summary>Adds the behaviour that is the same on all topologies: options, flags, serializers and failures.</summary>
+/// <summary>
+/// Runs the shared hybrid cache tests and adds tests for topology-independent behavior: options, flags, serializers and failures.
+/// </summary>
 public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instances)
     : HybridCacheTests(instances), IClassFixture<MasterReplicaInstances>
 {

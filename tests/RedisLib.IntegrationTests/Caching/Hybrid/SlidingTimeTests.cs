@@ -8,7 +8,7 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid;
 
-/// <summary>The rules of sliding times that are the same on all topologies.</summary>
+/// <summary>Tests sliding expiration behavior that doesn't depend on the topology.</summary>
 public sealed class SlidingTimeTests(MasterReplicaInstances instances) : IClassFixture<MasterReplicaInstances>
 {
     private static readonly TimeSpan Sliding = TimeSpan.FromMinutes(40);

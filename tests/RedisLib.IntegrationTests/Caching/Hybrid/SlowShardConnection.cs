@@ -4,8 +4,10 @@ using RedisLib.Resp;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid;
 
-/// <summary>Holds back the writes of one key until a task completes, as if that key were on a slow shard of a Cluster.</summary>
-/// <remarks>Other commands complete synchronously. So a caller has done all that it can by the time it returns its task.</remarks>
+/// <summary>Delays writes to one key until a task completes, to simulate a slow cluster shard.</summary>
+/// <remarks>
+/// Other commands complete synchronously, so the code under test has run as far as it can by the time it returns its task.
+/// </remarks>
 internal sealed class SlowShardConnection(IRedisConnection inner, string slowKey, Task release) : IRedisConnection
 {
     public string Name => inner.Name;

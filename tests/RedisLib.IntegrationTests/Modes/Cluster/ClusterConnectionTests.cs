@@ -87,7 +87,7 @@ public sealed class ClusterConnectionTests
         var replica = nodes.Single(node => node.MasterEndpoint == old && node.Role == NodeRole.Replica).Endpoint;
         var bystander = nodes.First(node => node.Role == NodeRole.Master && node.Endpoint != old).Endpoint;
 
-        // A forgotten node stays unknown for a minute, so that nobody can tell the old master of its promotion.
+        // CLUSTER FORGET bans the replica for one minute, so the old master doesn't learn that the replica was promoted.
         await topology.RunAsync(old, RedisCommand.Create("CLUSTER", "FORGET", (await topology.RunAsync(replica, RedisCommand.Create("CLUSTER", "MYID"))).AsString()));
         topology.Server(old).Pause();
         var now = await topology.WriteToAnotherMasterAsync(old);
@@ -101,7 +101,8 @@ public sealed class ClusterConnectionTests
                 masters.Add((await topology.WriteAsync($"new:{{after}}{written}", "value")).ServedBy);
                 written++;
 
-                // A health check connects to the old master again. A client that another master hangs up on asks all for the map.
+                // The health check reconnects to the old master. Disconnecting the client from another master makes it request the slot map
+                // from all nodes.
                 _ = await topology.Connection.DescribeAsync();
                 await topology.RunAsync(bystander, RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal"));
                 return await CountMapQuestionsAsync(topology.Server(old)) >= questions + 3;
@@ -140,7 +141,8 @@ public sealed class ClusterConnectionTests
         await Eventually.Is(async () => await topology.Connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != master);
         var replica = (await topology.Connection.DescribeAsync()).Nodes.Single(node => node.MasterEndpoint == master && node.Role == NodeRole.Replica).Endpoint;
 
-        // A master that is paused can not bring the replica up to date; nobody notices that within the node time-out.
+        // Pause the master so that the restarted replica can't resynchronize. The cluster doesn't detect the pause until the node timeout
+        // elapses.
         topology.Server(master).Pause();
         await topology.Server(replica).RestartAsync();
         await Eventually.Is(async () => await AnswersAsync(replica));
@@ -196,7 +198,7 @@ public sealed class ClusterConnectionTests
         {
             await MoveSlotAsync(topology, HashSlot.Of(tag), halfWay: async () =>
             {
-                // A whole round of the client while some keys are here and some there.
+                // Let the client complete a full pass over the keys while they are split between the two masters.
                 var begun = Volatile.Read(ref rounds);
                 await Eventually.Is(() => client.IsCompleted || Volatile.Read(ref rounds) > begun + 1);
             });
@@ -245,10 +247,10 @@ public sealed class ClusterConnectionTests
         Assert.Equal(6, (await topology.Cluster.ClusterNodesAsync()).Count);
     }
 
-    /// <summary>Moves a slot with its keys from its master to another one, as a live reshard does.</summary>
+    /// <summary>Migrates a slot and its keys to another master, as live resharding does.</summary>
     /// <param name="topology">The cluster.</param>
-    /// <param name="slot">The slot.</param>
-    /// <param name="halfWay">The task to wait for while some keys are here and some there.</param>
+    /// <param name="slot">The slot to migrate.</param>
+    /// <param name="halfWay">An optional callback that runs after the first batch of keys has been migrated.</param>
     private static async Task MoveSlotAsync(FormedTopology topology, int slot, Func<Task>? halfWay = null)
     {
         var (source, target) = await ((ClusterServers)topology.Servers).OpenSlotAsync(slot);
@@ -298,7 +300,7 @@ public sealed class ClusterConnectionTests
 
     private static Task<long> CountMapQuestionsAsync(RedisProcess server) => ReadCountAsync(server, "commandstats", "cmdstat_cluster|slots:calls=");
 
-    /// <summary>Counts the MOVED or ASK replies that the servers have given since their statistics were reset.</summary>
+    /// <summary>Returns the number of MOVED or ASK replies that the servers have sent since their statistics were reset.</summary>
     private static async Task<long> CountRedirectionsAsync(FormedTopology topology, string code)
     {
         var count = 0L;
@@ -310,7 +312,7 @@ public sealed class ClusterConnectionTests
         return count;
     }
 
-    /// <summary>Reads the first number of a line of INFO; 0 where the line is not there.</summary>
+    /// <summary>Returns the first number on the <c>INFO</c> line that has the specified prefix, or 0 if there is no such line.</summary>
     private static async Task<long> ReadCountAsync(RedisProcess server, string section, string start)
     {
         await using var node = new NodeConnection(new() { Endpoint = server.Endpoint });

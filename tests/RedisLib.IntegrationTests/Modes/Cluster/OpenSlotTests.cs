@@ -4,7 +4,10 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.Cluster;
 
-/// <summary>A slot that a resharding has left open: its keys are at two masters, and replicas know nothing of that.</summary>
+/// <summary>
+/// Tests a slot that is in the middle of a migration. The slot's keys are split between two masters, and the replicas are unaware of the
+/// migration.
+/// </summary>
 public sealed class OpenSlotTests
 {
     private const string Tag = "{open}";
@@ -19,7 +22,7 @@ public sealed class OpenSlotTests
 
         Assert.Equal(target, (await topology.WriteAsync($"{Tag}after", "is elsewhere")).ServedBy);
 
-        // By chance each node is chosen: the replica that lacks the key, and the master that sends on who asks for it.
+        // Repeat the reads so that they are likely to reach both the replica that lacks the key and the master that redirects the request.
         for (var i = 0; i < 20; i++)
         {
             Assert.Equal("is elsewhere", (await topology.Connection.ReadAsync($"{Tag}after")).Text);

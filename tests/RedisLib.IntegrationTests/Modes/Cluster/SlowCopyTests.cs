@@ -4,10 +4,11 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.Cluster;
 
-/// <summary>
-/// A formation whose replica waits for its copy. The nodes are administered at their plain ports and replicate over their TLS ports, so
-/// the replica seems to dial a former address of its master until it has the data.
-/// </summary>
+/// <summary>Tests cluster formation while a replica is waiting for its initial synchronization.</summary>
+/// <remarks>
+/// The nodes are administered on their non-TLS ports but replicate over their TLS ports. Until it has synchronized, the replica therefore
+/// appears to be using an outdated address for its master.
+/// </remarks>
 public sealed class SlowCopyTests
 {
     [Theory]
@@ -52,7 +53,10 @@ public sealed class SlowCopyTests
         "tls-replication yes",
         "repl-diskless-sync-delay 3600");
 
-    /// <summary>The formation looks at the nodes once a round, so some further looks mean that it has acted on what it saw.</summary>
+    /// <summary>
+    /// Waits until the node is a replica and cluster formation has polled it five more times. Formation polls once per iteration, so by
+    /// then it has acted on the replica's state.
+    /// </summary>
     private static async Task WaitUntilPointedAndLookedAtAsync(RedisProcess replica)
     {
         await Eventually.Is(

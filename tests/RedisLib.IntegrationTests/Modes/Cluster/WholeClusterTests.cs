@@ -6,12 +6,12 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.Cluster;
 
-/// <summary>Commands that concern more than the node of a key.</summary>
+/// <summary>Tests commands that involve more than one cluster node.</summary>
 public sealed class WholeClusterTests
 {
     private const int Keys = 50;
 
-    /// <summary>Commands of which only servers newer than the one of the tests say who is to run them.</summary>
+    /// <summary>Commands that have routing tips only in Redis versions newer than the test server.</summary>
     private static readonly string[] OfNewerServers = ["acl|setuser", "acl|deluser", "acl|load", "acl|save", "config|resetstat", "config|rewrite", "latency|reset"];
 
     [Fact]
@@ -126,7 +126,8 @@ public sealed class WholeClusterTests
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         await topology.RunAsync(topology.Servers.DataNodes[0].Endpoint, RedisCommand.Create("ACL", "SETUSER", "default", "-flushall"));
 
-        // When the one that refuses is asked first, no other runs it, and the refusal is the answer.
+        // Retry, because if the shard that rejects the command is tried first, no other shard runs it and the server error is returned
+        // unchanged.
         await Eventually.Is(async () =>
             await Assert.ThrowsAnyAsync<RedisException>(() => ExecuteAsync(topology, "FLUSHALL")) is RedisUnavailableException { MayHaveBeenApplied: true });
     }
@@ -136,7 +137,7 @@ public sealed class WholeClusterTests
 
     private static IEnumerable<RespValue> WithSubcommands(RespValue command) => [command, .. command.AsArray()[9].AsArray()];
 
-    /// <summary>A subcommand's name is <c>config|set</c>.</summary>
+    /// <summary>Creates a command from a <c>COMMAND</c> reply entry. Subcommand names have the form <c>config|set</c>.</summary>
     private static RedisCommand CommandOf(RespValue command) =>
         command.AsArray()[0].AsString().Split('|') is [var container, var name] ? RedisCommand.Create(container, name) : RedisCommand.Create(command.AsArray()[0].AsString());
 
@@ -144,7 +145,7 @@ public sealed class WholeClusterTests
     {
         if (command.Name == "PING" || (tips.Contains("response_policy:special") && command.Name is not ("SCAN" or "RANDOMKEY")))
         {
-            // One node's reply is a whole answer.
+            // The reply from a single node is sufficient for these commands.
             return null;
         }
 

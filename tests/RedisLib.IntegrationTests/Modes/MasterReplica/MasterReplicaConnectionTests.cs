@@ -39,7 +39,7 @@ public sealed class MasterReplicaConnectionTests
         await topology.Connection.WriteAsync("big", value);
         ReadResult read = default;
 
-        // While the replica is busy with the value and silent, the master answers.
+        // The master serves the read while the replica is busy receiving the value, so retry until the replica serves it.
         await Eventually.Is(async () => (read = await topology.Connection.ReadAsync("big")).Value is not null && read.ServedBy == topology.Servers.DataNodes[1].Endpoint);
 
         Assert.True(value.AsSpan().SequenceEqual(read.Value));

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.MasterReplica;
 
-/// <summary>One address that stands for whichever server is the master.</summary>
+/// <summary>Tests connecting through a single address that forwards to the current master.</summary>
 public sealed class SharedAddressTests
 {
     [Fact]

@@ -84,7 +84,7 @@ public sealed class RaftAdministratorTests
 
         Assert.Equal("4", await RaftGroupServers.InfoAsync(servers.Servers[0], "raft_num_voting_nodes"));
 
-        // A description has what members answer in time, and a busy one may not.
+        // Poll, because the description has details only for nodes that reply in time, and a busy node may be late.
         await Eventually.Is(async () => (await administrator.DescribeAsync(CancellationToken.None)).Nodes.Count(node => node.Raft is { IsVoting: true }) == 4);
     }
 
@@ -184,7 +184,7 @@ public sealed class RaftAdministratorTests
         return (await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None))).Message;
     }
 
-    /// <summary>Creates an administrator that does not wait a minute for a server that will not come.</summary>
+    /// <summary>Creates an administrator with a short timeout, so that tests don't wait a full minute for a server that is down.</summary>
     private static RaftAdministrator Impatient(RaftGroupServers servers) =>
         new(servers.Specification, new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance)) { Timeout = TimeSpan.FromSeconds(10) };
 

@@ -68,7 +68,7 @@ public sealed class RaftConnectionTests
             readsOfFollowers += read.ServedBy != read.Master ? 1 : 0;
         }
 
-        // On a busy machine a follower may be late, and the leader is asked in its place.
+        // On a busy machine, a follower may reply too late, in which case the leader serves the read.
         Assert.InRange(readsOfFollowers, 100, 200);
         Assert.True(readers.Count >= 2);
     }
@@ -100,7 +100,7 @@ public sealed class RaftConnectionTests
         await using var blind = RedisConnection.Create(
             RaftGroup.OptionsFor(group.Servers) with { ReadFrom = ReadPreference.Replica, Endpoints = [leader.Endpoint, followers[0].Endpoint] });
 
-        // One follower is dead, and the other, which keeps the majority, is paused only while it is asked.
+        // One follower is dead. The other follower and the leader still form a majority, so reads must succeed.
         await Eventually.Is(() => group.Connection.MasterEndpoint == leader.Endpoint);
         Assert.Equal("value", (await blind.ReadAsync("key")).Text);
         Assert.Equal("value", (await group.Connection.ReadAsync("key")).Text);

@@ -4,13 +4,13 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.Raft;
 
-/// <summary>A client of a Raft group whose leader is lost while the client writes (B13, B18 of the scenarios).</summary>
+/// <summary>Tests a client that keeps writing while the Raft group loses its leader.</summary>
 public sealed class RaftFailoverTests
 {
     private const int Writers = 8;
     private const int Rounds = 3;
 
-    /// <summary>Longer than an election on a loaded build machine, so that a call rides out a failover.</summary>
+    /// <summary>A timeout that is longer than an election takes on a busy build machine, so that calls survive a failover.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     public enum Loss
@@ -52,7 +52,7 @@ public sealed class RaftFailoverTests
             }
             catch (RedisUnavailableException)
             {
-                // That is the honest answer of a failover that takes longer than a call.
+                // This is expected when the failover takes longer than the operation timeout.
             }
         });
 
@@ -103,7 +103,9 @@ public sealed class RaftFailoverTests
 
     private static RedisOptions Patient(RedisOptions options) => options with { OperationTimeout = Timeout };
 
-    /// <summary>Writes from several callers while the leader is lost several times; answers how many calls there were.</summary>
+    /// <summary>
+    /// Writes from several concurrent callers while the leader is repeatedly replaced, and returns the total number of calls.
+    /// </summary>
     private static async Task<int> WriteDuringAsync(RaftGroup group, Loss loss, Func<int, int, Task> write)
     {
         using var ending = new CancellationTokenSource();
@@ -134,7 +136,7 @@ public sealed class RaftFailoverTests
         }
     }
 
-    /// <summary>Takes the lead from the leader, and returns when another one has it and the group is whole again.</summary>
+    /// <summary>Kills or pauses the leader, or transfers leadership, then waits until the group has a new leader and is healthy.</summary>
     private static async Task LoseAsync(RaftGroup group, Loss loss)
     {
         var old = await group.Servers.LeaderAsync();

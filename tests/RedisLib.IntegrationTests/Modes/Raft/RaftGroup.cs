@@ -5,7 +5,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.Raft;
 
-/// <summary>A formed group of real RaftNode servers with a connection to it.</summary>
+/// <summary>Represents a running Raft group of real RaftNode servers and a client connection to it.</summary>
 internal sealed class RaftGroup : IAsyncDisposable
 {
     private RaftGroup(RaftGroupServers servers, IRedisConnection connection)
@@ -18,11 +18,13 @@ internal sealed class RaftGroup : IAsyncDisposable
 
     public IRedisConnection Connection { get; }
 
-    /// <summary>A group that keeps its leader, and whose calls end well, through the stalls of a busy machine.</summary>
+    /// <summary>
+    /// Creates a group with long election and client timeouts, so that stalls on a busy machine don't change the leader or fail calls.
+    /// </summary>
     public static async Task<RaftGroup> CreateSteadyAsync(ReadPreference? readFrom = null) => await ConnectAsync(
         await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000"), options => options.Patiently() with { ReadFrom = readFrom });
 
-    /// <summary>A group of processes with the default timeouts.</summary>
+    /// <summary>Creates a group of separate RaftNode processes that use the default timeouts.</summary>
     public static async Task<RaftGroup> CreateAsync(Func<RedisOptions, RedisOptions>? change = null, int count = 3) =>
         await ConnectAsync(await RaftGroupServers.FormAsync(count), change);
 

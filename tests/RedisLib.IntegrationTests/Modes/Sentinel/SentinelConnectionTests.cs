@@ -80,7 +80,7 @@ public sealed class SentinelConnectionTests
         var masters = new HashSet<RedisEndpoint>();
         var strays = new HashSet<string>();
 
-        // For some eight seconds the old one takes itself for a master. Then the sentinels make it a replica.
+        // The old master keeps acting as a master for about eight seconds, until the sentinels reconfigure it as a replica.
         await Eventually.Is(
             async () =>
             {
@@ -102,7 +102,7 @@ public sealed class SentinelConnectionTests
         Assert.Equal([now], masters);
         Assert.Empty(strays);
 
-        // What was written before it became a replica, it has from the start; the latest may come a second later.
+        // Read the first key, which the replica has from its initial synchronization. Later writes may arrive up to a second late.
         ReadResult read = default;
         await Eventually.Is(async () => (read = await topology.Connection.ReadAsync("new:0")).ServedBy == old, TimeSpan.FromSeconds(30));
         Assert.Equal("value", read.Text);
@@ -179,10 +179,11 @@ public sealed class SentinelConnectionTests
         Assert.Contains("nobody", exception.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>
-    /// Waits for the next master, and keeps the sentinels from replacing it too. They would after a second in which it gets no processor,
-    /// and may then promote an old master that is back and has copied nothing yet.
-    /// </summary>
+    /// <summary>Waits for a new master, then raises the quorum to prevent a second failover.</summary>
+    /// <remarks>
+    /// Otherwise, the sentinels would fail over again if the new master got no CPU time for a second, and could promote the old master
+    /// before it has resynchronized.
+    /// </remarks>
     private static async Task<RedisEndpoint> FailOverOnceAsync(FormedTopology topology, RedisEndpoint old)
     {
         await topology.WriteToAnotherMasterAsync(old);

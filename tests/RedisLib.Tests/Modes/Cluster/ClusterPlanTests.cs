@@ -99,7 +99,7 @@ public sealed class ClusterPlanTests
     [Fact]
     public void A_replica_of_a_master_that_is_gone_takes_its_place_before_the_new_node_is_made_a_replica()
     {
-        // Node 1 came back without its data and therefore with another id.
+        // Node 1 restarted without its data, so it has a new node ID.
         ClusterNode[] all =
             [Line(1), Line(2, slots: new SlotRange(8192, 16383)), Line(3, masterId: "gone"), Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" }];
         ClusterNodeReport[] reports = [Report(1, all), Report(2, all), Report(3, all) with { Copy = new(Offset: 0, Keys: 1) }];
@@ -154,7 +154,10 @@ public sealed class ClusterPlanTests
 
     private static TopologySpecification TwoOrphans => Specification with { DataNodes = [Node(1), Node(2), Node(3), Node(4)] };
 
-    /// <summary>Node 1 came back without its data and therefore with another id; 3 and 4 were its replicas.</summary>
+    /// <summary>
+    /// Creates reports for a cluster in which node 1 restarted without its data and has a new node ID. Nodes 3 and 4 still replicate the
+    /// old ID.
+    /// </summary>
     private static ClusterNodeReport[] Orphans(StaleCopy? copy3, StaleCopy? copy4)
     {
         ClusterNode gone = Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" };
@@ -162,7 +165,10 @@ public sealed class ClusterPlanTests
         return [Report(1, all), Report(2, all), Report(3, all) with { Copy = copy3 }, Report(4, all) with { Copy = copy4 }];
     }
 
-    /// <summary>Node 1 is a replica without a link to its master, node 3, which is administered at 127.0.0.3:3.</summary>
+    /// <summary>
+    /// Creates reports for a cluster in which node 1 is a replica that is disconnected from its master, node 3. The master's current
+    /// address is 127.0.0.3:3.
+    /// </summary>
     private static ClusterNodeReport[] CutOff(RedisEndpoint dialled, bool isCopying)
     {
         var moved = new RedisEndpoint("127.0.0.3", 3);

@@ -4,7 +4,7 @@ using static RedisLib.Tests.Administration.Reports;
 
 namespace RedisLib.Tests.Modes.Raft;
 
-/// <summary>Reports that servers of a Raft group may give, in short. The id of each server is its port.</summary>
+/// <summary>Creates Raft node reports for tests. Each node's ID is its port number.</summary>
 internal static class RaftReports
 {
     private const string Group = "0123456789abcdef0123456789abcdef";
@@ -20,7 +20,7 @@ internal static class RaftReports
 
     public static RaftNodeReport With(this RaftNodeReport report, Func<RaftInfoReply, RaftInfoReply> change) => report with { Info = change(report.Info!) };
 
-    /// <summary>A step as one would type it, after who is to run it.</summary>
+    /// <summary>Formats a step as the target node's endpoint followed by the command line.</summary>
     public static string? TextOf(RaftStep? step) => step is null
         ? null
         : string.Join(' ', Enumerable.Range(0, step.Command.ArgumentCount).Select(index => Encoding.UTF8.GetString(step.Command.Argument(index))).Prepend($"{step.Node} {step.Command.Name}"));

@@ -3,7 +3,7 @@ using RedisLib.Tests.Connections;
 
 namespace RedisLib.Tests.Modes.Raft;
 
-/// <summary>The retry of a write whose reply does not come, with a server that does as it is told.</summary>
+/// <summary>Tests how the client retries a write whose reply is lost, using a scripted server.</summary>
 public sealed class RaftRetryTests
 {
     private const string UnknownCommand = "-ERR unknown command 'RAFT.ONCE', with args beginning with: '1' '2'\r\n";
@@ -11,7 +11,7 @@ public sealed class RaftRetryTests
     private const string Info =
         "raft_dbid:abc\r\nraft_node_id:1\r\nraft_state:up\r\nraft_role:leader\r\nraft_is_voting:yes\r\nraft_leader_id:1\r\nraft_current_term:1\r\nraft_commit_index:1\r\nraft_last_applied_index:1\r\n";
 
-    /// <summary>The writes that came, as they came.</summary>
+    /// <summary>The raw write requests that the server received, in order.</summary>
     private readonly ConcurrentQueue<string> _writes = new();
 
     [Theory]
@@ -116,7 +116,10 @@ public sealed class RaftRetryTests
     private static IRedisConnection Connect(ScriptedPeer peer) => RedisConnection.Create(
         new RedisOptions { Mode = RedisMode.Raft, Endpoints = [peer.Endpoint], OperationTimeout = TimeSpan.FromSeconds(30), CommandTimeout = TimeSpan.FromSeconds(20) });
 
-    /// <summary>A group of one that answers writes in turn, and hangs up where the answer is empty.</summary>
+    /// <summary>
+    /// Starts a fake single-node Raft group that responds to writes with the specified replies, in order. An empty reply closes the
+    /// connection.
+    /// </summary>
     private ScriptedPeer Serve(params string[] replies)
     {
         var left = new ConcurrentQueue<string>(replies);

@@ -63,7 +63,7 @@ public sealed class WriteNumbersTests
             var own = new List<long>();
             for (var i = 0; i < 2000; i++)
             {
-                // One that is held up on a busy machine keeps the others waiting.
+                // On a busy machine, one delayed task can fill the window of unacknowledged writes, so the other tasks must wait.
                 var room = _numbers.Room;
                 WriteNumber number;
                 while (!_numbers.TryTake(out number))

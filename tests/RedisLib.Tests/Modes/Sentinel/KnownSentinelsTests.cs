@@ -9,7 +9,7 @@ public sealed class KnownSentinelsTests
     [Fact]
     public void Sentinels_are_known_by_the_addresses_that_the_others_have_of_them()
     {
-        // Asked as 21 and 22, which may be the names of a configuration.
+        // The sentinels are queried on ports 21 and 22, which represent configured addresses that differ from the announced ones.
         var known = Of(Lists(21, 12, 13), Lists(22, 11, 13));
 
         Assert.Equal([At(11), At(12), At(13)], known.All.Order(ByPort));

@@ -71,7 +71,7 @@ public sealed class SentinelAgreementTests
         IReadOnlyList<SentinelReport> reports, int? named, long highestEpoch, bool isSwitchRecent = false) =>
         SentinelAgreement.Choose(reports, named is { } port ? At(port) : null, highestEpoch, isSwitchRecent)?.CurrentMaster;
 
-    /// <summary>Returns the report of one of the sentinels 11, 12 and 13, which know each other.</summary>
+    /// <summary>Creates a report from sentinel 11, 12 or 13 that lists the other two as its peers.</summary>
     private static SentinelReport Says(int sentinel, int master, long epoch) =>
         SentinelAt(sentinel, master, [2, 3], [.. new[] { 11, 12, 13 }.Where(other => other != sentinel)], epoch);
 

@@ -67,7 +67,7 @@ public sealed class SentinelFailoverTests
     private static string? FailoverProblem(DataNodeReport[] roles) => SentinelFailover.Problem(
         At(1), TopologyHealth.Unhealthy, roles, [SentinelAt(7, 2, [1], [8], epoch: 1), SentinelAt(8, 2, [1], [7], epoch: 1)]);
 
-    /// <summary>The sentinel 7 was told to replace the master 1.</summary>
+    /// <summary>Returns whether master 1 may accept writes again after sentinel 7 was told to fail it over.</summary>
     private static bool MayTakeWritesAgain(DataNodeReport master, params SentinelReport[] sentinels) =>
         SentinelFailover.MayTakeWritesAgain(At(1), master.Role, sentinels, leader: At(7));
 }

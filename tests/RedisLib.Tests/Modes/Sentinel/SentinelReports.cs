@@ -3,7 +3,7 @@ using static RedisLib.Tests.Administration.Reports;
 
 namespace RedisLib.Tests.Modes.Sentinel;
 
-/// <summary>Answers of sentinels, in short.</summary>
+/// <summary>Creates sentinel reports for tests.</summary>
 internal static class SentinelReports
 {
     public static SentinelReport SentinelAt(

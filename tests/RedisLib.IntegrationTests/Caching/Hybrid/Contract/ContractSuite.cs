@@ -2,10 +2,11 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 
-/// <summary>
-/// The base of the tests that run against both Microsoft's HybridCache and ours. HybridCache9.Tests and HybridCache11.Tests compile this
-/// folder with their versions of Microsoft's packages. A test that reads <see cref="IsOurs"/> shows a difference listed in docs/reference/aspnet.md.
-/// </summary>
+/// <summary>The base class for tests that run against both Microsoft's HybridCache and RedisLib's implementation.</summary>
+/// <remarks>
+/// HybridCache9.Tests and HybridCache11.Tests compile this directory against their own versions of Microsoft's packages. Tests that check
+/// <see cref="IsOurs"/> cover the differences listed in docs/reference/aspnet.md.
+/// </remarks>
 public abstract class ContractSuite(Implementation implementation) : IAsyncLifetime
 {
     protected const string Key = "key";
@@ -22,7 +23,7 @@ public abstract class ContractSuite(Implementation implementation) : IAsyncLifet
 
     public async Task DisposeAsync() => await Deployment.DisposeAsync();
 
-    /// <summary>Returns every combination of the flags below the given one.</summary>
+    /// <summary>Returns every flag combination whose numeric value is less than <paramref name="limit"/>.</summary>
     protected static IEnumerable<HybridCacheEntryFlags> CombinationsBelow(HybridCacheEntryFlags limit) =>
         Enumerable.Range(0, (int)limit).Select(flags => (HybridCacheEntryFlags)flags);
 }

@@ -16,7 +16,7 @@ public enum Implementation
     RedisLib,
 }
 
-/// <summary>The instances of an app that use one implementation of HybridCache and share a second level.</summary>
+/// <summary>Represents a set of app instances that use the same HybridCache implementation and share a distributed (L2) cache.</summary>
 internal sealed class Deployment : IAsyncDisposable
 {
     private readonly List<IHost> _hosts = [];
@@ -30,10 +30,12 @@ internal sealed class Deployment : IAsyncDisposable
 
     public HybridCache Second => field ??= Start();
 
-    /// <summary>The time after which RedisLib's calls fail. The default outlasts any test.</summary>
+    /// <summary>Gets or sets the timeout for RedisLib calls. The default is longer than any test runs.</summary>
     public TimeSpan OperationTimeout { get; set; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The time for which local-only entries wait for Redis, or null for the product's default.</summary>
+    /// <summary>
+    /// Gets or sets how long operations on local-only entries wait for Redis, or <see langword="null"/> to use RedisLib's default.
+    /// </summary>
     public TimeSpan? OptionalCallTimeout { get; set; } = TimeSpan.FromMinutes(1);
 
     public static async Task<Deployment> CreateAsync(Implementation implementation) =>
@@ -65,7 +67,7 @@ internal sealed class Deployment : IAsyncDisposable
     /// <summary>Advances the clock of each instance's memory cache.</summary>
     public void AgeLocalEntries(TimeSpan time) => _clock.UtcNow += time;
 
-    /// <summary>Returns the time to live with which an entry was stored in the second level, in whole minutes.</summary>
+    /// <summary>Returns the TTL of an entry in the distributed cache, rounded to whole minutes.</summary>
     public async Task<double> SharedMinutesAsync(string key) =>
         Math.Round((_redis is null ? _secondLevel.Lives[key] : await TimeToLiveAsync($"hybrid:{key}")).TotalMinutes);
 
@@ -95,8 +97,8 @@ internal sealed class Deployment : IAsyncDisposable
     }
 
     /// <summary>
-    /// The second level of Microsoft's cache. That cache writes it in the background, so only a synchronous store lets a test prove that
-    /// nothing was written.
+    /// An in-memory distributed cache for Microsoft's HybridCache. HybridCache writes to it in the background, so it completes
+    /// synchronously to let tests verify that nothing was written.
     /// </summary>
     private sealed class SecondLevel : IDistributedCache
     {

@@ -4,7 +4,7 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 
-/// <summary>Flags, options, keys and tags.</summary>
+/// <summary>Contract tests for entry flags, options, keys and tags.</summary>
 public abstract class FlagContract(Implementation implementation) : ContractSuite(implementation)
 {
     private const HybridCacheEntryFlags Refresh = DisableLocalCacheRead | DisableDistributedCacheRead;
@@ -18,7 +18,7 @@ public abstract class FlagContract(Implementation implementation) : ContractSuit
 
         async Task CheckAsync(HybridCache writer, HybridCache other, HybridCacheEntryFlags write, int index)
         {
-            // The last two flags must not affect where a value is found, so they take turns.
+            // Cycle through the two highest flags, which must not affect which cache level a value is found in.
             foreach (var levels in CombinationsBelow(DisableUnderlyingData))
             {
                 var read = levels | (HybridCacheEntryFlags)((index + (int)levels) % 4 * (int)DisableUnderlyingData);

@@ -3,7 +3,7 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 
-/// <summary>The behavior while the second level is down.</summary>
+/// <summary>Contract tests for the behavior while the distributed cache is unavailable.</summary>
 public abstract class OutageContract(Implementation implementation) : ContractSuite(implementation)
 {
     [Fact]
@@ -13,7 +13,7 @@ public abstract class OutageContract(Implementation implementation) : ContractSu
         await First.GetAsync("earlier", "value", DisableDistributedCache);
         await Deployment.StopSecondLevelAsync();
 
-        // A call that waited for Redis would take the whole OperationTimeout.
+        // A call that waited for Redis would block for the full OperationTimeout and exceed this deadline.
         await UseAsync().WaitAsync(Eventually.DefaultDeadline);
 
         async Task UseAsync()

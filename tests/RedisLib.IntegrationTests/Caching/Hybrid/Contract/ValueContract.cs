@@ -10,7 +10,7 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 
-/// <summary>Immutable and mutable types, serializers and size limits.</summary>
+/// <summary>Contract tests for immutable and mutable values, serializers and size limits.</summary>
 public abstract class ValueContract(Implementation implementation) : ContractSuite(implementation)
 {
     private interface IRule
@@ -171,7 +171,7 @@ public abstract class ValueContract(Implementation implementation) : ContractSui
         public Label With(string text) => this with { Text = text };
     }
 
-    /// <summary>A struct without references counts as immutable, even without the attribute.</summary>
+    /// <summary>A struct with no reference fields, which is treated as immutable even without the attribute.</summary>
     private readonly record struct Counter
     {
         public int Count { get; private init; }
@@ -187,13 +187,13 @@ public abstract class ValueContract(Implementation implementation) : ContractSui
         public Blocklist With(string word) => this with { Word = word };
     }
 
-    /// <summary>JSON can write this type, but can't read it.</summary>
+    /// <summary>A type that can be serialized to JSON but not deserialized.</summary>
     [ImmutableObject(immutable: true)]
     private sealed record Rules(IRule First);
 
     private sealed record Rule(int Limit) : IRule;
 
-    /// <summary>Writes a fixed text, which shows which serializer ran.</summary>
+    /// <summary>A serializer that writes a fixed string so that tests can tell which serializer was used.</summary>
     private sealed class Marker(string text) : IHybridCacheSerializer<Rule>, IHybridCacheSerializerFactory
     {
         public Rule Deserialize(ReadOnlySequence<byte> source) => new(source.FirstSpan[0]);
