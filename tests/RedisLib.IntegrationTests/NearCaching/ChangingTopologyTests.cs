@@ -35,7 +35,7 @@ public sealed class ChangingTopologyTests
         await Eventually.Is(
             async () => await reader.ReadAsync("after") is { IsLocal: true, Text: "2" } read && read.ServedBy == master,
             TimeSpan.FromSeconds(60),
-            "the new value is in the near cache, and has come from the new master");
+            "the near cache has the new value from the new master");
     }
 
     [Fact]

@@ -81,5 +81,6 @@ public sealed class RedisLocksTests
         async () => await new RedisLocks(_server, _clock).TryAcquireAsync(name, TimeSpan.FromMilliseconds(lease), TimeSpan.FromMilliseconds(wait)));
 
     private async Task<RedisLock> AcquireAsync() =>
-        await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero) ?? throw new InvalidOperationException("Another owner has it.");
+        await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero)
+            ?? throw new InvalidOperationException("The lock is held by another owner.");
 }

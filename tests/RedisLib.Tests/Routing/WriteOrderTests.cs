@@ -28,7 +28,7 @@ public sealed class WriteOrderTests
         Assert.Equal(isAcknowledged, first.IsOvertaken);
         Assert.False(TrySend(third));
         order.Leave(first, isAcknowledged: false);
-        Assert.True(TrySend(third) && TrySend(new(1)), "The key's writes are pipelined again.");
+        Assert.True(TrySend(third) && TrySend(new(1)), "Expected writes to the key to be pipelined again.");
 
         bool TrySend(WriteOrder.Place place)
         {

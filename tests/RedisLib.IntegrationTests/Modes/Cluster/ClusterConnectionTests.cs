@@ -107,7 +107,7 @@ public sealed class ClusterConnectionTests
                 await topology.RunAsync(bystander, RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal"));
                 return await CountMapQuestionsAsync(topology.Server(old)) >= questions + 3;
             },
-            what: "the client has asked the old master for the map, again and again");
+            what: "the client has requested the slot map from the old master several times");
         Assert.Equal([now], masters);
         Assert.Equal("master", (await topology.RunAsync(old, RedisCommand.Create("ROLE"))).AsArray()[0].AsString());
         Assert.Empty((await topology.RunAsync(old, RedisCommand.Create("KEYS", "new:*"))).AsArray());

@@ -5,6 +5,7 @@ using TestServers;
 namespace RedisLib.IntegrationTests.Modes.Raft;
 
 /// <summary>Tests a client that keeps writing while the Raft group loses its leader.</summary>
+/// <remarks>Covers scenarios B13 and B18 in docs/reference/scenarios.md.</remarks>
 public sealed class RaftFailoverTests
 {
     private const int Writers = 8;
