@@ -199,7 +199,7 @@ internal sealed class PeerTransport : IPeers
         var verdict = _peers.Judge(new PeerIdentity(peer.Id, Guid.Empty));
         var refusal = verdict is { Reason: RefusalReason.Removed or RefusalReason.Stranger } known
             ? known
-            : new Refusal(RefusalReason.Stranger, $"member {peer.Id} is no member of the cluster any more");
+            : new Refusal(RefusalReason.Stranger, $"node {peer.Id} is no longer in the group");
         _peers.Forget(peer);
         peer.Dialed?.Dismiss(refusal, now);
         peer.Accepted?.Dismiss(refusal, now);

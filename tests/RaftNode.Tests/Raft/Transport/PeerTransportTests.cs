@@ -180,8 +180,8 @@ public sealed class PeerTransportTests
         // What waited for it still arrives.
         await Eventually.Is(() => three.Received.OfType<AppendRequest>().Any());
         await Eventually.Is(() => one.StatisticsOf(3) is null && two.StatisticsOf(3) is null);
-        await Eventually.Is(() => three.Log.Has("RefusedByPeer", "member 3 was removed from the cluster"));
-        await Eventually.Is(() => one.Log.Has("PeerRefused", "member 3 was removed from the cluster"));
+        await Eventually.Is(() => three.Log.Has("RefusedByPeer", "node 3 was removed from the group"));
+        await Eventually.Is(() => one.Log.Has("PeerRefused", "node 3 was removed from the group"));
         Assert.NotEqual(PeerState.Connected, three.StatisticsOf(1)!.State);
         Assert.True(one.IsConnectedWith(2));
 

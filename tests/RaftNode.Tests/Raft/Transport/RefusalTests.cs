@@ -17,11 +17,11 @@ public sealed class RefusalTests
 {
     [Fact]
     public Task F10_a_member_with_another_secret_is_refused_with_a_reason_at_both_ends() =>
-        IsRefused(settings => settings with { Secret = Encoding.UTF8.GetBytes("another") }, "Secret", "does not know the secret");
+        IsRefused(settings => settings with { Secret = Encoding.UTF8.GetBytes("another") }, "Secret", "have different values for raft.secret");
 
     [Fact]
     public Task F10_a_member_of_another_cluster_is_refused_with_a_reason_at_both_ends() =>
-        IsRefused(settings => settings with { Cluster = "another" }, "Cluster", "belongs to another cluster");
+        IsRefused(settings => settings with { Cluster = "another" }, "Cluster", "belong to different Raft groups");
 
     [Theory]
     [InlineData(true)]
@@ -35,7 +35,7 @@ public sealed class RefusalTests
 
         (isDialer ? one : two).SetMembers(TransportNodes.Members(one, two));
 
-        const string Words = "(Version): the group needs protocol version 5, but member 2 has 4";
+        const string Words = "(Version): the group requires protocol version 5, but node 2 uses 4";
         await Eventually.Is(() => one.Log.Has("PeerRefused", Words) && two.Log.Has("RefusedByPeer", Words));
         Assert.False(one.Log.Has("MemberConnected"));
     }
@@ -50,8 +50,8 @@ public sealed class RefusalTests
 
         using var three = new TransportNode(3, two.Port);
         one.Send(new VoteRequest(1, 2, 5, default, IsTransfer: false));
-        await Eventually.Is(() => one.Log.Has("RefusedByPeer", "member 2 was looked for, and member 3 listens there"));
-        await Eventually.Is(() => three.Log.Has("PeerRefused", "member 2 was looked for, and member 3 listens there"));
+        await Eventually.Is(() => one.Log.Has("RefusedByPeer", "expected node 2 at this address, but found node 3"));
+        await Eventually.Is(() => three.Log.Has("PeerRefused", "expected node 2 at this address, but found node 3"));
         Assert.False(one.IsConnectedWith(2));
 
         one.SetMembers(TransportNodes.Members([(1UL, one.Port), (3UL, three.Port)], retired: 2));
@@ -70,8 +70,8 @@ public sealed class RefusalTests
         using var copy = new TransportNode(2);
         copy.SetMembers(TransportNodes.Members(one));
 
-        await Eventually.Is(() => copy.Log.Has("RefusedByPeer", "another process is connected with member 1 as member 2"));
-        Assert.True(one.Log.Has("PeerRefused", "another process is connected with member 1 as member 2"));
+        await Eventually.Is(() => copy.Log.Has("RefusedByPeer", "another process is already connected to node 1 as node 2"));
+        Assert.True(one.Log.Has("PeerRefused", "another process is already connected to node 1 as node 2"));
         Assert.True(one.IsConnectedWith(2));
     }
 
@@ -84,8 +84,8 @@ public sealed class RefusalTests
 
         two.SetMembers(TransportNodes.Members(one, two));
 
-        await Eventually.Is(() => two.Log.Has("RefusedByPeer", "member 2 was removed from the cluster"));
-        await Eventually.Is(() => one.Log.Has("PeerRefused", "member 2 was removed from the cluster"));
+        await Eventually.Is(() => two.Log.Has("RefusedByPeer", "node 2 was removed from the group"));
+        await Eventually.Is(() => one.Log.Has("PeerRefused", "node 2 was removed from the group"));
     }
 
     [Fact]
@@ -99,8 +99,8 @@ public sealed class RefusalTests
 
         one.SetMembers(TransportNodes.Members(one), areLatest: true);
 
-        await Eventually.Is(() => two.Log.Has("RefusedByPeer", "member 1 knows of no member 2"));
-        await Eventually.Is(() => one.Log.Has("PeerRefused", "member 1 knows of no member 2"));
+        await Eventually.Is(() => two.Log.Has("RefusedByPeer", "node 1 doesn't know node 2"));
+        await Eventually.Is(() => one.Log.Has("PeerRefused", "node 1 doesn't know node 2"));
         Assert.False(two.IsConnectedWith(1));
         one.SetMembers(TransportNodes.Members(one, two), areLatest: true);
         await Eventually.Is(() => two.IsConnectedWith(1));

@@ -48,7 +48,7 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
     }
 
     public Refusal? RefusalOfClearText(INetworkSocket socket) => Settings.Tls() is { Settings.BetweenMembers: true } && !socket.IsEncrypted
-        ? new(RefusalReason.ClearText, $"member {Settings.Id} requires TLS: set tls-cluster yes on all members")
+        ? new(RefusalReason.ClearText, $"node {Settings.Id} requires TLS. Set tls-cluster to yes on all nodes")
         : null;
 
     /// <summary>Returns the logger, or null if a message with the same key was logged recently.</summary>

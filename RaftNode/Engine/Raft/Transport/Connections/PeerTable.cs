@@ -50,7 +50,7 @@ internal sealed class PeerTable(TransportSettings settings)
     /// <summary>Returns a rejection if the peer's protocol version is too old, or null if the version is supported.</summary>
     public Refusal? JudgeVersion(ulong id, int version) => version >= RequiredVersion
         ? null
-        : new(RefusalReason.Version, $"the group needs protocol version {RequiredVersion}, but member {id} has {version}: update it");
+        : new(RefusalReason.Version, $"the group requires protocol version {RequiredVersion}, but node {id} uses {version}. Upgrade it");
 
     /// <summary>
     /// Returns a rejection if an authenticated peer is removed, unknown or a duplicate. Returns null if the peer is allowed to connect.
@@ -62,19 +62,19 @@ internal sealed class PeerTable(TransportSettings settings)
         {
             return new Refusal(
                 RefusalReason.Removed,
-                $"member {newcomer.Id} was removed from the cluster, and its id is never used again: "
-                    + "it joins anew with an empty raft.folder");
+                $"node {newcomer.Id} was removed from the group, and its ID can't be reused. "
+                    + "Empty its raft.folder and join the group again");
         }
 
         if (!isMember && (_areLatest || All.Count(peer => peer.Address is null && peer.Id != newcomer.Id) >= MaxStrangers))
         {
             return new Refusal(
                 RefusalReason.Stranger,
-                $"member {settings.Id} knows of no member {newcomer.Id} in the cluster, which has to join it first");
+                $"node {settings.Id} doesn't know node {newcomer.Id}, which must join the group first");
         }
 
         return Find(newcomer.Id)?.IsOther(newcomer) == true
-            ? new Refusal(RefusalReason.Duplicate, $"another process is connected with member {settings.Id} as member {newcomer.Id}")
+            ? new Refusal(RefusalReason.Duplicate, $"another process is already connected to node {settings.Id} as node {newcomer.Id}")
             : null;
     }
 }

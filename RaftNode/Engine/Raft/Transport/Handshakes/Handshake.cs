@@ -67,7 +67,7 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
         var refusal = CheckVersions(hello.OldestVersion, hello.NewestVersion)
             ?? CheckCluster(hello.Cluster.Span)
             ?? CheckTarget(hello.To, self.Id)
-            ?? (Peer.Id == self.Id ? new(RefusalReason.Duplicate, $"both ends call themselves member {self.Id}") : null);
+            ?? (Peer.Id == self.Id ? new(RefusalReason.Duplicate, $"both nodes have the ID {self.Id}") : null);
         if (refusal is null)
         {
             var challenge = new Challenge(Math.Min(ProtocolVersions.Newest, hello.NewestVersion), self.Identity, nonce);
@@ -96,7 +96,7 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
         var isAcceptor = target is null;
         var refusal = CryptographicOperations.FixedTimeEquals(proof, ProofOf(isAcceptor ? DialerLabel : AcceptorLabel))
             ? admit(Peer, Version)
-            : new(RefusalReason.Secret, $"member {Peer.Id} does not know the secret of member {self.Id} (raft.secret)");
+            : new(RefusalReason.Secret, $"node {Peer.Id} and node {self.Id} have different values for raft.secret");
         if (refusal is null && isAcceptor)
         {
             output.Write(FrameKind.Welcome, ProofOf(AcceptorLabel));
@@ -109,14 +109,14 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
     private static Refusal? CheckVersions(int oldest, int newest) =>
         oldest <= ProtocolVersions.Newest && newest >= ProtocolVersions.Oldest ? null : new(
             RefusalReason.Version,
-            $"one end speaks protocol versions {ProtocolVersions.Oldest} to {ProtocolVersions.Newest}, the other {oldest} to {newest}");
+            $"one node supports protocol versions {ProtocolVersions.Oldest} to {ProtocolVersions.Newest}, the other {oldest} to {newest}");
 
     private Refusal? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(_cluster)
         ? null
-        : new(RefusalReason.Cluster, $"member {self.Id} belongs to another cluster than member {Peer.Id}");
+        : new(RefusalReason.Cluster, $"node {self.Id} and node {Peer.Id} belong to different Raft groups");
 
     private static Refusal? CheckTarget(ulong dialed, ulong found) =>
-        dialed == found ? null : new(RefusalReason.Target, $"member {dialed} was looked for, and member {found} listens there");
+        dialed == found ? null : new(RefusalReason.Target, $"expected node {dialed} at this address, but found node {found}");
 
     /// <summary>
     /// Computes the HMAC-SHA256 of the handshake transcript, which includes both nonces. The fields are length-prefixed so that the

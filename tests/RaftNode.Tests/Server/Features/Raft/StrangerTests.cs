@@ -31,7 +31,7 @@ public sealed class StrangerTests
 
         foreach (var member in new[] { first, second })
         {
-            await Eventually.Is(() => LogOf(member).Contains("member 3 in the cluster, which has to join it first", StringComparison.Ordinal));
+            await Eventually.Is(() => LogOf(member).Contains("node 3, which must join the group first", StringComparison.Ordinal));
         }
 
         await Eventually.Is(() => LogOf(stranger).Contains("refuses the connection (Stranger)", StringComparison.Ordinal));

@@ -69,7 +69,7 @@ public sealed class TlsGroupTests : IAsyncLifetime
             (["--tls-cert-file", foreign.ServerFile, "--tls-key-file", foreign.ServerKeyFile],
                 "could not be verified against tls-ca-cert-file"),
             (["--tls-cert-file", misnamed.File, "--tls-key-file", misnamed.KeyFile], "does not match any name in tls-expected-peer-name"),
-            (["--tls-port", "0", "--tls-cluster", "no"], "requires TLS: set tls-cluster yes"),
+            (["--tls-port", "0", "--tls-cluster", "no"], "requires TLS. Set tls-cluster to yes"),
         ];
 
         foreach (var (settings, cause) in cases)
