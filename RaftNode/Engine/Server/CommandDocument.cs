@@ -5,7 +5,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server;
 
-/// <summary>Writes <c>docs/reference/commands.md</c>, all of it from the command table.</summary>
+/// <summary>Generates <c>docs/reference/commands.md</c> from the command table.</summary>
 internal static class CommandDocument
 {
     private const string Introduction =
@@ -34,7 +34,7 @@ internal static class CommandDocument
 
         """;
 
-    /// <summary>A server that has all commands there are.</summary>
+    /// <summary>Gets a server setup in which all commands are available.</summary>
     public static ServerSetup Setup => ServerSetup.Read(CommandLine.Read(["--raft.enabled", "yes"]));
 
     public static string Of(CommandTable table)

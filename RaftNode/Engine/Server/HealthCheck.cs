@@ -10,26 +10,29 @@ using RaftNode.Server.Configuration;
 namespace RaftNode.Server;
 
 /// <summary>
-/// <c>--check-health [redis.conf] [--port 6380]</c>: whether the server of these settings serves, asked by the same program, so that a
-/// container needs no other.
+/// Implements <c>--check-health [redis.conf] [--port 6380]</c>, which checks whether the server with these settings is responding. The
+/// check is built in so that the container image needs no separate tool.
 /// </summary>
 internal static class HealthCheck
 {
     public const string Option = "--check-health";
 
-    /// <summary>A working server answers within a round; an orchestrator asks again before it acts.</summary>
+    /// <summary>
+    /// The socket timeout, in milliseconds. A healthy server replies almost immediately, and orchestrators retry a failed check before
+    /// acting.
+    /// </summary>
     private const int PatienceMilliseconds = 3000;
 
-    /// <summary>The reply is a line; that much of it says what is wrong.</summary>
+    /// <summary>The maximum number of reply bytes to read, which is enough to show a one-line error.</summary>
     private const int MaxReplyBytes = 1024;
 
     private static ReadOnlySpan<byte> Pong => "+PONG\r\n"u8;
 
-    /// <summary>A server that asks for the password is up, and serves the clients that have it.</summary>
+    /// <summary>Gets the prefix of the NOAUTH error. A server that requires authentication is considered healthy.</summary>
     private static ReadOnlySpan<byte> NoAuthentication => "-NOAUTH "u8;
 
-    /// <summary>Probes the server, and reports a problem in one line.</summary>
-    /// <returns>The exit code: 0 when it serves, 1 when it does not.</returns>
+    /// <summary>Sends PING to the server and writes a one-line message if the check fails.</summary>
+    /// <returns>The exit code: 0 if the server is healthy, or 1 if it isn't.</returns>
     public static int Run(ServerConfiguration configuration, TextWriter output)
     {
         try
@@ -52,7 +55,10 @@ internal static class HealthCheck
         return 1;
     }
 
-    /// <summary>TLS is the last choice, since the server may ask for a certificate that these settings lack.</summary>
+    /// <summary>
+    /// Connects to the server. TLS is used only as a last resort, because the server might require a client certificate that isn't
+    /// configured.
+    /// </summary>
     private static Stream Open(ServerConfiguration configuration)
     {
         var settings = configuration.Server;
@@ -64,7 +70,8 @@ internal static class HealthCheck
         var context = new TlsContext(new TlsFiles(settings.Tls, configuration.Snapshots.Folder), TimeProvider.System.GetUtcNow());
         var options = context.DialingOptions();
 
-        // A probe sends no secret, and the settings need not name the authority of the server's own certificate.
+        // Accept any certificate. The probe sends no secrets, and the configured CA might not be the one that issued the server's
+        // certificate.
         options.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
         if (settings.Tls.ClientCertificates != ClientCertificates.Required)
         {
@@ -89,7 +96,7 @@ internal static class HealthCheck
         return socket;
     }
 
-    /// <summary>An address that means all of the machine's is reached by its own.</summary>
+    /// <summary>Returns the address to connect to. A wildcard bind address is replaced with the loopback address.</summary>
     private static IPAddress AddressOf(ServerSettings settings) => settings.Bind.Select(address => address.Address).FirstOrDefault() switch
     {
         null => IPAddress.Loopback,

@@ -1,12 +1,14 @@
 namespace RaftNode.Server;
 
 /// <summary>
-/// The commands and options of Redis 8.8 and Valkey 9.1 that this server doesn't have, for <see cref="CommandDocument"/>. A conformance
-/// test compares the list with the definitions recorded from those servers.
+/// Lists the commands and options of Redis 8.8 and Valkey 9.1 that this server doesn't support, for <see cref="CommandDocument"/>. A
+/// conformance test compares the list with the command definitions recorded from those servers.
 /// </summary>
 internal static class MissingCommands
 {
-    /// <summary>A command name includes its subcommands. A trailing <c>*</c> matches any rest of a name.</summary>
+    /// <summary>
+    /// Gets the unsupported commands by area. A command name includes its subcommands, and a trailing <c>*</c> is a wildcard.
+    /// </summary>
     public static IReadOnlyList<(string Area, string[] Names)> All { get; } =
     [
         ("Modules, such as JSON, search and time series", ["MODULE"]),

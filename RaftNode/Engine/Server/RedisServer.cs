@@ -11,7 +11,9 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server;
 
-/// <summary>A whole server: the features of <see cref="FeatureList"/>, and an event loop that serves clients.</summary>
+/// <summary>
+/// Represents a complete server, which consists of the features in <see cref="FeatureList"/> and an event loop that serves clients.
+/// </summary>
 internal sealed class RedisServer : IDisposable
 {
     private readonly ServerSetup _setup;
@@ -34,19 +36,19 @@ internal sealed class RedisServer : IDisposable
         _loop = new EventLoop(server, _acceptor, timeouts, ticks, Metrics);
     }
 
-    /// <summary>The server's parts, which the simulation inspects and breaks.</summary>
+    /// <summary>Gets the server's components. The simulation uses them to inspect state and inject faults.</summary>
     public ServerContext Context => _server;
 
-    /// <summary>All commands that the server knows.</summary>
+    /// <summary>Gets the table of all supported commands.</summary>
     public CommandTable Commands => _server.Services.Commands;
 
-    /// <summary>The server's metrics, for other threads.</summary>
+    /// <summary>Gets the cache through which other threads read the server's metrics.</summary>
     public MetricsCache Metrics { get; }
 
-    /// <summary>The server's part in a group.</summary>
+    /// <summary>Gets the object that manages the server's membership in a Raft group.</summary>
     public GroupLifecycle Group => _server.Services.Group.Lifecycle;
 
-    /// <summary>The time for which there is nothing to do but what comes from outside, in milliseconds.</summary>
+    /// <summary>Gets how long the event loop can wait for socket events before other work is due, in milliseconds.</summary>
     public int MillisecondsToWait => _loop.MillisecondsToWait();
 
     /// <inheritdoc cref="EventLoop.IsCutShort"/>
@@ -54,13 +56,13 @@ internal sealed class RedisServer : IDisposable
 
     public static RedisServer Create(ServerSetup setup, TimeProvider time, ILogger log) => Create(setup, new Machine(time), log);
 
-    /// <summary>Makes a server on another machine than this one.</summary>
+    /// <summary>Creates a server that runs on the specified machine, such as a simulated one.</summary>
     public static RedisServer Create(ServerSetup setup, IMachine machine, ILogger log) => new(setup, machine, log);
 
-    /// <summary>Loads the data, and accepts connections from the first round of <see cref="Run"/> on.</summary>
-    /// <exception cref="RdbException">The file of data is damaged.</exception>
-    /// <exception cref="AofException">The append-only log is damaged.</exception>
-    /// <exception cref="IOException">The port is in use, or the address is not this machine's.</exception>
+    /// <summary>Loads the data and opens the listeners. Connections are accepted after <see cref="Run"/> is called.</summary>
+    /// <exception cref="RdbException">The RDB file is corrupt.</exception>
+    /// <exception cref="AofException">The append-only file is corrupt.</exception>
+    /// <exception cref="IOException">The port is in use, or the address isn't available on this machine.</exception>
     public void Open()
     {
         var start = _server.Time.GetTimestamp();
@@ -72,7 +74,7 @@ internal sealed class RedisServer : IDisposable
             feature.Open?.Invoke();
         }
 
-        // Replayed commands do not count as work of clients.
+        // Exclude the commands that were replayed at startup from the statistics.
         _server.ResetStatistics();
         _server.Latency.Reset();
         _acceptor.Listen();
@@ -83,14 +85,14 @@ internal sealed class RedisServer : IDisposable
             _server.Configuration, _server.Databases.Sum(database => (long)database.Count), _server.Time.GetElapsedTime(start));
     }
 
-    /// <summary>Lets a client in that has not come through a listener.</summary>
+    /// <summary>Adds a client connection that wasn't accepted by one of the server's listeners.</summary>
     public void Admit(INetworkSocket socket) => _acceptor.Admit(socket);
 
-    /// <summary>Does one round of <see cref="Run"/>, for a caller that controls the clock.</summary>
+    /// <summary>Runs one event loop iteration. Intended for callers that control the clock.</summary>
     public void Round() => _loop.Round();
 
     /// <summary>
-    /// Leaves it as a kill does, for a process that goes on without it: memory and threads are given back, and nothing is written.
+    /// Simulates killing the server while the process keeps running. Memory and threads are released, and nothing is written to disk.
     /// </summary>
     public void Abandon()
     {
@@ -99,8 +101,8 @@ internal sealed class RedisServer : IDisposable
         _server.Poller.Dispose();
     }
 
-    /// <summary>Serves until <see cref="Stop"/>.</summary>
-    /// <exception cref="AofException">The append-only file cannot be written as its policy promises.</exception>
+    /// <summary>Serves clients until <see cref="Stop"/> is called.</summary>
+    /// <exception cref="AofException">The append-only file can't be written as its fsync policy requires.</exception>
     public void Run()
     {
         try
@@ -109,7 +111,7 @@ internal sealed class RedisServer : IDisposable
         }
         catch
         {
-            // Answered writes that wait for the disk are kept after any failure. A finally block would not run for an uncaught exception.
+            // Flush acknowledged writes to disk after any failure. A finally block wouldn't run for an unhandled exception.
             _server.Services.Storage.TryStop();
             throw;
         }
@@ -117,10 +119,13 @@ internal sealed class RedisServer : IDisposable
         _server.Services.Storage.Stop();
     }
 
-    /// <summary>Ends <see cref="Run"/>; any thread may call it.</summary>
+    /// <summary>Requests a shutdown, which causes <see cref="Run"/> to return. This method is thread-safe.</summary>
     public void Stop() => _loop.Stop();
 
-    /// <summary>Does what <see cref="Dispose"/> does, and what that leaves to the end of the process: connections, files, memory.</summary>
+    /// <summary>
+    /// Disposes the server and also releases the connections, files and memory that <see cref="Dispose"/> leaves for process exit to clean
+    /// up.
+    /// </summary>
     public void Release()
     {
         _acceptor.Dispose();

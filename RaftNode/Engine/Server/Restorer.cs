@@ -10,22 +10,27 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server;
 
-/// <summary><c>--restore</c>: replays a backup in a server without ports, and leaves its data as a new group's first member.</summary>
+/// <summary>
+/// Implements <c>--restore</c>, which replays a backup in a server that has no listeners and saves the data as the first node of a new Raft
+/// group.
+/// </summary>
 internal static class Restorer
 {
-    /// <summary>The longest wait for the thread that writes the snapshot, in milliseconds. It wakes the poller sooner.</summary>
+    /// <summary>
+    /// The maximum time to wait for the snapshot writer thread between steps, in milliseconds. The thread normally wakes the poller sooner.
+    /// </summary>
     private const int WriterWait = 100;
 
-    /// <summary>Lists or restores, and only reads the backup.</summary>
-    /// <exception cref="IOException">The backup or the folder does not allow it; the message says why.</exception>
+    /// <summary>Lists or restores backups. The backup itself is never modified.</summary>
+    /// <exception cref="IOException">The backup can't be read, or it can't be restored to the data directory.</exception>
     public static void Run(IEnumerable<string> arguments, TextWriter output, CloudStoreFactory? cloudStores = null)
     {
         var options = RestoreOptions.Read(arguments);
 
-        // With save rules, a replayed FLUSHALL would write an RDB file.
+        // Disable the save rules. Otherwise a replayed FLUSHALL would write an RDB file.
         var setup = ServerSetup.Read(CommandLine.Read([.. options.Settings, "--raft.enabled", "yes", "--save", ""]));
 
-        // A server ignores most unknown settings. Here a misspelt --until would restore the very mistake that it is to undo.
+        // Reject ignored options. If a misspelled --until were ignored, the restore would include the mistake that the user wants to undo.
         if (setup.LeftOut.FirstOrDefault(line => line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })
         {
             throw new ConfigurationException($"{unknown}: --restore does not know it. It takes --until, --list and a server's settings");
@@ -92,7 +97,10 @@ internal static class Restorer
         output.WriteLine("Start a server there with --raft.enabled yes, and add empty servers with RAFT.CLUSTER JOIN.");
     }
 
-    /// <summary>A member ignores the files of a single server, so their data would seem lost.</summary>
+    /// <summary>
+    /// Throws if the data directory contains the files of a standalone server. A Raft node ignores those files, so their data would appear
+    /// to be lost.
+    /// </summary>
     private static void RequireNoOtherData(ServerConfiguration configuration)
     {
         string[] names = [configuration.Snapshots.FileName, configuration.Aof.FileName, configuration.Aof.FolderName];

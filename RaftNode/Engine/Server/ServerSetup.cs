@@ -6,18 +6,21 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server;
 
-/// <summary>The settings that a server is made with, read before there is a log to write to.</summary>
-/// <param name="Configuration">The settings.</param>
+/// <summary>Holds the settings that a server is created with. They are read before logging is available.</summary>
+/// <param name="Configuration">The setting values.</param>
 /// <param name="Features">The features, each with its own settings.</param>
-/// <param name="Table">The settings by name.</param>
-/// <param name="LeftOut">Settings of Redis's that this server does not have: where they stand, their names, and why.</param>
+/// <param name="Table">The settings, indexed by name.</param>
+/// <param name="LeftOut">The ignored settings, each with its origin, its name and the reason.</param>
 internal sealed record ServerSetup(
     ServerConfiguration Configuration, IReadOnlyList<Feature> Features, SettingsTable Table,
     IReadOnlyList<(string Origin, string Name, string Reason)> LeftOut)
 {
-    /// <summary>Reads the command line and redis.conf. A later line overrides an earlier one, even an invalid one.</summary>
+    /// <summary>
+    /// Applies the command line and redis.conf. A later line overrides an earlier line for the same setting, even if the earlier line is
+    /// invalid.
+    /// </summary>
     /// <exception cref="ConfigurationException">
-    /// A line that counts is wrong. The message has no value of it, which may be a secret.
+    /// A line that isn't overridden is invalid. The message omits the value, which could be a secret.
     /// </exception>
     public static ServerSetup Read(CommandLine start, CloudStoreFactory? cloudStores = null)
     {
@@ -44,7 +47,7 @@ internal sealed record ServerSetup(
             }
         }
 
-        // An unknown setting of TLS may be a restriction, and is harmless only while TLS is off.
+        // An unknown TLS setting could be a security restriction, so it can be ignored only if TLS is disabled.
         foreach (var (origin, name, reason) in configuration.Server.Tls.Port == 0 ? [] : leftOut)
         {
             if (name.StartsWith("tls-", StringComparison.OrdinalIgnoreCase))
@@ -58,7 +61,8 @@ internal sealed record ServerSetup(
             throw new ConfigurationException(string.Join(Environment.NewLine, problems.Values));
         }
 
-        // Releases without TLS ran with these settings. CONFIG SET refuses the same state, so a running member never drops its TLS.
+        // Accept this combination for compatibility with releases that had no TLS. CONFIG SET rejects it, so a running node never falls
+        // back to plaintext.
         if (configuration is { Group.IsOn: true, Server.Tls: { Port: 0, BetweenMembers: true } tls })
         {
             configuration.Server.Tls = tls with { Cluster = false, Replication = false };
@@ -69,7 +73,7 @@ internal sealed record ServerSetup(
         return new ServerSetup(configuration, features, table, leftOut);
     }
 
-    /// <summary>Logs the settings that were left out.</summary>
+    /// <summary>Logs the settings that were ignored.</summary>
     public void Report(ILogger log)
     {
         foreach (var (origin, name, reason) in LeftOut)

@@ -5,10 +5,10 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server;
 
-/// <summary>The log messages of a start: the program, its addresses, its persistence and its readiness.</summary>
+/// <summary>Writes the startup log messages, which report the version, the port, the persistence settings and readiness.</summary>
 internal static class StartReport
 {
-    /// <summary>Logs the beginning of the start.</summary>
+    /// <summary>Logs that the server is starting.</summary>
     public static void Starting(this ILogger log, ServerConfiguration configuration) => log.Starting(
         ServerVersion.Own,
         ServerVersion.Redis,
@@ -18,7 +18,10 @@ internal static class StartReport
         configuration.Snapshots.Folder,
         PersistenceOf(configuration));
 
-    /// <summary>Logs the end of the start. A member of a group has its data only once it learns the commit index.</summary>
+    /// <summary>
+    /// Logs that the server is ready. A Raft node doesn't log its key count, because its data is complete only after it learns the commit
+    /// index.
+    /// </summary>
     public static void Ready(this ILogger log, ServerConfiguration configuration, long keys, TimeSpan elapsed)
     {
         if (configuration.Group.IsOn)
@@ -31,7 +34,9 @@ internal static class StartReport
         }
     }
 
-    /// <summary>Both may be wanted, and neither.</summary>
+    /// <summary>
+    /// Describes the configured persistence. A standalone server can use an append-only file, snapshots, both or neither.
+    /// </summary>
     private static string PersistenceOf(ServerConfiguration configuration)
     {
         if (configuration.Group.IsOn)

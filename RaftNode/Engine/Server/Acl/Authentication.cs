@@ -6,22 +6,27 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Acl;
 
-/// <summary>Gives connections their users.</summary>
+/// <summary>Authenticates connections and tracks the ACL user of each connection.</summary>
 internal sealed class Authentication(UserTable users, DenialLog denials, UserSettings settings)
 {
-    /// <summary>The connections by user name, so that a change of a user doesn't visit the connections of other users.</summary>
+    /// <summary>The connections indexed by user name, so that changing a user doesn't require a scan of all connections.</summary>
     private readonly Dictionary<string, HashSet<Session>> _sessions = new(StringComparer.Ordinal);
 
-    /// <summary>Whether the default user has no password, which protected mode guards against.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the default user has no password. In that case, protected mode rejects remote clients.
+    /// </summary>
     public bool LacksPassword => users.Default.Passwords.AreWaived;
 
-    /// <summary>Whether a client has to send AUTH first.</summary>
+    /// <summary>Returns whether the client must authenticate before it can run commands.</summary>
     public bool IsDue(Session session) => !session.IsAuthenticated && !users.IsOpen;
 
-    /// <summary>Makes a new or reset connection the user of its certificate, or else the default user.</summary>
+    /// <summary>
+    /// Assigns the initial user to a new or reset connection: the user that matches the client's TLS certificate, or otherwise the default
+    /// user.
+    /// </summary>
     public void Begin(Session session)
     {
-        // A client that connects while there is no password stays authenticated when one is set.
+        // A client that connects while no password is required stays authenticated if a password is set later.
         Assign(session, users.Default, isAuthenticated: users.IsOpen);
         if (settings.CertificateUser == CertificateUser.Off || session.Socket.PeerNames is not { } certificate)
         {
@@ -40,7 +45,7 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
         }
     }
 
-    /// <summary>Changes the user of a connection, or logs the failed command.</summary>
+    /// <summary>Authenticates a connection as the specified user. A failed attempt is recorded in the ACL log.</summary>
     public bool TrySignIn(Session session, ReadOnlySpan<byte> name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> command)
     {
         if (users.Find(AclText.Decode(name)) is { } user && user.Accepts(password))
@@ -53,7 +58,7 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
         return false;
     }
 
-    /// <summary>Gives a connection a user without checking a password.</summary>
+    /// <summary>Assigns a user to a connection without checking a password.</summary>
     public void Assign(Session session, User user, bool isAuthenticated)
     {
         Forget(session);

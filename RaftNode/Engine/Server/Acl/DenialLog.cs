@@ -5,33 +5,42 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Acl;
 
-/// <summary>The fields that make denials count as the same.</summary>
+/// <summary>The fields that are compared to group similar denials into one ACL LOG entry.</summary>
 internal sealed record DenialKind(string Reason, string Context, string Object, string User);
 
-/// <summary>An entry of ACL LOG, with the time and the client of its latest denial.</summary>
+/// <summary>Represents an ACL LOG entry. The time and the client are those of the most recent denial in the entry.</summary>
 internal sealed record DenialEntry(DenialKind Kind, long Count, long Time, string Client);
 
-/// <summary>The latest denials, for ACL LOG.</summary>
+/// <summary>Stores the most recent ACL denials for the ACL LOG command.</summary>
 internal sealed class DenialLog(UserSettings settings, StoreState state)
 {
-    /// <summary>The time within which the same denials are one entry, as in Redis.</summary>
+    /// <summary>
+    /// The time window, in milliseconds, in which identical denials are merged into one entry. Redis uses the same value.
+    /// </summary>
     private const long GroupingMilliseconds = 60_000;
 
-    /// <summary>The latest entries that a denial is compared with, so that a long log does not slow refusals down.</summary>
+    /// <summary>
+    /// The number of recent entries that are searched for a matching denial. The limit keeps rejections fast when the log is long.
+    /// </summary>
     private const int ComparedEntries = 10;
 
-    /// <summary>Longer names are cut, so that a client without rights cannot fill the memory.</summary>
+    /// <summary>
+    /// The maximum length of a logged name, in bytes. Longer names are truncated so that an unauthorized client can't exhaust memory.
+    /// </summary>
     private const int MaxNameBytes = 4096;
 
     private readonly LinkedList<DenialEntry> _entries = [];
 
-    /// <summary>Returns a client's line of CLIENT LIST.</summary>
+    /// <summary>Gets or sets the function that formats a client as a CLIENT LIST line.</summary>
     public Func<Session, string> Describe { get; set; } = ClientText.NameOf;
 
-    /// <summary>The latest entry comes first.</summary>
+    /// <summary>Gets the log entries, most recent first.</summary>
     public IEnumerable<DenialEntry> Entries => _entries;
 
-    /// <summary>Adds an entry. Without a context, the client's own state gives one.</summary>
+    /// <summary>
+    /// Records a denial. If <paramref name="context"/> is null, the context is <c>multi</c> inside a transaction and <c>toplevel</c>
+    /// otherwise.
+    /// </summary>
     public void Add(Session session, string reason, ReadOnlySpan<byte> denied, ReadOnlySpan<byte> user, string? context = null)
     {
         var kind = new DenialKind(reason, context ?? (session.Transaction is null ? "toplevel" : "multi"), Cut(denied), Cut(user));

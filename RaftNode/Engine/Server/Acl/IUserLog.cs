@@ -4,15 +4,17 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Acl;
 
-/// <summary>The log of a Raft group, as the ACL commands use it.</summary>
+/// <summary>Replicates ACL user changes through the Raft log.</summary>
 internal interface IUserLog
 {
-    /// <summary>The changes that the next change builds on, including the uncommitted ones.</summary>
+    /// <summary>Gets the latest user changes, including uncommitted ones. The next change is applied on top of them.</summary>
     UserChanges Latest { get; }
 
-    /// <summary>Whether a client has made a change that isn't committed yet.</summary>
+    /// <summary>Returns whether the client has made a user change that isn't committed yet.</summary>
     bool HasPendingChange(Session session);
 
-    /// <summary>Adds all changes of a command to the log, or none of them and replies with an error.</summary>
+    /// <summary>
+    /// Appends all user changes of a command to the Raft log atomically. On failure, appends nothing and replies with an error.
+    /// </summary>
     void Propose(CommandContext context, IReadOnlyList<UserChange> changes);
 }

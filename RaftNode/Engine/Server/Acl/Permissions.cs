@@ -5,16 +5,22 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Acl;
 
-/// <summary>Judges requests by the rights of users.</summary>
+/// <summary>Checks requests against the ACL permissions of users.</summary>
 internal sealed class Permissions(CommandTable commands, DenialLog denials)
 {
     private readonly List<KeyPosition> _keys = [];
 
-    /// <summary>Returns the right that a client's request lacks, or null. A queued request runs after the queued SELECTs.</summary>
+    /// <summary>
+    /// Checks a client's request and returns the missing permission, or null if the request is allowed. Inside a transaction, the check
+    /// uses the database of the last queued SELECT.
+    /// </summary>
     public Denial? Judge(Session session, Command command, in RespRequest request) =>
         Judge(session.User, command, request, session.Transaction?.SelectedDatabase ?? session.Database);
 
-    /// <summary>Returns the right that a request lacks, or null. A wrapper such as RAFT.ONCE needs those of its inner command.</summary>
+    /// <summary>
+    /// Checks a request for a user and returns the missing permission, or null if the request is allowed. A wrapper command such as
+    /// RAFT.ONCE requires the permissions of its inner command.
+    /// </summary>
     public Denial? Judge(User user, Command command, in RespRequest request, int database)
     {
         if (command.InnerAt == 0 || request.Count <= command.InnerAt)
@@ -29,7 +35,7 @@ internal sealed class Permissions(CommandTable commands, DenialLog denials)
             : null;
     }
 
-    /// <summary>Judges a client's request, and logs a denial.</summary>
+    /// <summary>Checks a client's request and records any denial in the ACL log.</summary>
     public Denial? Enforce(Session session, Command command, in RespRequest request, string? context = null)
     {
         if (session.MayDoAll || Judge(session, command, request) is not { } denial)
@@ -37,7 +43,7 @@ internal sealed class Permissions(CommandTable commands, DenialLog denials)
             return null;
         }
 
-        // The follower has judged MULTI. If it were refused here, the commands behind it would run one by one.
+        // The follower has already authorized this MULTI. Rejecting it here would make the following commands run outside a transaction.
         if (session.IsDelegated && context is null && command.Name is "multi")
         {
             return null;

@@ -2,32 +2,34 @@ using RaftNode.Acl;
 
 namespace RaftNode.Server.Acl;
 
-/// <summary>The users that are in effect: the server's own, overridden by the committed changes of its group.</summary>
+/// <summary>Holds the effective ACL users: the locally configured users, overridden by the changes committed in the Raft group.</summary>
 internal sealed class UserTable
 {
     private readonly Dictionary<string, User> _own = new(StringComparer.Ordinal) { [User.DefaultName] = User.Open };
 
-    /// <summary>Called after each change, with the names of the changed users.</summary>
+    /// <summary>Gets or sets the callback that is invoked after each change with the names of the changed users.</summary>
     public Action<IEnumerable<string>> Changed { get; set; } = static _ => { };
 
-    /// <summary>The committed changes of the group.</summary>
+    /// <summary>Gets the user changes that the Raft group has committed.</summary>
     public UserChanges OfGroup { get; private set; } = UserChanges.None;
 
-    /// <summary>The users of this server's settings, with the changes on a single server.</summary>
+    /// <summary>Gets the locally configured users. On a standalone server, they include the changes made at run time.</summary>
     public IReadOnlyDictionary<string, User> Own => _own;
 
     public User Default { get; private set; } = User.Open;
 
-    /// <summary>Whether clients are served without AUTH.</summary>
+    /// <summary>Gets a value indicating whether clients can run commands without authenticating.</summary>
     public bool IsOpen => Default is { IsEnabled: true, Passwords.AreWaived: true };
 
-    /// <summary>Returns all users that would be in effect if the group had these changes.</summary>
+    /// <summary>Returns all users that would be in effect if the Raft group committed the specified changes.</summary>
     public IEnumerable<User> ResolveAll(UserChanges changes) => _own.Keys.Union(changes.Names, StringComparer.Ordinal)
         .Order(StringComparer.Ordinal).Select(name => Resolve(name, changes)).OfType<User>();
 
     public User? Find(string name) => name == User.DefaultName ? Default : Resolve(name, OfGroup);
 
-    /// <summary>Returns the user that would count if the group had these changes.</summary>
+    /// <summary>
+    /// Returns the named user as it would be if the Raft group committed the specified changes, or null if the user wouldn't exist.
+    /// </summary>
     public User? Resolve(string name, UserChanges changes) =>
         changes.Find(name) is { } change ? change.Over(_own.GetValueOrDefault(name)) : _own.GetValueOrDefault(name);
 
@@ -48,7 +50,9 @@ internal sealed class UserTable
         Adopt(OfGroup, changes.Select(change => change.Name));
     }
 
-    /// <summary>Puts the group's changes into effect. Only the named users may differ from the current ones.</summary>
+    /// <summary>
+    /// Applies the Raft group's committed user changes. <paramref name="names"/> must include every user that has changed.
+    /// </summary>
     public void Adopt(UserChanges ofGroup, IEnumerable<string> names)
     {
         OfGroup = ofGroup;

@@ -3,17 +3,17 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Blocking;
 
-/// <summary>A client that waits.</summary>
+/// <summary>Represents a client that is waiting in a blocking command such as BLPOP.</summary>
 internal sealed class BlockedClient(Session session, BlockedRequest request, long number)
 {
     public Session Session { get; } = session;
 
-    /// <summary>The request that made the client wait.</summary>
+    /// <summary>Gets the request that blocked the client.</summary>
     public BlockedRequest Request { get; } = request;
 
-    /// <summary>The client's number in the order of arrival: an earlier client has a smaller one.</summary>
+    /// <summary>Gets the client's sequence number. Clients that blocked earlier have lower numbers.</summary>
     public long Number { get; } = number;
 
-    /// <summary>The client's places in the lines for its keys.</summary>
+    /// <summary>Gets the client's position in the wait queue of each key that it is blocked on.</summary>
     public List<(WaitingLine Line, LinkedListNode<BlockedClient> Place)> Places { get; } = [];
 }

@@ -4,10 +4,11 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Blocking;
 
-/// <summary>
-/// The clients whose command found nothing and that wait, for a key or for the time to be over. The dispatcher executes the command again
-/// when a key may serve it, so that all effects are those of the command that does not wait.
-/// </summary>
+/// <summary>Manages the clients that are blocked until a key is ready or a timeout expires.</summary>
+/// <remarks>
+/// When a key becomes ready, the dispatcher executes the blocked command again, so the command has the same effects as if it had never
+/// blocked.
+/// </remarks>
 internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
 {
     private readonly Dictionary<Session, BlockedClient> _clients = [];
@@ -17,25 +18,27 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
 
     private static ReadOnlySpan<byte> Unblocked => "UNBLOCKED client unblocked via CLIENT UNBLOCK"u8;
 
-    /// <summary>The error for a blocked client of a server that takes no more writes.</summary>
+    /// <summary>Gets the error that is sent to blocked clients when the server stops accepting writes.</summary>
     public static ReadOnlySpan<byte> Demoted =>
         "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8;
 
-    /// <summary>The number of clients that wait.</summary>
+    /// <summary>Gets the number of blocked clients.</summary>
     public int Count => _clients.Count;
 
     public IEnumerable<BlockedClient> All => _clients.Values;
 
-    /// <summary>The number of clients that wait until a time.</summary>
+    /// <summary>Gets the number of blocked clients that have a timeout.</summary>
     public int CountWithDeadline => _deadlines.Count;
 
-    /// <summary>Whether a key is ready for which clients wait.</summary>
+    /// <summary>Gets a value indicating whether any key with blocked clients is ready.</summary>
     public bool HasReady => _lines.HasReady;
 
-    /// <summary>The earliest deadline of a blocked client, in milliseconds of Unix time; null when no client has one.</summary>
+    /// <summary>
+    /// Gets the earliest deadline of any blocked client as a Unix time in milliseconds, or null if no client has a timeout.
+    /// </summary>
     public long? NextDeadline => _deadlines.Min?.Request.Deadline;
 
-    /// <summary>Makes a client wait; what it sends meanwhile is left unread.</summary>
+    /// <summary>Blocks a client. The client's later requests aren't processed until it is unblocked.</summary>
     public void Block(Session session, Keyspace keyspace, BlockedRequest request)
     {
         var client = new BlockedClient(session, request, ++_lastNumber);
@@ -60,7 +63,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         }
     }
 
-    /// <summary>A key is about to expire or to be evicted.</summary>
+    /// <summary>Handles a key that is about to expire or be evicted.</summary>
     public void KeyLost(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         if (Count > 0)
@@ -69,7 +72,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         }
     }
 
-    /// <summary>A database is about to be swapped with another one, or emptied.</summary>
+    /// <summary>Handles a database that is about to be swapped with another database or flushed.</summary>
     public void DatabaseBecomes(Keyspace keyspace, Keyspace? other)
     {
         if (Count > 0)
@@ -81,7 +84,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     /// <inheritdoc cref="WaitingLines.Next"/>
     public (BlockedClient Client, WaitedKey Key)? Next() => _lines.Next();
 
-    /// <summary>Resumes a client that has its reply.</summary>
+    /// <summary>Unblocks a client after its reply has been written.</summary>
     public void Release(Session session)
     {
         Forget(session);
@@ -91,7 +94,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         holds.Resume(session);
     }
 
-    /// <summary>Answers the clients whose deadline has passed.</summary>
+    /// <summary>Sends a timeout reply to each client whose deadline has passed.</summary>
     public void TimeOut(long now)
     {
         while (_deadlines.Min is { } client && client.Request.Deadline <= now)
@@ -100,7 +103,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         }
     }
 
-    /// <summary>Ends the waiting of a client, as if its time were over or with an error; false when it does not wait.</summary>
+    /// <summary>Unblocks a client with either a timeout reply or an error. Returns false if the client isn't blocked.</summary>
     public bool TryUnblock(Session session, bool withError)
     {
         if (!_clients.TryGetValue(session, out var client))
@@ -120,7 +123,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         return true;
     }
 
-    /// <summary>Ends the waiting of a client that waits, with an error.</summary>
+    /// <summary>Unblocks a blocked client with the specified error.</summary>
     public void Unblock(Session session, ReadOnlySpan<byte> error)
     {
         outputs.Fail(outputs.ReplyTo(session), error);
@@ -128,7 +131,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         Release(session);
     }
 
-    /// <summary>A client does not wait any more, if it did.</summary>
+    /// <summary>Removes a client from the blocked clients. Does nothing if the client isn't blocked.</summary>
     public void Forget(Session session)
     {
         if (_clients.Remove(session, out var client))

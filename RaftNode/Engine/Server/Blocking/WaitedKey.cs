@@ -3,27 +3,33 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Blocking;
 
-/// <summary>A key that clients wait for.</summary>
+/// <summary>Represents a key that clients are blocked on.</summary>
 internal sealed class WaitedKey(Keyspace keyspace, byte[] name)
 {
-    /// <summary>The database that the key is in.</summary>
+    /// <summary>Gets the database that contains the key.</summary>
     public Keyspace Keyspace { get; } = keyspace;
 
     public byte[] Name { get; } = name;
 
-    /// <summary>The lines of clients, by the type and the consumer group that they wait for. No line is empty.</summary>
+    /// <summary>
+    /// Gets the queues of blocked clients, indexed by the data type and consumer group that the clients wait for. Empty queues are removed.
+    /// </summary>
     public Dictionary<(DataType Type, string? ConsumerGroup), WaitingLine> Lines { get; } = [];
 
-    /// <summary>Whether it is to be looked at after the command that runs.</summary>
+    /// <summary>Gets or sets a value indicating whether the key's blocked clients should be checked after the current command.</summary>
     public bool IsReady { get; set; }
 
-    /// <summary>Whether consumers of a group wait. They get an error when the key is gone.</summary>
+    /// <summary>
+    /// Gets a value indicating whether any stream consumer group is blocked on the key. Such clients get an error if the key is deleted.
+    /// </summary>
     public bool HasConsumers => Lines.Any(static line => line.Key.ConsumerGroup is not null);
 
-    /// <summary>The number of the client that has waited longest.</summary>
+    /// <summary>Gets the sequence number of the client that has been blocked the longest.</summary>
     public long FirstNumber => Lines.Values.Min(static line => line.Clients.First!.Value.Number);
 
-    /// <summary>The type of the value that the key holds now; null when there is none that clients can wait for.</summary>
+    /// <summary>
+    /// Gets the type of the key's current value, or null if the key doesn't exist or its type doesn't support blocking commands.
+    /// </summary>
     public DataType? ReadyType => ReadyTypeOf(Keyspace.Peek(Name));
 
     public static DataType? ReadyTypeOf(Entry entry) =>

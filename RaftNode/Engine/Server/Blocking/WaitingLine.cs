@@ -2,20 +2,23 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Blocking;
 
-/// <summary>The clients that want the same of one key, in their order of arrival. A key that cannot serve them skips all at once.</summary>
+/// <summary>
+/// A FIFO queue of the clients that are blocked on the same key for the same data type and consumer group. If the key can't serve them, the
+/// whole queue is skipped in one step.
+/// </summary>
 internal sealed class WaitingLine(WaitedKey key, DataType type, string? consumerGroup)
 {
     public WaitedKey Key { get; } = key;
 
     public LinkedList<BlockedClient> Clients { get; } = [];
 
-    /// <summary>The place of the client whose turn is next while the key is served.</summary>
+    /// <summary>Gets or sets the queue node of the next client to serve while the key is being processed.</summary>
     public LinkedListNode<BlockedClient>? Turn { get; set; }
 
-    /// <summary>Takes the client whose turn it is; null when the key has nothing more for this line.</summary>
+    /// <summary>Returns the next client to serve, or null if the key has no more data for this queue.</summary>
     public BlockedClient? TakeTurn()
     {
-        // A consumer that is still in line after its turn has found nothing, and so would the rest of its group.
+        // If an earlier consumer is still queued, it found no new entries, so the rest of its consumer group won't find any either.
         if (Turn is not { } place || (consumerGroup is null ? Key.ReadyType != type : place.Previous is not null))
         {
             Turn = null;

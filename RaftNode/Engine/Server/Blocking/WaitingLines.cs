@@ -3,22 +3,23 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Blocking;
 
-/// <summary>
-/// The clients that wait for keys, and their order once keys are ready: the keys in the order in which they became so, and for each key the
-/// clients in the order in which they came. Nothing but the order of commands decides it.
-/// </summary>
+/// <summary>Tracks the clients that are blocked on keys and determines the order in which they are served.</summary>
+/// <remarks>
+/// Keys are served in the order in which they became ready, and each key's clients are served in the order in which they blocked. The
+/// result depends only on the order of commands.
+/// </remarks>
 internal sealed class WaitingLines
 {
     private readonly Dictionary<int, Dictionary<byte[], WaitedKey>> _databases = [];
     private readonly Queue<WaitedKey> _ready = new();
 
-    /// <summary>The lines of the key that is being served, by the number of the next client of each.</summary>
+    /// <summary>The wait queues of the key that is being served, ordered by the sequence number of each queue's next client.</summary>
     private readonly PriorityQueue<WaitingLine, long> _turns = new();
 
-    /// <summary>Whether a key is ready for which clients wait.</summary>
+    /// <summary>Gets a value indicating whether any key with blocked clients is ready.</summary>
     public bool HasReady => _ready.Count > 0;
 
-    /// <summary>Puts a client in line for a key; a key that it has named twice counts once.</summary>
+    /// <summary>Adds a client to the wait queue of a key. A client that specifies the same key twice is added only once.</summary>
     public void Join(BlockedClient client, Keyspace keyspace, ReadOnlySpan<byte> name)
     {
         if (!_databases.TryGetValue(keyspace.Number, out var keys))
@@ -44,7 +45,7 @@ internal sealed class WaitingLines
         }
     }
 
-    /// <summary>Takes a client out of all lines.</summary>
+    /// <summary>Removes a client from all wait queues.</summary>
     public void Leave(BlockedClient client)
     {
         foreach (var (line, place) in client.Places)
@@ -59,7 +60,9 @@ internal sealed class WaitingLines
         client.Places.Clear();
     }
 
-    /// <summary>Marks a changed key as ready if it may serve its clients now. They get their turns after the command.</summary>
+    /// <summary>
+    /// Marks a modified key as ready if it might now satisfy its blocked clients. The clients are served after the current command.
+    /// </summary>
     public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> name)
     {
         if (Find(keyspace, name) is { } key && (key.ReadyType is not null || key.HasConsumers))
@@ -68,7 +71,10 @@ internal sealed class WaitingLines
         }
     }
 
-    /// <summary>Marks a key that is about to go as ready for its consumers. Looking it up here would remove it a second time.</summary>
+    /// <summary>
+    /// Marks a key that is about to be removed as ready if a consumer group is blocked on it. This method must not look up the key's value,
+    /// because the lookup would remove the key a second time.
+    /// </summary>
     public void KeyLost(Keyspace keyspace, ReadOnlySpan<byte> name)
     {
         if (Find(keyspace, name) is { HasConsumers: true } key)
@@ -77,7 +83,9 @@ internal sealed class WaitingLines
         }
     }
 
-    /// <summary>A database is about to have what another one has, or nothing. The longest wait is served first.</summary>
+    /// <summary>
+    /// Marks the affected keys as ready before a database is swapped or flushed. The key with the longest-waiting client is served first.
+    /// </summary>
     public void DatabaseBecomes(Keyspace keyspace, Keyspace? other)
     {
         if (!_databases.TryGetValue(keyspace.Number, out var keys))
@@ -94,7 +102,10 @@ internal sealed class WaitingLines
         }
     }
 
-    /// <summary>The next client that a key may serve, or null. It stays in line until <see cref="Leave"/>.</summary>
+    /// <summary>
+    /// Returns the next blocked client that a ready key might satisfy, or null if there is none. The client stays queued until
+    /// <see cref="Leave"/> is called.
+    /// </summary>
     public (BlockedClient Client, WaitedKey Key)? Next()
     {
         do
@@ -126,7 +137,7 @@ internal sealed class WaitingLines
             return false;
         }
 
-        // The clients that it serves may make it ready again.
+        // Clear the flag first, because serving the key's clients can make the key ready again.
         key.IsReady = false;
         foreach (var (_, line) in key.Lines)
         {

@@ -3,19 +3,19 @@ using System.Net.Sockets;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>An address to listen on.</summary>
-/// <param name="Address">The address.</param>
-/// <param name="Text">The text in redis.conf: <c>127.0.0.1</c>, <c>*</c>, <c>-::1</c>.</param>
+/// <summary>Represents an address that the server listens on.</summary>
+/// <param name="Address">The IP address.</param>
+/// <param name="Text">The address as written in redis.conf, such as <c>127.0.0.1</c>, <c>*</c> or <c>-::1</c>.</param>
 internal sealed record BindAddress(IPAddress Address, string Text)
 {
     private const char OptionalMark = '-';
 
     public static BindAddress Loopback { get; } = new(IPAddress.Loopback, "127.0.0.1");
 
-    /// <summary>Whether the server starts all the same where the machine has no such address.</summary>
+    /// <summary>Gets a value indicating whether the server starts even if this address isn't available on the machine.</summary>
     public bool IsOptional => Text[0] == OptionalMark;
 
-    /// <summary>The address of a word, which may be the name of a host; null when it has none.</summary>
+    /// <summary>Parses an IP address, a wildcard or a host name. Returns null if the text can't be resolved to an address.</summary>
     public static BindAddress? Parse(string word) => word.TrimStart(OptionalMark) switch
     {
         "*" => new BindAddress(IPAddress.Any, word),
@@ -26,7 +26,9 @@ internal sealed record BindAddress(IPAddress Address, string Text)
 
     public override string ToString() => Text;
 
-    /// <summary>Finds an address of a host, of IPv4 where it has one, as redis-server takes it.</summary>
+    /// <summary>
+    /// Resolves a host name, preferring an IPv4 address as redis-server does. Returns null if the name can't be resolved.
+    /// </summary>
     private static IPAddress? Resolve(string name)
     {
         try

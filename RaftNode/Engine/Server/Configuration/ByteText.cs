@@ -5,9 +5,12 @@ using System.Text.Unicode;
 namespace RaftNode.Server.Configuration;
 
 /// <summary>
-/// Converts any bytes to text and back without loss: redis.conf may be in any code page, and a password is compared as bytes. A byte that
-/// is not UTF-8 becomes a character from U+DC80 to U+DCFF, which valid text never has alone.
+/// Converts arbitrary bytes to a string and back without loss. This is needed because redis.conf can use any encoding and passwords are
+/// compared as bytes.
 /// </summary>
+/// <remarks>
+/// A byte that isn't valid UTF-8 is mapped to an unpaired surrogate from U+DC80 to U+DCFF, which can't occur in valid text.
+/// </remarks>
 internal static class ByteText
 {
     private const char ByteZero = '\udc00';

@@ -1,6 +1,6 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The classes of clients that <c>client-output-buffer-limit</c> tells apart.</summary>
+/// <summary>The client classes that have separate limits in <c>client-output-buffer-limit</c>.</summary>
 internal enum ClientClass
 {
     Normal,

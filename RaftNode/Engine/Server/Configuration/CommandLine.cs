@@ -1,10 +1,15 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The command line of the server: <c>[redis.conf] [--name value ...]...</c>, as redis-server has it.</summary>
-/// <remarks>The image puts its own file first. The command of a container follows: <c>[redis-server] [redis.conf] [options]</c>.</remarks>
-/// <param name="Path">The whole path of the last file of settings, or null.</param>
+/// <summary>
+/// Represents the server's command line, which has the same syntax as that of redis-server: <c>[redis.conf] [--name value ...]...</c>.
+/// </summary>
+/// <remarks>
+/// The container image passes its own configuration file first, followed by the container's command: <c>[redis-server] [redis.conf]
+/// [options]</c>.
+/// </remarks>
+/// <param name="Path">The full path of the last configuration file, or null if there is none.</param>
 /// <param name="Lines">
-/// The lines of the file and of those that it includes, then those of the options, each with where it comes from.
+/// The lines of the configuration files and their includes, followed by the command-line options. Each line is paired with its origin.
 /// </param>
 internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, string Origin)> Lines)
 {
@@ -12,24 +17,26 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
 
     private const string Include = "include";
 
-    /// <summary>The one option whose value may be missing for an empty one, since scripts build it from a list that may be empty.</summary>
+    /// <summary>
+    /// The only option whose value can be omitted to mean an empty value. Scripts often build this option from a list that can be empty.
+    /// </summary>
     private const string Save = "save";
 
-    /// <summary>Files that include each other have no end.</summary>
+    /// <summary>The maximum nesting depth of <c>include</c> directives. The limit detects circular includes.</summary>
     private const int MaxIncludeDepth = 16;
 
     private static readonly string[] Servers = ["redis-server", "valkey-server", "redis-stack-server", "keydb-server", "raftnode"];
 
     private static readonly string[] Shells = ["sh", "bash", "ash", "docker-entrypoint.sh"];
 
-    /// <summary>The number of lines, from the first one on, that come from files.</summary>
+    /// <summary>Gets the number of leading entries in <see cref="Lines"/> that come from configuration files.</summary>
     public int FileLines { get; private init; }
 
-    /// <summary>Nothing but defaults.</summary>
+    /// <summary>Gets an empty command line, which leaves all settings at their defaults.</summary>
     public static CommandLine Empty { get; } = new(null, []);
 
-    /// <summary>Reads the arguments of the process, and the files that they name.</summary>
-    /// <exception cref="ConfigurationException">A file cannot be read, or files include each other.</exception>
+    /// <summary>Parses the process arguments and reads the configuration files that they specify.</summary>
+    /// <exception cref="ConfigurationException">A file can't be read, or the includes are circular.</exception>
     public static CommandLine Read(IReadOnlyList<string> arguments)
     {
         var lines = new List<(string, string)>();
@@ -49,7 +56,7 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
                 continue;
             }
 
-            // redis-server takes other words after its file as a line of settings.
+            // redis-server treats any other arguments after the configuration file as a configuration line.
             if (next > 0 && !IsProgram(arguments[next - 1], Servers) && !argument.EndsWith(".conf", StringComparison.OrdinalIgnoreCase))
             {
                 break;
@@ -68,16 +75,18 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         return new CommandLine(path, lines) { FileLines = fileLines };
     }
 
-    /// <summary>Reads an option with its values, each of which is a word as it is, whatever characters it has.</summary>
+    /// <summary>
+    /// Converts an option and its values to a configuration line. Each value is quoted as needed so that it remains a single word.
+    /// </summary>
     private static (string Line, string Origin) ReadOption(IReadOnlyList<string> arguments, ref int next)
     {
-        // It may be a whole line, such as "--port 6380", which is then read as one.
+        // The argument can be a whole configuration line, such as "--port 6380".
         var option = arguments[next++];
         var line = IsOption(option) ? option[OptionStart.Length..] : option;
         var name = ConfigurationLine.FirstWord(line);
         var values = new List<string>();
 
-        // The first value may begin with -- itself, as a password may.
+        // The first value can itself start with "--", for example if it is a password.
         var isFirst = line == name && !name.Equals(Save, StringComparison.OrdinalIgnoreCase);
         for (; next < arguments.Count && (isFirst || !IsOption(arguments[next])); isFirst = false)
         {
@@ -92,7 +101,10 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         return (string.Join(' ', values.Prepend(line)), $"option {OptionStart}{ConfigurationLine.ShownName(line)}");
     }
 
-    /// <summary>A file of settings may have the name of a program, as <c>/etc/raftnode</c> has, but is in no folder <c>bin</c>.</summary>
+    /// <summary>
+    /// Returns whether an argument refers to one of the specified executables. A path matches only in a <c>bin</c> or <c>sbin</c>
+    /// directory, because a configuration file such as <c>/etc/raftnode</c> can have the same name.
+    /// </summary>
     private static bool IsProgram(string argument, string[] names) => argument.Split('/') switch
     {
         [var name] => names.Contains(name) && !File.Exists(name),

@@ -1,4 +1,4 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The settings do not let the server start. The message names the line and the setting.</summary>
+/// <summary>Thrown when invalid configuration prevents the server from starting. The message identifies the line and the setting.</summary>
 internal sealed class ConfigurationException(string message) : Exception(message);

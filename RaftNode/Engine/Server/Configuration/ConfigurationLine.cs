@@ -3,27 +3,29 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>Splits a line of redis.conf into words, and writes words for one.</summary>
+/// <summary>Splits redis.conf lines into words and quotes words for writing.</summary>
 internal static class ConfigurationLine
 {
-    /// <summary>The blanks around a line. Not all that is blank to the framework: a password may end with such a character.</summary>
+    /// <summary>
+    /// The characters that are trimmed from a line. Other Unicode whitespace is kept, because a password can end with such a character.
+    /// </summary>
     private const string Blanks = " \t\r\n";
 
-    /// <summary>The words, the name first; none for a comment or an empty line.</summary>
-    /// <exception cref="SettingException">A quote is not closed.</exception>
+    /// <summary>Splits a line into words, starting with the setting name. Returns an empty list for a comment or a blank line.</summary>
+    /// <exception cref="SettingException">The line has unbalanced quotes.</exception>
     public static IReadOnlyList<string> Split(string line)
     {
         var trimmed = line.AsSpan().Trim(Blanks);
         return trimmed.IsEmpty || trimmed[0] == '#' ? [] : WordsOf(trimmed);
     }
 
-    /// <summary>The words of a text, quotes undone.</summary>
-    /// <exception cref="SettingException">A quote is not closed.</exception>
+    /// <summary>Splits text into words and removes their quotes.</summary>
+    /// <exception cref="SettingException">The text has unbalanced quotes.</exception>
     public static IReadOnlyList<string> WordsOf(ReadOnlySpan<char> text) => InlineWords.TrySplit(ByteText.Encode(text), out var words)
         ? [.. words.Select(word => ByteText.Decode(word))]
         : throw new SettingException("Unbalanced quotes in configuration line");
 
-    /// <summary>The first word, whatever the rest is like.</summary>
+    /// <summary>Returns the first word of a line without parsing the rest of the line.</summary>
     public static string FirstWord(string line)
     {
         var trimmed = line.AsSpan().Trim(Blanks);
@@ -32,12 +34,13 @@ internal static class ConfigurationLine
     }
 
     /// <summary>
-    /// The name of a setting as messages may show it: in <c>requirepass=secret</c> the first word has more than the name.
+    /// Returns the setting name in a form that is safe to show in messages. The first word can contain a secret, as in
+    /// <c>requirepass=secret</c>.
     /// </summary>
     public static string ShownName(string line) =>
         new([.. FirstWord(line).TakeWhile(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.')]);
 
-    /// <summary>A word that <see cref="Split"/> gives back as it is, with quotes where it needs them.</summary>
+    /// <summary>Quotes and escapes a word if necessary, so that <see cref="Split"/> returns it unchanged.</summary>
     public static string Quoted(string word)
     {
         if (word.Length > 0

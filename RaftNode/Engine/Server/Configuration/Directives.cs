@@ -1,16 +1,16 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>Lines of redis.conf that are no settings: CONFIG neither shows nor changes them.</summary>
+/// <summary>Handles the redis.conf directives that aren't settings. CONFIG GET and CONFIG SET can't access them.</summary>
 internal sealed class Directives(ServerSettings server, UserSettings users)
 {
-    /// <summary>Returns the <c>user</c> lines for CONFIG REWRITE.</summary>
+    /// <summary>Gets or sets the function that returns the <c>user</c> lines for CONFIG REWRITE.</summary>
     public Func<IEnumerable<string>> UserLines { get; set; } = static () => [];
 
     public static bool IsUser(string name) => name.Equals("user", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Applies a line if it is a directive.</summary>
-    /// <returns>Whether the line is a directive.</returns>
-    /// <exception cref="SettingException">The directive cannot be applied.</exception>
+    /// <returns><see langword="true"/> if the line is a directive.</returns>
+    /// <exception cref="SettingException">The directive can't be applied.</exception>
     public bool TryApply(string name, IReadOnlyList<string> words, bool isOfFile)
     {
         if (name.Equals("rename-command", StringComparison.OrdinalIgnoreCase))

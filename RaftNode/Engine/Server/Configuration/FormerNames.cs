@@ -1,29 +1,32 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>Settings that go by other names in files of other versions, and mean the same.</summary>
+/// <summary>Maps the setting names of other Redis and Valkey versions to the equivalent settings of this server.</summary>
 internal static class FormerNames
 {
     private static readonly Dictionary<string, string> Names = new(StringComparer.OrdinalIgnoreCase)
     {
-        // Redis 2.2 and 2.4.
+        // Names used by Redis 2.2 and 2.4.
         ["hash-max-zipmap-entries"] = "hash-max-listpack-entries",
         ["hash-max-zipmap-value"] = "hash-max-listpack-value",
 
-        // Valkey from 8.0 on.
+        // Names used by Valkey 8.0 and later.
         ["primaryauth"] = "masterauth",
         ["primaryuser"] = "masteruser",
 
-        // Valkey from 8.1 on.
+        // Names used by Valkey 8.1 and later.
         ["commandlog-execution-slower-than"] = "slowlog-log-slower-than",
         ["commandlog-slow-execution-max-len"] = "slowlog-max-len",
     };
 
     public static IEnumerable<string> All => Names.Keys;
 
-    /// <summary>The name that a setting has here.</summary>
+    /// <summary>Returns the name that this server uses for a setting.</summary>
     public static string Today(string name) => Names.GetValueOrDefault(name, name);
 
-    /// <summary>The former name that redis-server 7.0 lists beside today's; null for none. Patterns find no other former name.</summary>
+    /// <summary>
+    /// Returns the legacy alias that redis-server 7.0 lists for a setting, or null if there is none. CONFIG GET patterns don't match any
+    /// other alias.
+    /// </summary>
     public static string? Listed(string name) =>
         name == "busy-reply-threshold" ? "lua-time-limit"
         : name.Contains("replica") && name is not ("replica-announced" or "tls-replication") ? name.Replace("replica", "slave")

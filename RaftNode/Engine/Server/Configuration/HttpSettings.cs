@@ -1,14 +1,14 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The settings for the answers to <c>/metrics</c> and <c>/health</c>. They are our own.</summary>
+/// <summary>The settings of the <c>/metrics</c> and <c>/health</c> HTTP endpoints. Redis doesn't have these settings.</summary>
 internal sealed class HttpSettings
 {
-    /// <summary>The port (<c>http-port</c>); 0 for none.</summary>
+    /// <summary>Gets or sets the HTTP port (<c>http-port</c>). A value of 0 disables the endpoints.</summary>
     public int Port { get; set; }
 
-    /// <summary>Whether the port speaks HTTPS (<c>http-tls</c>).</summary>
+    /// <summary>Gets or sets a value indicating whether the endpoints use HTTPS (<c>http-tls</c>).</summary>
     public bool UsesTls { get; set; }
 
-    /// <summary>The addresses (<c>http-bind</c>); loopback by default.</summary>
+    /// <summary>Gets or sets the addresses to listen on (<c>http-bind</c>). The default is the loopback address.</summary>
     public IReadOnlyList<BindAddress> Bind { get; set; } = [BindAddress.Loopback];
 }

@@ -4,15 +4,16 @@ using RaftNode.Commands.Keys;
 namespace RaftNode.Server.Configuration;
 
 /// <summary>
-/// The files that <c>include</c> means: a name, or a pattern such as <c>/etc/redis/conf.d/*.conf</c> that may stand for none.
+/// Resolves the argument of an <c>include</c> directive, which is a file name or a glob pattern such as <c>/etc/redis/conf.d/*.conf</c>. A
+/// pattern doesn't have to match any file.
 /// </summary>
 internal static class IncludedFiles
 {
     private const string Wildcards = "*?[";
 
-    /// <summary>The files of a name or pattern, in the order of their names.</summary>
-    /// <exception cref="IOException">A folder cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">A folder may not be read.</exception>
+    /// <summary>Returns the files that match a file name or glob pattern, sorted by path.</summary>
+    /// <exception cref="IOException">A directory can't be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to read a directory is denied.</exception>
     public static IEnumerable<string> Of(string pattern)
     {
         if (!IsPattern(pattern))
@@ -36,7 +37,9 @@ internal static class IncludedFiles
 
     private static bool IsPattern(string name) => name.AsSpan().ContainsAny(Wildcards);
 
-    /// <summary>Hidden files match only a pattern that begins with a dot, as in a shell.</summary>
+    /// <summary>
+    /// Returns whether a file name matches a glob pattern. As in a shell, hidden files match only if the pattern starts with a dot.
+    /// </summary>
     private static bool Matches(string pattern, string name) =>
         (name[0] != '.' || pattern[0] == '.') && Glob.Matches(Encoding.UTF8.GetBytes(pattern), Encoding.UTF8.GetBytes(name));
 }

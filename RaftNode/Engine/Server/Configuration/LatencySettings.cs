@@ -3,10 +3,13 @@ using System.Globalization;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The settings for measuring how long commands take. Names and defaults are those of redis.conf.</summary>
+/// <summary>The settings for latency monitoring. The names and defaults match redis.conf.</summary>
 internal sealed class LatencySettings
 {
-    /// <summary>The shortest event that is recorded, in milliseconds; 0 records none (<c>latency-monitor-threshold</c>).</summary>
+    /// <summary>
+    /// Gets or sets the minimum duration of a recorded event, in milliseconds (<c>latency-monitor-threshold</c>). A value of 0 disables the
+    /// latency monitor.
+    /// </summary>
     public long ThresholdMilliseconds
     {
         get;
@@ -17,21 +20,21 @@ internal sealed class LatencySettings
         }
     }
 
-    /// <summary>The same in ticks of the stopwatch, and more than anything takes when nothing is kept.</summary>
+    /// <summary>Gets the threshold in stopwatch ticks, or <see cref="long.MaxValue"/> if the latency monitor is disabled.</summary>
     public long ThresholdTicks { get; private set; } = long.MaxValue;
 
-    /// <summary>Whether each command has a histogram of its times.</summary>
+    /// <summary>Gets or sets a value indicating whether a latency histogram is recorded for each command.</summary>
     public bool Tracks { get; set; } = true;
 
-    /// <summary>The percentiles that INFO latencystats shows.</summary>
+    /// <summary>Gets or sets the percentiles that INFO latencystats reports.</summary>
     public IReadOnlyList<double> Percentiles { get; set; } = [50, 99, 99.9];
 
-    /// <summary>The percentiles as CONFIG GET answers them.</summary>
+    /// <summary>Gets the percentiles, formatted for CONFIG GET.</summary>
     public string PercentilesText =>
         string.Join(' ', Percentiles.Select(percentile => percentile.ToString("0.######", CultureInfo.InvariantCulture)));
 
-    /// <summary>Reads percentiles.</summary>
-    /// <exception cref="SettingException">A word is not a number from 0 to 100.</exception>
+    /// <summary>Parses a list of percentiles.</summary>
+    /// <exception cref="SettingException">A value isn't a number from 0 to 100.</exception>
     public static IReadOnlyList<double> Parse(IReadOnlyList<string> words)
     {
         var percentiles = new List<double>();

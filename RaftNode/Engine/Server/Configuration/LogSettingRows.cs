@@ -2,13 +2,13 @@ using RaftNode.Telemetry.Logging.Writers;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The settings of the log.</summary>
+/// <summary>Defines the logging settings.</summary>
 internal static class LogSettingRows
 {
-    /// <summary>More old files than are of any use.</summary>
+    /// <summary>The maximum value of <c>logfile-max-files</c>, the number of rotated log files to keep.</summary>
     private const int MostOldFiles = 1000;
 
-    /// <summary>The word of Redis 2.2 to 2.6 for no file.</summary>
+    /// <summary>The <c>logfile</c> value that Redis 2.2 to 2.6 use to log to standard output.</summary>
     private const string StandardOutput = "stdout";
 
     public static IEnumerable<Setting> Of(LogSettings logs) =>

@@ -1,6 +1,6 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>Amounts of memory as redis.conf writes them.</summary>
+/// <summary>Parses memory sizes in redis.conf format, such as <c>100mb</c>.</summary>
 internal static class MemorySize
 {
     private static readonly (string Unit, long Bytes)[] Units =
@@ -14,7 +14,7 @@ internal static class MemorySize
         var digits = text.AsSpan(0, text.Length - unit.Length);
         bytes = 0;
 
-        // No digits are no bytes, as in Redis.
+        // As in Redis, a value without digits means zero bytes.
         return (digits.IsEmpty || long.TryParse(digits, out bytes))
             && bytes >= 0
             && bytes <= long.MaxValue / factor

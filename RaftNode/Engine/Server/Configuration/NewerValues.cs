@@ -1,12 +1,18 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>Values that newer servers have added to settings. At the start the nearest value counts, and the log says so.</summary>
+/// <summary>
+/// Maps setting values from newer Redis and Valkey versions to the closest supported value. The substitution is logged at startup.
+/// </summary>
 internal static class NewerValues
 {
-    /// <summary>The classes of events of Redis 8: overwritten keys, changed types, arrays, and the channels for fields.</summary>
+    /// <summary>
+    /// The keyspace event classes of Redis 8 that aren't supported: overwritten keys, type changes, arrays, and field-level channels.
+    /// </summary>
     private const string EventClasses = "ocaSTIV";
 
-    /// <summary>The nearest value that this server has, and the difference; null for any other value.</summary>
+    /// <summary>
+    /// Returns the closest supported value and an explanation of the difference, or null if the value needs no substitute.
+    /// </summary>
     public static (string Value, string Reason)? NearestTo(string setting, string value) => (setting, value.ToLowerInvariant()) switch
     {
         ("maxmemory-policy", "allkeys-lrm" or "volatile-lrm") =>

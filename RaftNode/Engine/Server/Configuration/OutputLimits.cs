@@ -1,9 +1,9 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The limits of a client's output that waits, after <c>client-output-buffer-limit</c>.</summary>
-/// <param name="HardBytes">Beyond this it is closed at once; 0 for no limit.</param>
-/// <param name="SoftBytes">Beyond this it is closed after a while; 0 for no limit.</param>
-/// <param name="SoftSeconds">The time that it may be beyond <paramref name="SoftBytes"/>, in seconds.</param>
+/// <summary>The output buffer limits for one client class, as set by <c>client-output-buffer-limit</c>.</summary>
+/// <param name="HardBytes">The size above which a client is disconnected immediately, or 0 for no limit.</param>
+/// <param name="SoftBytes">The size above which a client is disconnected after a delay, or 0 for no limit.</param>
+/// <param name="SoftSeconds">The number of seconds for which a client can exceed <paramref name="SoftBytes"/>.</param>
 internal readonly record struct OutputLimit(long HardBytes, long SoftBytes, long SoftSeconds)
 {
     public bool IsOverHard(long bytes) => HardBytes > 0 && bytes > HardBytes;
@@ -11,7 +11,9 @@ internal readonly record struct OutputLimit(long HardBytes, long SoftBytes, long
     public bool IsOverSoft(long bytes) => SoftBytes > 0 && bytes > SoftBytes;
 }
 
-/// <summary>The limits of all classes. https://redis.io/docs/latest/develop/reference/clients/#output-buffer-limits</summary>
+/// <summary>
+/// The output buffer limits for all client classes. See https://redis.io/docs/latest/develop/reference/clients/#output-buffer-limits.
+/// </summary>
 internal sealed class OutputLimits
 {
     private static readonly string[] Names = ["normal", "slave", "pubsub"];
@@ -20,7 +22,7 @@ internal sealed class OutputLimits
 
     public OutputLimit this[ClientClass kind] => _limits[(int)kind];
 
-    /// <summary>Sets the limits of some classes; the others keep theirs.</summary>
+    /// <summary>Sets the limits of the specified client classes and leaves the other classes unchanged.</summary>
     public void Set(IReadOnlyList<(ClientClass Class, OutputLimit Limit)> limits)
     {
         foreach (var (kind, limit) in limits)
@@ -29,14 +31,16 @@ internal sealed class OutputLimits
         }
     }
 
-    /// <summary>The class of a name, <c>replica</c> too, or null.</summary>
+    /// <summary>
+    /// Returns the client class with the specified name, or null if the name is unknown. <c>replica</c> is an alias of <c>slave</c>.
+    /// </summary>
     public static ClientClass? ClassOf(string name)
     {
         var index = Array.FindIndex(Names, known => known.Equals(name, StringComparison.OrdinalIgnoreCase));
         return index >= 0 ? (ClientClass)index : name.Equals("replica", StringComparison.OrdinalIgnoreCase) ? ClientClass.Replica : null;
     }
 
-    /// <summary>Returns the limits as CONFIG GET answers them.</summary>
+    /// <summary>Formats the limits for CONFIG GET.</summary>
     public override string ToString() =>
         string.Join(' ', Names.Zip(_limits, static (name, limit) => $"{name} {limit.HardBytes} {limit.SoftBytes} {limit.SoftSeconds}"));
 }

@@ -2,18 +2,18 @@ using RaftNode.Network;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The clients that may use dangerous features (<c>enable-debug-command</c>, <c>enable-protected-configs</c>).</summary>
+/// <summary>Specifies which clients can use a dangerous feature (<c>enable-debug-command</c>, <c>enable-protected-configs</c>).</summary>
 internal enum ProtectedAccess
 {
     No,
 
-    /// <summary>Clients on this machine.</summary>
+    /// <summary>Only clients on the local machine are allowed.</summary>
     Local,
 
     Yes,
 }
 
-/// <summary>Checks clients against a <see cref="ProtectedAccess"/>.</summary>
+/// <summary>Provides extension methods for <see cref="ProtectedAccess"/>.</summary>
 internal static class ProtectedAccessExtensions
 {
     public static bool Includes(this ProtectedAccess access, INetworkSocket client) =>

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace RaftNode.Server.Configuration;
 
 /// <summary>
-/// Bytes in quotes as redis-cli reads them: <c>\x00</c> for a byte that is not printable ASCII, and letters for line ends and the like.
+/// Writes bytes as a quoted string in redis-cli syntax. Non-printable bytes are escaped, for example as <c>\n</c> or <c>\x00</c>.
 /// </summary>
 internal static class QuotedText
 {

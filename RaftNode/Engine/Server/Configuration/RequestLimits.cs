@@ -2,10 +2,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The limits for requests before the client has given the password.</summary>
+/// <summary>Defines the request size limits for unauthenticated clients.</summary>
 internal static class RequestLimits
 {
-    /// <summary>An unauthenticated client can send no more than AUTH and HELLO need.</summary>
+    /// <summary>Gets the limits for unauthenticated clients, which are just large enough for AUTH and HELLO.</summary>
     public static RespLimits BeforePassword { get; } =
         new() { MaxAggregateItems = 10, MaxBulkBytes = 16384, ExcessName = "unauthenticated" };
 }

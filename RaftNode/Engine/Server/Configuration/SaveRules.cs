@@ -1,6 +1,8 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The rules for automatic snapshots: after some seconds, if there were enough changes (<c>save</c>).</summary>
+/// <summary>
+/// The rules of the <c>save</c> setting. Each rule triggers a snapshot after a number of seconds if enough changes were made.
+/// </summary>
 internal sealed class SaveRules
 {
     private List<SaveRule> _rules = [new(3600, 1), new(300, 100), new(60, 10_000)];
@@ -9,12 +11,15 @@ internal sealed class SaveRules
     public IReadOnlyList<SaveRule> All => _rules;
 
     /// <summary>
-    /// Whether the configuration is being read. Its first line replaces the rules, further ones add to them, and an empty one clears them.
+    /// Gets or sets a value indicating whether the startup configuration is being read. During startup, the first <c>save</c> line replaces
+    /// the default rules, later lines add rules, and an empty value clears all rules.
     /// </summary>
     public bool IsStarting { get; set; } = true;
 
-    /// <summary>Takes the words of a line: pairs of seconds and changes, or one that is empty for no rules.</summary>
-    /// <returns>False when the words are not valid rules.</returns>
+    /// <summary>
+    /// Applies the arguments of a <c>save</c> line: pairs of seconds and changes, or a single empty string to clear the rules.
+    /// </summary>
+    /// <returns><see langword="false"/> if the arguments are invalid.</returns>
     public bool TryApply(IReadOnlyList<string> words)
     {
         var numbers = words is [""] ? [] : words;
@@ -39,11 +44,11 @@ internal sealed class SaveRules
         return true;
     }
 
-    /// <summary>All of them in a line, as CONFIG GET answers.</summary>
+    /// <summary>Formats the rules for CONFIG GET.</summary>
     public override string ToString() => string.Join(' ', _rules.Select(rule => $"{rule.Seconds} {rule.Changes}"));
 }
 
-/// <summary>A rule for automatic snapshots.</summary>
-/// <param name="Seconds">The time after the last snapshot.</param>
-/// <param name="Changes">The number of changes that there have to be since.</param>
+/// <summary>Represents a rule that triggers an automatic snapshot.</summary>
+/// <param name="Seconds">The minimum number of seconds since the last snapshot.</param>
+/// <param name="Changes">The minimum number of changes since the last snapshot.</param>
 internal readonly record struct SaveRule(long Seconds, int Changes);

@@ -6,7 +6,7 @@ using RaftNode.Telemetry.Logging.Writers;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>All settings of a server, grouped by the part that uses them.</summary>
+/// <summary>Holds all settings of a server, grouped by the component that uses them.</summary>
 internal sealed record ServerConfiguration(
     ServerSettings Server, StoreSettings Store, RdbSettings Rdb, SnapshotSettings Snapshots, AofSettings Aof)
 {
@@ -29,6 +29,6 @@ internal sealed record ServerConfiguration(
 
     public GroupSettings Group { get; } = new();
 
-    /// <summary>The redis.conf that the server was started with, or null.</summary>
+    /// <summary>Gets the path of the redis.conf file that the server was started with, or null if there is none.</summary>
     public string? Path { get; init; }
 }

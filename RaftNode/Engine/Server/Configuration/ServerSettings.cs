@@ -6,103 +6,126 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The settings of the server. Names, defaults and meanings are those of redis.conf.</summary>
+/// <summary>The general server settings. Their names, defaults and meanings match redis.conf.</summary>
 internal sealed class ServerSettings
 {
     public IReadOnlyList<BindAddress> Bind { get; set; } = [BindAddress.Loopback];
 
     public int Port { get; set; } = 6379;
 
-    /// <summary>Accepts connections at other addresses and another port from now on. Nothing listens before the start.</summary>
+    /// <summary>
+    /// Gets or sets the callback that rebinds the listeners to new addresses or a new port. It does nothing until the server has started.
+    /// </summary>
     public Action<IReadOnlyList<BindAddress>, int> Moving { get; set; } = static (_, _) => { };
 
-    /// <summary>Accepts TLS connections at another port from now on.</summary>
+    /// <summary>Gets or sets the callback that rebinds the TLS listeners to a new port.</summary>
     public Action<int> MovingTls { get; set; } = static _ => { };
 
     public TlsSettings Tls { get; set; } = new();
 
-    /// <summary>The certificates for new connections, which any thread may read; null while no port uses TLS.</summary>
+    /// <summary>Gets or sets the TLS certificates for new connections, or null if no port uses TLS. This property is thread-safe.</summary>
     public TlsContext? TlsContext { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary><c>raft.announce-port</c>: the port at which clients reach <c>port</c> beside a <c>tls-port</c>; 0 for the same.</summary>
+    /// <summary>
+    /// Gets or sets the non-TLS port that is advertised to clients when <c>tls-port</c> is also set (<c>raft.announce-port</c>). A value of
+    /// 0 means <c>port</c>.
+    /// </summary>
     public int AnnouncedPort { get; set; }
 
-    /// <summary><c>raft.announce-tls-port</c>: the port at which clients reach <c>tls-port</c>; 0 for the same.</summary>
+    /// <summary>
+    /// Gets or sets the TLS port that is advertised to clients (<c>raft.announce-tls-port</c>). A value of 0 means <c>tls-port</c>.
+    /// </summary>
     public int AnnouncedTlsPort { get; set; }
 
-    /// <summary>The port that stands for the server: <c>port</c>, or else <c>tls-port</c>.</summary>
+    /// <summary>Gets the port that identifies the server: <c>port</c>, or <c>tls-port</c> if <c>port</c> is 0.</summary>
     public int MainPort => Port != 0 ? Port : Tls.Port;
 
-    /// <summary>Whether a member announces its <c>tls-port</c> to the group, and uses that of the others.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this node advertises its <c>tls-port</c> to the Raft group and connects to the TLS ports of other
+    /// nodes.
+    /// </summary>
     public bool PrefersTls => Tls.BetweenMembers || (Port == 0 && Tls.Port != 0);
 
-    /// <summary>Connections that the system keeps until they are accepted.</summary>
+    /// <summary>Gets or sets the maximum length of the queue of connections waiting to be accepted (<c>tcp-backlog</c>).</summary>
     public int Backlog { get; set; } = 511;
 
     /// <summary>
-    /// The time for which the event loop looks for requests before it sleeps, while they come that close to each other; 0 for not at all.
-    /// The default is about what it takes to sleep and to be woken. With a single processor it would only hold up the clients.
+    /// Gets or sets how long the event loop polls for requests before it sleeps, in microseconds. A value of 0 disables busy waiting.
     /// </summary>
+    /// <remarks>
+    /// The loop only busy-waits while requests arrive within this interval. The default is roughly the cost of sleeping and waking up. On a
+    /// single CPU the default is 0, because polling would only delay clients.
+    /// </remarks>
     public int BusyWaitMicroseconds { get; set; } = Environment.ProcessorCount > 1 ? 50 : 0;
 
-    /// <summary>The most connections that there may be.</summary>
+    /// <summary>Gets or sets the maximum number of client connections.</summary>
     public long MaxClients { get; set; } = 10_000;
 
-    /// <summary>A connection that asks for nothing for so many seconds is closed; 0 for never.</summary>
+    /// <summary>Gets or sets the number of seconds after which an idle connection is closed. A value of 0 disables the timeout.</summary>
     public int IdleSeconds { get; set; }
 
-    /// <summary>A client that is silent for so many seconds is asked by the system whether it is still there; 0 for never.</summary>
+    /// <summary>
+    /// Gets or sets the idle time, in seconds, after which TCP keepalive probes are sent. A value of 0 disables keepalive.
+    /// </summary>
     public int KeepAliveSeconds { get; set; } = 300;
 
-    /// <summary>Whether clients of other machines are refused while there is no password.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether protected mode is enabled. Protected mode rejects remote clients while no password is set.
+    /// </summary>
     public bool IsProtected { get; set; } = true;
 
-    /// <summary>The clients that may use DEBUG.</summary>
+    /// <summary>Gets or sets which clients can run the DEBUG command.</summary>
     public ProtectedAccess DebugAccess { get; set; } = ProtectedAccess.No;
 
     /// <summary>
-    /// The clients that may set by CONFIG SET where files are written: with that and data of their own they can write any file of the
-    /// machine.
+    /// Gets or sets which clients can change file paths with CONFIG SET. A client with this access can overwrite any file that the server
+    /// can write.
     /// </summary>
     public ProtectedAccess ProtectedSettings { get; set; } = ProtectedAccess.No;
 
-    /// <summary>The path of a Unix socket to listen on as well, or empty.</summary>
+    /// <summary>Gets or sets the path of an additional Unix socket to listen on, or an empty string for none.</summary>
     public string UnixSocket { get; set; } = "";
 
-    /// <summary>The permissions of that file, or null for those of the process.</summary>
+    /// <summary>Gets or sets the permissions of the Unix socket file, or null to use the process default.</summary>
     public UnixFileMode? UnixSocketMode { get; set; }
 
-    /// <summary>The most bytes of a client's requests that may wait to be executed.</summary>
+    /// <summary>Gets or sets the maximum size of a client's unprocessed requests, in bytes (<c>client-query-buffer-limit</c>).</summary>
     public long MaxQueryBytes { get; set; } = 1L << 30;
 
-    /// <summary>The limits of a client's replies that wait to be sent.</summary>
+    /// <summary>Gets the output buffer limits for each client class.</summary>
     public OutputLimits OutputLimits { get; } = new();
 
-    /// <summary>The limits for requests of clients that have given the password.</summary>
+    /// <summary>Gets or sets the request size limits for authenticated clients.</summary>
     public RespLimits RequestLimits { get; set; } = RespLimits.Default;
 
-    /// <summary><c>requirepass</c>: the password of the default user, or empty.</summary>
+    /// <summary>Gets or sets the password of the default user (<c>requirepass</c>), or an empty string for none.</summary>
     public string Password { get; set; } = "";
 
-    /// <summary><c>raft.user</c>: the user as which members of a group sign in at each other's client ports.</summary>
+    /// <summary>Gets or sets the user name that Raft nodes use to authenticate on each other's client ports (<c>raft.user</c>).</summary>
     public string MemberUser { get; set; } = Credentials.DefaultUser;
 
-    /// <summary><c>raft.password</c>: the password of that user; empty for <c>requirepass</c>.</summary>
+    /// <summary>
+    /// Gets or sets the password that Raft nodes use to authenticate with each other (<c>raft.password</c>). If it is empty,
+    /// <c>requirepass</c> is used.
+    /// </summary>
     public string MemberPassword { get; set; } = "";
 
     public Credentials MemberCredentials => new(MemberUser, MemberPassword.Length > 0 ? MemberPassword : Password);
 
-    /// <summary>Commands that clients are not to have (<c>rename-command NAME ""</c>), in lower case.</summary>
+    /// <summary>Gets the case-insensitive names of the commands that are disabled with <c>rename-command NAME ""</c>.</summary>
     public HashSet<string> RemovedCommands { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The events of keys that are published: classes, and one or both kinds of channels.</summary>
+    /// <summary>
+    /// Gets or sets the keyspace notifications to publish: the event classes and the channel types (keyspace, keyevent or both).
+    /// </summary>
     public KeyEvents NotifyKeyspaceEvents { get; set; }
 
     /// <summary>
-    /// The memory that may be used, in bytes, before keys make room or commands that take more are refused; 0 for as much as there is.
+    /// Gets or sets the memory limit in bytes, above which keys are evicted or commands that need more memory are rejected. A value of 0
+    /// means that no limit is configured.
     /// </summary>
     public long MaxMemory { get; set; }
 
-    /// <summary>The number of databases.</summary>
+    /// <summary>Gets or sets the number of databases.</summary>
     public int Databases { get; set; } = 16;
 }

@@ -2,54 +2,63 @@ using System.Globalization;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>A setting of redis.conf: how it is read and changed, at the start and by CONFIG.</summary>
+/// <summary>Defines how a redis.conf setting is read and changed, both at startup and by the CONFIG command.</summary>
 /// <param name="Name">The name in redis.conf.</param>
-/// <param name="Read">Returns the value as CONFIG GET answers it.</param>
-/// <param name="ParseWords">Parses the words after the name, and returns the action that sets the value. Parsing changes nothing.</param>
+/// <param name="Read">Returns the current value, formatted for CONFIG GET.</param>
+/// <param name="ParseWords">
+/// Parses the setting's arguments and returns an action that applies the value. Parsing has no side effects.
+/// </param>
 internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyList<string>, Action> ParseWords)
 {
-    /// <summary>Whether only the start can set it.</summary>
+    /// <summary>Gets a value indicating whether the setting can only be set at startup.</summary>
     public bool IsFixed { get; init; }
 
-    /// <summary>Whether releases started with any value of it. The start leaves an invalid value out, with a warning.</summary>
+    /// <summary>
+    /// Gets a value indicating whether earlier releases ignored this setting. If so, an invalid value causes a warning at startup instead
+    /// of an error.
+    /// </summary>
     public bool WasIgnored { get; init; }
 
-    /// <summary>Whether MONITOR and SLOWLOG hide the value.</summary>
+    /// <summary>Gets a value indicating whether the value is redacted in MONITOR and SLOWLOG output.</summary>
     public bool IsSecret { get; init; }
 
-    /// <summary>Whether CONFIG SET needs the permission of <c>enable-protected-configs</c>.</summary>
+    /// <summary>Gets a value indicating whether changing the setting with CONFIG SET requires <c>enable-protected-configs</c>.</summary>
     public bool IsProtected { get; init; }
 
-    /// <summary>The step in which the setting is set among others.</summary>
+    /// <summary>Gets the phase in which CONFIG SET applies this setting when it changes several settings at once.</summary>
     public SettingStep Step { get; init; }
 
     /// <summary>
-    /// Puts settings into effect that only make sense together, such as a certificate and its key. CONFIG SET calls it once for all
-    /// that share it, in the step <see cref="SettingStep.Deed"/>.
+    /// Gets the action that activates a set of related settings, such as a certificate and its key. CONFIG SET calls it once for all
+    /// settings that share it, during <see cref="SettingStep.Deed"/>.
     /// </summary>
     public Action? Activate { get; init; }
 
-    /// <summary>Whether its value is several words, which CONFIG SET is given in one string.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the value consists of multiple words, which CONFIG SET receives as a single string.
+    /// </summary>
     public bool HasManyWords { get; init; }
 
-    /// <summary>The words that CONFIG REWRITE writes for an empty value, where Redis takes no empty string.</summary>
+    /// <summary>
+    /// Gets the text that CONFIG REWRITE writes for an empty value if Redis doesn't accept an empty string for this setting.
+    /// </summary>
     public string WhenEmpty { get; init; } = "";
 
-    /// <summary>The setting that this is another name of, from of old; null for none.</summary>
+    /// <summary>Gets the name of the setting that this setting is a legacy alias of, or null if it isn't an alias.</summary>
     public string? AliasOf { get; init; }
 
-    /// <summary>The value when nothing is configured; CONFIG REWRITE writes the values that differ from it.</summary>
+    /// <summary>Gets the default value. CONFIG REWRITE adds the settings whose values differ from their defaults.</summary>
     public string Default { get; } = Read();
 
-    /// <summary>A value of one word.</summary>
+    /// <summary>Creates a setting whose value is a single word.</summary>
     /// <param name="name">The name in redis.conf.</param>
-    /// <param name="read">Returns the value as CONFIG GET answers it.</param>
-    /// <param name="parse">Reads the word; throws <see cref="SettingException"/> where it is no value.</param>
-    /// <param name="write">Sets the value.</param>
+    /// <param name="read">Returns the current value, formatted for CONFIG GET.</param>
+    /// <param name="parse">Parses the word, and throws <see cref="SettingException"/> if it is invalid.</param>
+    /// <param name="write">Applies the value.</param>
     public static Setting Of<TValue>(string name, Func<string> read, Func<string, TValue> parse, Action<TValue> write) =>
         OfWords(name, read, words => parse(One(words)), write) with { HasManyWords = false };
 
-    /// <summary>A value of several words, as <see cref="Of"/> has one of one.</summary>
+    /// <summary>Creates a setting whose value consists of multiple words.</summary>
     public static Setting OfWords<TValue>(
         string name, Func<string> read, Func<IReadOnlyList<string>, TValue> parse, Action<TValue> write) => new(
         name,
@@ -63,7 +72,7 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
         HasManyWords = true,
     };
 
-    /// <summary>A whole number within bounds.</summary>
+    /// <summary>Creates an integer setting with an inclusive range.</summary>
     public static Setting Number(string name, Func<long> read, Action<long> write, long least, long most) => Of(
         name,
         () => read().ToString(CultureInfo.InvariantCulture),
@@ -72,7 +81,9 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
             : throw new SettingException("argument couldn't be parsed into an integer"),
         write);
 
-    /// <summary>An amount of memory, in bytes or with a unit such as <c>kb</c> (1,024) or <c>k</c> (1,000).</summary>
+    /// <summary>
+    /// Creates a memory size setting. The value is in bytes or has a unit such as <c>kb</c> (1,024 bytes) or <c>k</c> (1,000 bytes).
+    /// </summary>
     public static Setting Memory(string name, Func<long> read, Action<long> write, long least = 0, long most = long.MaxValue) => Of(
         name,
         () => read().ToString(CultureInfo.InvariantCulture),
@@ -81,7 +92,7 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
             : throw new SettingException("argument must be a memory value"),
         write);
 
-    /// <summary><c>yes</c> or <c>no</c>.</summary>
+    /// <summary>Creates a Boolean setting whose value is <c>yes</c> or <c>no</c>.</summary>
     public static Setting Flag(string name, Func<bool> read, Action<bool> write) => Of(
         name,
         () => read() ? "yes" : "no",
@@ -93,7 +104,7 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
         },
         write);
 
-    /// <summary>A value that is one of some words.</summary>
+    /// <summary>Creates a setting whose value is one of a fixed set of keywords.</summary>
     public static Setting Choice<TValue>(
         string name, IReadOnlyList<(string Word, TValue Value)> choices, Func<TValue> read, Action<TValue> write)
         where TValue : struct, Enum => Of(
@@ -105,10 +116,10 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
                 $"argument(s) must be one of the following: {string.Join(", ", choices.Select(choice => choice.Word))}"),
         write);
 
-    /// <summary>Any text.</summary>
+    /// <summary>Creates a setting that accepts any string.</summary>
     public static Setting Text(string name, Func<string> read, Action<string> write) => Of(name, read, static word => word, write);
 
-    /// <summary>Parses a value of CONFIG SET, and returns the action that sets it.</summary>
+    /// <summary>Parses a value passed to CONFIG SET and returns an action that applies it.</summary>
     /// <exception cref="SettingException">The value is invalid.</exception>
     public Action Parse(string value)
     {
@@ -124,20 +135,20 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
         words.Count == 1 ? words[0] : throw new SettingException("wrong number of arguments");
 }
 
-/// <summary>The steps in which one CONFIG SET sets its settings: all of them or none.</summary>
+/// <summary>The phases in which CONFIG SET applies settings. The order allows a failed command to leave all settings unchanged.</summary>
 internal enum SettingStep
 {
-    /// <summary>First, settings that only store a value, which cannot fail.</summary>
+    /// <summary>The first phase, for settings that only store a value and can't fail.</summary>
     Value,
 
-    /// <summary>Then settings with an effect that may fail and can be undone.</summary>
+    /// <summary>The second phase, for settings with a side effect that can fail and can be rolled back.</summary>
     Deed,
 
     /// <summary>
-    /// Last, settings that cannot be undone: a log that was stopped and restarted is valid only once all data is rewritten.
+    /// The last phase, for settings that can't be rolled back. For example, re-enabling the append-only file requires a full rewrite.
     /// </summary>
     Last,
 }
 
-/// <summary>A value that a setting does not take; the message says why, in Redis's words.</summary>
+/// <summary>Thrown when a setting has an invalid value. The message matches the Redis error text if Redis has one.</summary>
 internal sealed class SettingException(string message) : Exception(message);

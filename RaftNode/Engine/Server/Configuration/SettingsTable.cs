@@ -3,15 +3,19 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>All settings by name: the start, CONFIG GET and CONFIG SET read this table, and the documentation is made of it.</summary>
+/// <summary>
+/// Holds all settings, indexed by name. The table is used at startup, by CONFIG GET and CONFIG SET, and to generate the documentation.
+/// </summary>
 internal sealed class SettingsTable
 {
-    /// <summary>All permissions of a file, 777.</summary>
+    /// <summary>The maximum file mode, which is 777 in octal.</summary>
     private const int MaxMode = 511;
 
     private const long Megabyte = 1 << 20;
 
-    /// <summary>To look for longer than a tick of the event loop would only burn a processor.</summary>
+    /// <summary>
+    /// The maximum value of <c>busy-wait-microseconds</c>. Polling for longer than one event loop tick would only waste CPU time.
+    /// </summary>
     private const long MaxBusyWaitMicroseconds = 100_000;
 
     private readonly Dictionary<string, Setting> _settings;
@@ -118,14 +122,14 @@ internal sealed class SettingsTable
 
     public Setting? Find(string name) => _settings.GetValueOrDefault(FormerNames.Today(name));
 
-    /// <summary>The lines of redis.conf that are no settings.</summary>
+    /// <summary>Gets the handler for the redis.conf directives that aren't settings.</summary>
     public Directives Directives { get; }
 
     /// <summary>Applies a line of redis.conf.</summary>
-    /// <param name="line">The line.</param>
-    /// <param name="isOfFile">Whether it stands in a file, which may be that of a later version.</param>
-    /// <returns>The setting or value that is left out, and why; null when the line counts as it is.</returns>
-    /// <exception cref="SettingException">There is no such setting, or it does not take the value.</exception>
+    /// <param name="line">The line to apply.</param>
+    /// <param name="isOfFile">Whether the line comes from a file, which might have been written for a newer Redis version.</param>
+    /// <returns>The name of the ignored setting or value and the reason, or null if the line was applied as written.</returns>
+    /// <exception cref="SettingException">The setting is unknown, or the value is invalid.</exception>
     public (string Name, string Reason)? Apply(string line, bool isOfFile = false)
     {
         var words = ConfigurationLine.Split(line);
@@ -161,14 +165,14 @@ internal sealed class SettingsTable
         }
     }
 
-    /// <summary>Access that only the start can give.</summary>
+    /// <summary>Creates an access level setting that can only be set at startup.</summary>
     private static Setting Access(string name, Func<ProtectedAccess> read, Action<ProtectedAccess> write) => Setting.Choice(
         name,
         [("no", ProtectedAccess.No), ("yes", ProtectedAccess.Yes), ("local", ProtectedAccess.Local)],
         read,
         write) with { IsFixed = true };
 
-    /// <summary>A limit beyond the range of an array's index is as good as none.</summary>
+    /// <summary>Clamps a limit to <see cref="int.MaxValue"/>. A larger limit has no effect, because no array can be that long.</summary>
     private static int Capped(long value) => (int)Math.Min(value, int.MaxValue);
 
     private static Setting Limit(string name, Func<long> read, Action<int> write) =>
@@ -194,7 +198,9 @@ internal sealed class SettingsTable
         (server.Bind, server.Port) = (addresses, port);
     }
 
-    /// <summary><c>normal 0 0 0 replica 256mb 64mb 60</c>: classes that are not named keep their limits.</summary>
+    /// <summary>
+    /// Parses output buffer limits such as <c>normal 0 0 0 replica 256mb 64mb 60</c>. Client classes that aren't listed keep their limits.
+    /// </summary>
     private static IReadOnlyList<(ClientClass Class, OutputLimit Limit)> OutputLimitsOf(IReadOnlyList<string> words)
     {
         if (words.Count == 0 || words.Count % 4 != 0)

@@ -2,12 +2,15 @@ using System.Diagnostics;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The duration from which a command is slow (<c>slowlog-log-slower-than</c>) and gets a SLOWLOG entry and a span.</summary>
+/// <summary>
+/// The execution time at which a command is considered slow (<c>slowlog-log-slower-than</c>). Slow commands get a SLOWLOG entry and a trace
+/// span.
+/// </summary>
 internal sealed class SlowThreshold
 {
     public SlowThreshold() => Microseconds = 10_000;
 
-    /// <summary>The duration from which a command is slow; a negative one makes none slow.</summary>
+    /// <summary>Gets or sets the threshold in microseconds. A negative value means that no command is considered slow.</summary>
     public long Microseconds
     {
         get;
@@ -18,6 +21,6 @@ internal sealed class SlowThreshold
         }
     }
 
-    /// <summary>The same in ticks of the stopwatch, which is what commands are measured in.</summary>
+    /// <summary>Gets the threshold in stopwatch ticks, the unit in which commands are timed.</summary>
     public long Ticks { get; private set; }
 }

@@ -1,14 +1,16 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>Which commands have a span. The setting is our own.</summary>
+/// <summary>The settings that control how many commands are traced. Redis doesn't have these settings.</summary>
 internal sealed class SpanSettings
 {
-    /// <summary>A span takes some microseconds, so these take a few hundredths of a second.</summary>
+    /// <summary>
+    /// The maximum value of <c>trace-spans-per-second</c>. A span takes a few microseconds, so this rate costs a few percent of a CPU.
+    /// </summary>
     public const int MostPerSecond = 10_000;
 
     /// <summary>
-    /// The number of commands in each second that have a span (<c>trace-spans-per-second</c>), beside the slow ones: enough to see each
-    /// command of a manual trial, and nothing to a server that executes a million.
+    /// Gets or sets the number of commands per second that get a span, not counting slow commands (<c>trace-spans-per-second</c>). The
+    /// default is enough to trace every command during manual testing and is negligible on a busy server.
     /// </summary>
     public int MaxPerSecond { get; set; } = 100;
 }

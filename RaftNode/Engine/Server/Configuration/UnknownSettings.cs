@@ -1,25 +1,33 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The rule for a name that is no setting of this server. A list of names is always a version behind.</summary>
+/// <summary>Decides whether an unknown setting is ignored or prevents startup.</summary>
 /// <remarks>
-/// Most new settings tune something, so an unknown one in a file is left out with a warning. It stops the start if it looks like a typo,
-/// or if its name speaks of security or of keeping data. An unknown option always does: it was not shipped, but typed.
+/// A list of known names can't cover future Redis versions, and most new settings are tuning options, so an unknown setting in a file is
+/// ignored with a warning. Startup fails if the name looks like a typo or appears to affect security or durability. An unknown command-line
+/// option always fails, because a user typed it explicitly.
 /// </remarks>
 internal static class UnknownSettings
 {
     private const string BadDirective = "Bad directive or wrong number of arguments";
 
-    /// <summary>Two edits turn a shorter name into an unrelated word.</summary>
+    /// <summary>
+    /// The minimum name length at which typo detection allows two edits. Two edits can turn a shorter name into an unrelated word.
+    /// </summary>
     private const int LeastLengthForTwoEdits = 7;
 
-    /// <summary>Parts of names that stop the start with any value: security, and this server's own settings.</summary>
+    /// <summary>
+    /// Name fragments that indicate a security setting or a RaftNode setting. An unknown setting that contains one prevents startup.
+    /// </summary>
     private static readonly string[] Guarding =
     [
         "auth", "pass", "secret", "token", "acl", "user", "role", "tls", "ssl", "cert", "crypt", "secur", "protect", "require", "allow",
         "deny", "restrict", "perm", "audit", "bind", "listen", "readonly", "read-only", "sentinel", "raft", "http",
     ];
 
-    /// <summary>Parts of names that stop the start unless the setting is off: the place of the data, its safety and its limit.</summary>
+    /// <summary>
+    /// Name fragments that indicate a setting for data location, durability or memory limits. An unknown setting that contains one prevents
+    /// startup unless its value disables it.
+    /// </summary>
     private static readonly string[] Keeping =
     [
         "aof", "append", "rdb", "save", "snapshot", "backup", "sync", "persist", "durab", "storage", "load", "restore", "file", "dir",
@@ -28,15 +36,15 @@ internal static class UnknownSettings
 
     private static readonly string[] Off = ["", "0", "no", "off", "none", "disabled"];
 
-    /// <summary>Why a line is left out.</summary>
-    /// <param name="name">The line's first word.</param>
-    /// <param name="values">The line's other words.</param>
-    /// <param name="ownNames">The settings of this server.</param>
-    /// <param name="isOfFile">Whether the line stands in a file.</param>
-    /// <exception cref="SettingException">The line must not be left out.</exception>
+    /// <summary>Returns the reason for ignoring a line with an unknown setting.</summary>
+    /// <param name="name">The setting name.</param>
+    /// <param name="values">The setting's arguments.</param>
+    /// <param name="ownNames">The names of the settings that this server supports.</param>
+    /// <param name="isOfFile">Whether the line comes from a configuration file.</param>
+    /// <exception cref="SettingException">The line can't be ignored safely.</exception>
     public static string ReasonToIgnore(string name, IReadOnlyList<string> values, IEnumerable<string> ownNames, bool isOfFile)
     {
-        // Typos come first: maxmemory-polcy would pass as one of a family of settings that are left out.
+        // Check for typos first. Otherwise "maxmemory-polcy" would match the ignored prefix "maxmemory-".
         if (!UnsupportedSettings.IsListed(name) && Resembled(name, ownNames) is { } meant)
         {
             throw new SettingException($"{BadDirective}. Did you mean {meant}? Correct it, or leave it out");
@@ -69,7 +77,10 @@ internal static class UnknownSettings
             .FirstOrDefault();
     }
 
-    /// <summary>Whether so many edits make one text of the other. An edit adds, drops or changes a letter, or swaps two.</summary>
+    /// <summary>
+    /// Returns whether two strings are within the specified edit distance. An edit inserts, deletes or replaces a character, or swaps two
+    /// adjacent characters.
+    /// </summary>
     private static bool IsWithin(ReadOnlySpan<char> one, ReadOnlySpan<char> other, int edits)
     {
         var same = one.CommonPrefixLength(other);

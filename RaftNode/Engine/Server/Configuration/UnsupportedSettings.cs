@@ -1,8 +1,8 @@
 namespace RaftNode.Server.Configuration;
 
 /// <summary>
-/// The known settings of Redis, from 2.2 on, and of Valkey that this server does not have. Most are left out with a line in the log.
-/// Those that promise something stop the start. <see cref="UnknownSettings"/> has the rule for all other names.
+/// Lists the known settings of Redis (2.2 and later) and Valkey that this server doesn't support. Most are ignored with a log message, but
+/// those that can't be ignored safely prevent startup. <see cref="UnknownSettings"/> handles all other names.
 /// </summary>
 internal static class UnsupportedSettings
 {
@@ -15,7 +15,7 @@ internal static class UnsupportedSettings
     private const string ProcessorsReason = "threads run on any processor";
     private const string ReplicationReason = "replication has no such choice here";
 
-    /// <summary>The settings that are left out, by prefix, with the reason.</summary>
+    /// <summary>The name prefixes of the ignored settings, each with the reason why it is ignored.</summary>
     private static readonly (string Prefix, string Reason)[] Ignored =
     [
         ("active-defrag", "memory is the C library's to arrange"),
@@ -125,7 +125,7 @@ internal static class UnsupportedSettings
         ("watchdog-period", "the runtime reports crashes"),
     ];
 
-    /// <summary>The settings that stop the start, with the values that turn them off and the harm of leaving them out.</summary>
+    /// <summary>The settings that prevent startup, each with the values that disable it and the reason why it can't be ignored.</summary>
     private static readonly (string Name, string[] Harmless, string Reason)[] Refused =
     [
         ("cluster-enabled", ["no"], "there is no cluster, and cluster clients would fail"),
@@ -135,22 +135,24 @@ internal static class UnsupportedSettings
 
     public static IEnumerable<string> RefusedNames => Refused.Select(setting => setting.Name);
 
-    /// <summary>Whether a setting is listed by its full name, and not only by its family.</summary>
+    /// <summary>Returns whether a setting is listed by its exact name rather than matched by a prefix.</summary>
     public static bool IsListed(string name) =>
         RefusedNames.Concat(Ignored.Select(setting => setting.Prefix)).Contains(name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The subject of a line of redis.conf: a later line about the same takes an earlier one back.</summary>
+    /// <summary>
+    /// Returns a key that identifies what a redis.conf line configures. A later line with the same key overrides an earlier one.
+    /// </summary>
     public static string SubjectOf(string line)
     {
-        // Lines about different users add to each other, and so do those about different commands.
+        // Lines for different users or different commands don't override each other.
         var name = ConfigurationLine.FirstWord(line);
         return name.Equals("user", StringComparison.OrdinalIgnoreCase) || name.Equals("rename-command", StringComparison.OrdinalIgnoreCase)
             ? $"{name} {ConfigurationLine.FirstWord(line.Trim()[name.Length..])}"
             : FormerNames.Today(name);
     }
 
-    /// <summary>Why a setting of Redis is left out, or null when Redis has no such setting.</summary>
-    /// <exception cref="SettingException">Leaving the setting out would break its promise.</exception>
+    /// <summary>Returns the reason for ignoring an unsupported Redis setting, or null if the setting isn't a known one.</summary>
+    /// <exception cref="SettingException">The setting can't be ignored safely with this value.</exception>
     public static string? ReasonToIgnore(string name, IReadOnlyList<string> words)
     {
         var value = string.Join(' ', words);
@@ -159,7 +161,7 @@ internal static class UnsupportedSettings
             : ReasonWithout(name);
     }
 
-    /// <summary>Why this server does without a setting of Redis, or null when Redis has no such setting.</summary>
+    /// <summary>Returns the reason why a Redis setting isn't supported, or null if the setting isn't a known one.</summary>
     public static string? ReasonWithout(string name) =>
         RefusedAs(name).Reason
             ?? Array.Find(Ignored, setting => name.StartsWith(setting.Prefix, StringComparison.OrdinalIgnoreCase)).Reason;

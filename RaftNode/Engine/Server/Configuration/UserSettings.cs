@@ -2,7 +2,7 @@ using RaftNode.Acl;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The name in a client's certificate that is taken for its user.</summary>
+/// <summary>Specifies which field of a client certificate is used as the ACL user name.</summary>
 internal enum CertificateUser
 {
     Off,
@@ -10,32 +10,37 @@ internal enum CertificateUser
     Uri,
 }
 
-/// <summary>The settings about ACL users, and the <c>user</c> lines.</summary>
+/// <summary>Holds the ACL settings and the <c>user</c> lines of the configuration.</summary>
 internal sealed class UserSettings
 {
     private readonly Dictionary<string, string[]> _lines = new(StringComparer.Ordinal);
     private readonly HashSet<string> _namedByOptions = new(StringComparer.Ordinal);
 
-    /// <summary><c>aclfile</c>, or empty.</summary>
+    /// <summary>Gets or sets the path of the ACL file (<c>aclfile</c>), or an empty string for none.</summary>
     public string File { get; set; } = "";
 
-    /// <summary>Whether <c>acl-pubsub-default</c> is <c>allchannels</c>; null if it is not set.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether <c>acl-pubsub-default</c> is <c>allchannels</c>. The value is null if the setting isn't
+    /// configured.
+    /// </summary>
     public bool? GrantsChannels { get; set; }
 
-    /// <summary><c>acllog-max-len</c>.</summary>
+    /// <summary>Gets or sets the maximum number of ACL LOG entries (<c>acllog-max-len</c>).</summary>
     public long MaxLogEntries { get; set; } = 128;
 
-    /// <summary><c>tls-auth-clients-user</c>.</summary>
+    /// <summary>Gets or sets the certificate field that is used as the user name (<c>tls-auth-clients-user</c>).</summary>
     public CertificateUser CertificateUser { get; set; }
 
-    /// <summary>The name and the rules of each <c>user</c> line.</summary>
+    /// <summary>Gets the user name and the rules of each <c>user</c> line.</summary>
     public IReadOnlyCollection<string[]> Lines => _lines.Values;
 
-    /// <summary>Whether the default user's line has set <c>requirepass</c>, which a later line may have set again.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the default user's line set <c>requirepass</c>. A later line might have overridden the password.
+    /// </summary>
     public bool HasSetPassword { get; private set; }
 
-    /// <summary>Takes the words after <c>user</c>. A later line replaces an earlier one of the same user.</summary>
-    /// <exception cref="SettingException">The line is malformed, or two options name the same user.</exception>
+    /// <summary>Adds a <c>user</c> line, given its arguments. A later line replaces an earlier line for the same user.</summary>
+    /// <exception cref="SettingException">The line is malformed, or two command-line options define the same user.</exception>
     public void Add(IReadOnlyList<string> words, bool isOfFile, ServerSettings server)
     {
         string[] line = [.. words.Select(word => AclText.Decode(ByteText.Encode(word)))];
@@ -48,7 +53,7 @@ internal sealed class UserSettings
         _lines[user.Name] = line;
         if (user.Name == User.DefaultName)
         {
-            // Members of a group need the password itself to sign in to each other.
+            // Keep the plaintext password, because Raft nodes need it to authenticate with each other.
             var password = words.FirstOrDefault(word => word is ['>', .. var text]
                 && (PlainUserLine.Matches(line) || user.Passwords.Hashes.Contains(Passwords.HashOf(ByteText.Encode(text)))));
             HasSetPassword = password is not null;
@@ -56,7 +61,9 @@ internal sealed class UserSettings
         }
     }
 
-    /// <summary>Checks the syntax. The names of commands are checked once the server has its table.</summary>
+    /// <summary>
+    /// Parses a <c>user</c> line and validates its syntax. Command names are validated later, after the command table is built.
+    /// </summary>
     private static User Parse(string[] line)
     {
         try

@@ -6,36 +6,38 @@ using RaftNode.Server.Memory;
 
 namespace RaftNode.Server.Core;
 
-/// <summary>The machine that a server runs on. A simulation has many of them in one process.</summary>
+/// <summary>Abstracts the machine that a server runs on, so that a simulation can run many servers in one process.</summary>
 internal interface IMachine
 {
     TimeProvider Time { get; }
 
     INetwork Network { get; }
 
-    /// <summary>The clock of the data if a test holds it, else null.</summary>
+    /// <summary>Gets the test-controlled clock that is used for data operations such as expiration, or null if there is none.</summary>
     TimeProvider? TestClock => null;
 
-    /// <summary>Whether the process is the server's alone, with its garbage collector and its allocator.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the server has the process to itself, including the garbage collector and the native allocator.
+    /// </summary>
     bool OwnsProcess => true;
 
-    /// <summary>The memory limit of the container or machine, or null if the server shares its process.</summary>
+    /// <summary>Gets the memory limit of the container or machine in bytes, or null if the server shares its process.</summary>
     long? MemoryBytes => null;
 
-    /// <summary>Is cancelled when a server is killed whose process goes on.</summary>
+    /// <summary>Gets a token that is canceled when the server is killed while its host process keeps running.</summary>
     CancellationToken Killed => CancellationToken.None;
 
-    /// <summary>Starts the thread that writes a snapshot; null for one of the system's.</summary>
+    /// <summary>Gets the function that starts the snapshot writer thread, or null to use an operating system thread.</summary>
     StartThread? SnapshotThread { get; }
 
-    /// <summary>The source of chance for commands.</summary>
+    /// <summary>Creates the random number generator that commands use.</summary>
     Random CreateRandom();
 
-    /// <summary>The environment of a member of a group.</summary>
+    /// <summary>Creates the environment that a Raft node runs in.</summary>
     IGroupEnvironment EnvironmentOf(IPoller poller, ILogger log);
 }
 
-/// <summary>This machine.</summary>
+/// <summary>The default <see cref="IMachine"/> implementation, which uses the real operating system.</summary>
 internal sealed class Machine(TimeProvider time) : IMachine
 {
     public TimeProvider Time => time;

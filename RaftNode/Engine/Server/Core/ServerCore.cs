@@ -16,7 +16,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Core;
 
-/// <summary>The parts of a server that need no feature: its settings, its clients, its data and its clock.</summary>
+/// <summary>Holds the server components that don't depend on any feature: the settings, the clients, the data and the clock.</summary>
 internal class ServerCore
 {
     private readonly TimeProvider? _testClock;
@@ -64,7 +64,7 @@ internal class ServerCore
 
     public TimeProvider Time => Machine.Time;
 
-    /// <summary>The clock by which keys expire and blocking commands time out.</summary>
+    /// <summary>Gets the clock that is used for key expiration and blocking command timeouts.</summary>
     public TimeProvider DataTime { get; }
 
     public ILogger Log { get; }
@@ -75,21 +75,21 @@ internal class ServerCore
 
     public ServerStatistics Statistics { get; } = new();
 
-    /// <summary>The errors sent to clients, by their code.</summary>
+    /// <summary>Gets the number of errors sent to clients, by error code.</summary>
     public ErrorCounts Errors { get; } = new();
 
     public SessionTable Sessions { get; } = new();
 
-    /// <summary>The replies and messages that clients are to be sent.</summary>
+    /// <summary>Gets the replies and push messages that are waiting to be sent to clients.</summary>
     public Outputs Outputs { get; }
 
-    /// <summary>The replies that clients are not to be sent yet.</summary>
+    /// <summary>Gets the replies that are held back until the Raft group commits the data that they depend on.</summary>
     public HeldReplies Held { get; }
 
-    /// <summary>Holds and resumes the requests of clients.</summary>
+    /// <summary>Gets the component that suspends and resumes request processing for clients.</summary>
     public ClientHolds Holds { get; } = new();
 
-    /// <summary>The clients that wait for keys, or for a time.</summary>
+    /// <summary>Gets the clients that are waiting in a blocking command.</summary>
     public BlockedClients Blocked { get; }
 
     public UserTable Users { get; } = new();
@@ -102,13 +102,13 @@ internal class ServerCore
 
     public IReadOnlyList<Keyspace> Databases { get; }
 
-    /// <summary>The events of keys.</summary>
+    /// <summary>Gets the dispatcher for keyspace events.</summary>
     public KeyspaceEvents News { get; }
 
-    /// <summary>The keys that clients cache.</summary>
+    /// <summary>Gets the key tracking state for client-side caching.</summary>
     public KeyTracking Tracking { get; }
 
-    /// <summary>The changes of commands, for logs.</summary>
+    /// <summary>Gets the component that propagates the changes made by commands to the logs.</summary>
     public Propagation Propagation { get; } = new();
 
     public ExpiryCycle Expiry { get; }
@@ -123,7 +123,7 @@ internal class ServerCore
 
     public Reclaimer Reclaimer { get; } = new();
 
-    /// <summary>The context of the command that runs.</summary>
+    /// <summary>Gets the context of the currently executing command.</summary>
     public CommandContext Context { get; }
 
     public CommandSpans Spans { get; }
@@ -132,13 +132,16 @@ internal class ServerCore
 
     public CommandMeter Meter { get; }
 
-    /// <summary>Whether DEBUG PAUSE-CRON has stopped the periodic work.</summary>
+    /// <summary>Gets or sets a value indicating whether DEBUG PAUSE-CRON has paused the periodic tasks.</summary>
     public bool AreTicksPaused { get; set; }
 
-    /// <summary>Whether the server has ended: nothing more is executed.</summary>
+    /// <summary>Gets or sets a value indicating whether the server has shut down. No commands are executed after shutdown.</summary>
     public bool IsOver { get; set; }
 
-    /// <summary>Reads the clock that a test holds, if any. The test may move it within a round, just before it sends a request.</summary>
+    /// <summary>
+    /// Updates the current time from the test clock, if there is one. A test can advance the clock in the middle of an event loop
+    /// iteration, just before it sends a request.
+    /// </summary>
     public void ReadTestClock()
     {
         if (_testClock is not null)

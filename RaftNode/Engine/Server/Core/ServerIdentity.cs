@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 
 namespace RaftNode.Server.Core;
 
-/// <summary>Which run of the server this is.</summary>
-/// <param name="RunId">Forty hexadecimal digits that no other run has.</param>
-/// <param name="StartedAt">In milliseconds of Unix time.</param>
-/// <param name="ConfigurationPath">The redis.conf that it was started with, or null.</param>
+/// <summary>Identifies one run of the server.</summary>
+/// <param name="RunId">A unique ID of 40 hexadecimal digits.</param>
+/// <param name="StartedAt">The start time, as a Unix time in milliseconds.</param>
+/// <param name="ConfigurationPath">The path of the redis.conf file that the server was started with, or null.</param>
 internal sealed record ServerIdentity(string RunId, long StartedAt, string? ConfigurationPath)
 {
     public const int RunIdLength = 40;

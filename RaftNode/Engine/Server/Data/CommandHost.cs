@@ -7,7 +7,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>Passes the changes that commands make to keys on to the observers.</summary>
+/// <summary>Forwards the key changes made by commands to the server's observers.</summary>
 internal sealed class CommandHost(KeyspaceEvents news, BlockedClients blocked, Outputs outputs, StoreState state) : ICommandHost
 {
     public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key, IClient changer)

@@ -5,12 +5,14 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>The digest of keys and values, independent of their encoding. It includes expired keys that are not removed yet.</summary>
+/// <summary>
+/// Computes a digest of keys and values that doesn't depend on their encoding. Expired keys that haven't been removed yet are included.
+/// </summary>
 internal sealed class DataDigest(ObjectStore objects, Action<ReadOnlySpan<byte>, Span<byte>>? hashOf = null)
 {
     private readonly ValueDigest _value = new(hashOf);
 
-    /// <summary>The digest of all databases.</summary>
+    /// <summary>Computes the digest of all databases.</summary>
     public ValueDigest Of(IReadOnlyList<Keyspace> databases)
     {
         var all = new ValueDigest(hashOf);
@@ -30,7 +32,7 @@ internal sealed class DataDigest(ObjectStore objects, Action<ReadOnlySpan<byte>,
         return all;
     }
 
-    /// <summary>The digest of a value alone.</summary>
+    /// <summary>Computes the digest of a single value, excluding its key.</summary>
     public ValueDigest Of(Entry entry)
     {
         _value.Clear();

@@ -3,32 +3,38 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>Keeps the data of the server in files of its own.</summary>
+/// <summary>Persists the server's data to disk.</summary>
 internal interface IStorage : IDisposable
 {
-    /// <summary>The reason why writes cannot be persisted and are refused, or null.</summary>
+    /// <summary>Gets the error that writes are rejected with because they can't be persisted, or null if persistence is working.</summary>
     string? WriteProblem { get; }
 
     SaveMetrics Saves { get; }
 
-    /// <summary>The state of the append-only log.</summary>
+    /// <summary>Gets the status of the append-only file.</summary>
     AofStatus Log { get; }
 
-    /// <summary>Writes the changes before any reply reveals them.</summary>
-    /// <exception cref="AofException">The write failed, and the policy allows no failure.</exception>
+    /// <summary>
+    /// Writes pending changes to the append-only file. Call this method before sending replies that depend on the changes.
+    /// </summary>
+    /// <exception cref="AofException">The write failed, and the fsync policy doesn't tolerate failures.</exception>
     void BeforeReplies();
 
-    /// <summary>Writes the files anew, since all data has been replaced. No snapshot is being taken.</summary>
+    /// <summary>Rewrites the files after the whole data set has been replaced. No snapshot may be in progress.</summary>
     void DataReplaced();
 
-    /// <summary>Saves the data and ends the server, once its replicas have caught up. A second call does not wait for them.</summary>
-    /// <returns>False when the server goes on, since data would be lost.</returns>
+    /// <summary>
+    /// Saves the data and shuts down the server after its replicas have caught up. A second call doesn't wait for the replicas.
+    /// </summary>
+    /// <returns><see langword="false"/> if the server keeps running because shutting down would lose data.</returns>
     bool TryEnd();
 
-    /// <summary>Brings all to the disk and ends.</summary>
-    /// <exception cref="AofException">The write or the sync failed.</exception>
+    /// <summary>Flushes all pending data to disk and stops.</summary>
+    /// <exception cref="AofException">The write or the fsync failed.</exception>
     void Stop();
 
-    /// <summary>Does what <see cref="Stop"/> does, where the server ends over something else.</summary>
+    /// <summary>
+    /// Makes a best-effort attempt to <see cref="Stop"/>. Used when the server is shutting down for another reason, such as an error.
+    /// </summary>
     void TryStop();
 }

@@ -4,13 +4,16 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>Receives the events of keys.</summary>
+/// <summary>Receives notifications about changes to keys.</summary>
 internal interface IKeyObserver
 {
-    /// <summary>A key was changed or removed by a client's command, or by the server itself (null).</summary>
+    /// <summary>
+    /// Called when a key is modified or deleted. <paramref name="changer"/> is the client that made the change, or null if the server made
+    /// it.
+    /// </summary>
     void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer);
 
-    /// <summary>A key is removed since its time is over.</summary>
+    /// <summary>Called when an expired key is removed.</summary>
     void Expired(Keyspace keyspace, ReadOnlySpan<byte> key);
 
     /// <inheritdoc cref="IStoreObserver.Hidden"/>
@@ -18,30 +21,30 @@ internal interface IKeyObserver
     {
     }
 
-    /// <summary>Everything in a database is about to go, or to become what another one has.</summary>
+    /// <summary>Called before a database is flushed or swapped with another database.</summary>
     void Changed(Keyspace keyspace, Keyspace? becomes);
 }
 
-/// <summary>Reports an event, under the name that keyspace notifications have for it.</summary>
+/// <summary>Publishes a keyspace notification with the specified event name.</summary>
 internal delegate void KeyNotification(ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key);
 
-/// <summary>Passes the events of keys to the current observers. Without observers it costs a command one comparison.</summary>
+/// <summary>Dispatches key events to the registered observers. If there are no observers, the cost per command is one comparison.</summary>
 internal sealed class KeyspaceEvents(ServerSettings settings)
 {
     private IKeyObserver[] _observers = [];
 
-    /// <summary>Publishes the events that <c>notify-keyspace-events</c> names.</summary>
+    /// <summary>Gets or sets the callback that publishes the events enabled by <c>notify-keyspace-events</c>.</summary>
     public KeyNotification Publish { get; set; } = static (_, _, _) => { };
 
-    /// <summary>Called after FLUSHALL, with the number of changes that it counts for.</summary>
+    /// <summary>Gets or sets the callback that is invoked after FLUSHALL with the number of changes that the flush counts as.</summary>
     public Action<long>? Cleared { get; set; }
 
-    /// <summary>Adds an observer of all keys.</summary>
+    /// <summary>Registers an observer for all keys.</summary>
     public void Follow(IKeyObserver observer) => _observers = [.. _observers, observer];
 
     public void Unfollow(IKeyObserver observer) => _observers = [.. _observers.Where(other => other != observer)];
 
-    /// <summary>An event that subscribers may want to know.</summary>
+    /// <summary>Publishes a keyspace notification if its event class is enabled.</summary>
     public void Notify(KeyEvents kind, ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         if ((settings.NotifyKeyspaceEvents & kind) != KeyEvents.None)

@@ -4,7 +4,7 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>The auxiliary fields of an RDB file, under Redis's names.</summary>
+/// <summary>Provides the auxiliary fields of an RDB file, using the same field names as Redis.</summary>
 internal static class RdbAuxiliaryFields
 {
     public static IReadOnlyList<(string Name, string Value)> Of(StoreState state, bool isAofBase) =>

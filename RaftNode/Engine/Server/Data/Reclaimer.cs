@@ -2,23 +2,30 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>Gives back the memory of values that are gone: small ones at once, large ones on another thread.</summary>
+/// <summary>
+/// Frees the memory of deleted values. Small values are freed immediately, and large values are freed on a background thread.
+/// </summary>
 internal sealed class Reclaimer
 {
-    /// <summary>With fewer pieces, freeing a value is quicker than passing it to another thread.</summary>
+    /// <summary>
+    /// The maximum number of allocations in a value that is freed immediately. Freeing such a value is faster than passing it to another
+    /// thread.
+    /// </summary>
     private const int FewPieces = 64;
 
     private long _pending;
     private long _pendingBytes;
     private long _reclaimed;
 
-    /// <summary>The number of values that another thread has still to give back.</summary>
+    /// <summary>Gets the number of values that are waiting to be freed in the background.</summary>
     public long Pending => Interlocked.Read(ref _pending);
 
-    /// <summary>The memory of these values, in bytes, estimated from samples. A value counts until all of it is given back.</summary>
+    /// <summary>
+    /// Gets the estimated size, in bytes, of the values that are waiting to be freed. A value is counted until it is completely freed.
+    /// </summary>
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
-    /// <summary>The number of values that it has given back since the start or CONFIG RESETSTAT.</summary>
+    /// <summary>Gets the number of values freed in the background since startup or the last CONFIG RESETSTAT.</summary>
     public long Reclaimed => Interlocked.Read(ref _reclaimed);
 
     public void Take(IStoredObject value)

@@ -5,7 +5,9 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>The server's reactions to the events of the store.</summary>
+/// <summary>
+/// Handles store events, such as expiration and eviction, by updating statistics, propagating the change and notifying observers.
+/// </summary>
 internal sealed class StoreEvents(
     KeyspaceEvents news, BlockedClients blocked, Propagation propagation, ServerStatistics statistics, Reclaimer reclaimer)
     : IStoreObserver

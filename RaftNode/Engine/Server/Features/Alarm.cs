@@ -1,12 +1,12 @@
 namespace RaftNode.Server.Features;
 
-/// <summary>Wakes a feature up at a time, which the event loop does not sleep beyond.</summary>
+/// <summary>Invokes a feature's callback at a scheduled time. The event loop doesn't sleep past that time.</summary>
 internal sealed class Alarm(Action ring)
 {
-    /// <summary>The time, in milliseconds of Unix time; null for never.</summary>
+    /// <summary>Gets or sets the scheduled time as a Unix time in milliseconds, or null if nothing is scheduled.</summary>
     public long? At { get; set; }
 
-    /// <summary>Wakes the feature up if the time has come.</summary>
+    /// <summary>Invokes the callback if the scheduled time has been reached.</summary>
     public void Ring(long now)
     {
         if (At <= now)

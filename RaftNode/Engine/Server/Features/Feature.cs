@@ -3,17 +3,18 @@ using RaftNode.Server.Configuration;
 namespace RaftNode.Server.Features;
 
 /// <summary>
-/// Adds something to a server: a folder here, and a line of <see cref="FeatureList"/>. It knows what all have in common,
-/// <see cref="ServerContext"/>, and no other feature.
+/// The base class for server features. Each feature has its own directory and an entry in <see cref="FeatureList"/>. A feature depends on
+/// <see cref="ServerContext"/> but not on other features.
 /// </summary>
 internal abstract class Feature
 {
-    /// <summary>The feature's settings. The start reads them before there is a server.</summary>
-    /// <param name="configuration">Holds the settings that other parts read too.</param>
+    /// <summary>Returns the feature's settings. This method is called at startup, before the server is created.</summary>
+    /// <param name="configuration">The settings that are shared with other components.</param>
     public virtual IEnumerable<Setting> Settings(ServerConfiguration configuration) => [];
 
     /// <summary>
-    /// Joins a server that is being made: commands, the dispatcher and what other features offer are there once all have joined.
+    /// Attaches the feature to a server that is being created. The commands, the dispatcher and the services of other features aren't
+    /// available until all features are attached.
     /// </summary>
     public abstract FeatureParts Join(ServerContext server);
 }

@@ -24,10 +24,12 @@ using RaftNode.Server.Features.Transactions;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>All features of the server.</summary>
+/// <summary>Lists all features of the server.</summary>
 internal static class FeatureList
 {
-    /// <summary>Makes them for one server, in the order in which they begin, and are asked whether a command may run.</summary>
+    /// <summary>
+    /// Creates the features for one server. The order determines both the startup order and the order in which their guards check commands.
+    /// </summary>
     public static IReadOnlyList<Feature> Create(CloudStoreFactory? cloudStores) =>
     [
         new UsersFeature(),

@@ -7,42 +7,44 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>The parts that a feature adds to a server. Those that it leaves out cost nothing.</summary>
+/// <summary>Describes the commands, callbacks and services that a feature adds to a server. Omitted parts have no run-time cost.</summary>
 internal sealed record FeatureParts
 {
     public IEnumerable<Command> Commands { get; init; } = [];
 
-    /// <summary>The feature's subcommands of DEBUG.</summary>
+    /// <summary>Gets the feature's DEBUG subcommands.</summary>
     public IEnumerable<DebugSubcommand> Debugging { get; init; } = [];
 
-    /// <summary>The feature's lines of INFO. In a shared section they follow the lines of the others.</summary>
+    /// <summary>Gets the feature's INFO sections. If several features share a section, their fields are appended in order.</summary>
     public IEnumerable<InfoSection> Info { get; init; } = [];
 
-    /// <summary>Refuses commands, or makes them wait.</summary>
+    /// <summary>Gets the guard that can reject or delay commands.</summary>
     public Guard? Guard { get; init; }
 
-    /// <summary>Begins, before clients come.</summary>
+    /// <summary>Gets the callback that starts the feature before the server accepts clients.</summary>
     public Action? Open { get; init; }
 
-    /// <summary>Closes its own sockets, threads and files when the server ends, also after a failed start.</summary>
+    /// <summary>
+    /// Gets the callback that closes the feature's sockets, threads and files. It runs at shutdown and after a failed startup.
+    /// </summary>
     public Action? Close { get; init; }
 
-    /// <summary>Wakes the feature up at a set time.</summary>
+    /// <summary>Gets the alarm that invokes the feature at a scheduled time.</summary>
     public Alarm? Alarm { get; init; }
 
-    /// <summary>Runs ten times a second.</summary>
+    /// <summary>Gets the callback that runs ten times per second.</summary>
     public Action? Tick { get; init; }
 
-    /// <summary>Runs in each round after the logs have taken its changes, and before replies are sent.</summary>
+    /// <summary>Gets the callback that runs in each event loop iteration, after changes are logged and before replies are sent.</summary>
     public Action? EndRound { get; init; }
 
-    /// <summary>The parts of further sides of the feature, each with a guard and an alarm of its own.</summary>
+    /// <summary>Gets additional sets of parts, for a feature that needs more than one guard or alarm.</summary>
     public IEnumerable<FeatureParts> Sides { get; init; } = [];
 
-    /// <summary>Drops the state of a client that has disconnected or sent RESET.</summary>
+    /// <summary>Gets the callback that discards the feature's state for a client that has disconnected or sent RESET.</summary>
     public Action<Session>? Forget { get; init; }
 
-    /// <summary>The feature's state that is stored in Raft snapshots.</summary>
+    /// <summary>Gets the feature's state that is stored in Raft snapshots.</summary>
     public IEnumerable<IGroupField> GroupFields { get; init; } = [];
 
     /// <inheritdoc cref="ServerServices.Publisher"/>

@@ -5,50 +5,61 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>The Raft group's part in each round of the event loop.</summary>
+/// <summary>Connects the Raft node to the server's event loop.</summary>
 internal interface IGroup : IDisposable
 {
-    /// <summary>The first poller token of the group's sockets, which lie between those of clients and those of listeners.</summary>
+    /// <summary>
+    /// The first poller token for Raft sockets. The range lies between the tokens of clients and the tokens of listeners.
+    /// </summary>
     const int FirstToken = 1 << 28;
 
-    /// <summary>The door for requests; null on a server without <c>raft.enabled</c>.</summary>
+    /// <summary>Gets the gate that routes client requests in the Raft group, or null if Raft is disabled.</summary>
     IGroupGate? Gate { get; }
 
     GroupLifecycle Lifecycle { get; }
 
     bool IsReplica { get; }
 
-    /// <summary>The part of the data that may leave the group.</summary>
+    /// <summary>
+    /// Gets how far the Raft log has been applied and committed. This determines which data can be sent outside the Raft group.
+    /// </summary>
     LogProgress Progress { get; }
 
-    /// <summary>The metrics of the member; null without a group.</summary>
+    /// <summary>Gets the node's Raft metrics, or null if Raft is disabled.</summary>
     GroupMetrics? Metrics { get; }
 
-    /// <summary>The disk error that prevents this node from participating in the group, or null.</summary>
+    /// <summary>Gets the disk error that prevents this node from participating in the Raft group, or null if there is none.</summary>
     string? DiskProblem { get; }
 
-    /// <summary>Whether keys may be evicted now. In a group only a leader that takes writes evicts.</summary>
+    /// <summary>
+    /// Gets a value indicating whether keys can be evicted now. In a Raft group, only a leader that accepts writes evicts keys.
+    /// </summary>
     bool MayRemove { get; }
 
-    /// <summary>The memory of the group's log, in bytes.</summary>
+    /// <summary>Gets the memory used by the Raft log, in bytes.</summary>
     long LogBytes { get; }
 
-    /// <summary>Whether the next round should begin at once.</summary>
+    /// <summary>Gets a value indicating whether the next event loop iteration should start without waiting.</summary>
     bool HasMore { get; }
 
-    /// <summary>The time until the group needs the next round; null if it needs none.</summary>
+    /// <summary>Gets the time until Raft needs the next event loop iteration, or null if there is no deadline.</summary>
     TimeSpan? NextDeadline { get; }
 
-    /// <summary>Whether the handover before a shutdown is over.</summary>
+    /// <summary>Gets a value indicating whether the leadership transfer that precedes a shutdown has finished.</summary>
     bool MayEnd { get; }
 
-    /// <summary>Begins to hand over the lead and the clients, until <see cref="MayEnd"/>. Returns false if there is no need.</summary>
+    /// <summary>
+    /// Starts transferring leadership and clients to another node before a shutdown. <see cref="MayEnd"/> indicates completion. Returns
+    /// false if no transfer is needed.
+    /// </summary>
     bool TryBeginEnding();
 
-    /// <summary>Serves a ready socket of the group: one between members, or one on which a follower forwards.</summary>
+    /// <summary>
+    /// Handles a ready Raft socket, which is either a peer connection or a follower's forwarding connection to the leader.
+    /// </summary>
     void Serve(int token, Readiness readiness);
 
-    /// <summary>Ends a round: after the commands have run, and before replies are sent.</summary>
+    /// <summary>Performs the Raft work of an event loop iteration, after commands have run and before replies are sent.</summary>
     void EndRound();
 
     /// <inheritdoc cref="GroupNode.WriteLast"/>

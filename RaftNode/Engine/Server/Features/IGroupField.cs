@@ -1,15 +1,21 @@
 namespace RaftNode.Server.Features;
 
-/// <summary>State of a feature that is data of the group. The feature's own commands change it in the log, and snapshots keep it.</summary>
+/// <summary>
+/// Represents feature state that is replicated by Raft. The feature's commands change it through the log, and it is stored in snapshots.
+/// </summary>
 internal interface IGroupField
 {
-    /// <summary>The name of the field in a snapshot.</summary>
+    /// <summary>Gets the name of the field in a snapshot.</summary>
     string Name { get; }
 
-    /// <summary>The state after the executed entries. It is empty at the start of a log, and for a snapshot without the field.</summary>
-    /// <exception cref="FormatException">The text cannot be read.</exception>
+    /// <summary>
+    /// Gets or sets the serialized state as of the last applied entry. It is empty for a new log or a snapshot that doesn't have the field.
+    /// </summary>
+    /// <exception cref="FormatException">The text can't be parsed.</exception>
     string Text { get; set; }
 
-    /// <summary>Whether the keys are being replaced over many entries, and must not be used as they are.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the data set is incomplete because it is being replaced across multiple log entries.
+    /// </summary>
     bool IsDataPartial { get; }
 }

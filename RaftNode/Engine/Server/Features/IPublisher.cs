@@ -2,22 +2,22 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>Delivers messages to this server's subscribers.</summary>
+/// <summary>Delivers pub/sub messages to this server's subscribers.</summary>
 internal interface IPublisher
 {
-    /// <summary>Whether messages are dropped because they were published before.</summary>
+    /// <summary>Sets a value indicating whether messages are dropped because they have already been published.</summary>
     bool IsMuted { set; }
 
-    /// <summary>The number of channels with subscribers, those of shards included, and the number of patterns.</summary>
+    /// <summary>Gets the number of channels with subscribers, including shard channels, and the number of subscribed patterns.</summary>
     (int Channels, int Patterns) Counts { get; }
 
-    /// <summary>To how many channels, patterns and channels of shards a client has subscribed.</summary>
+    /// <summary>Returns the number of channels, patterns and shard channels that a client is subscribed to.</summary>
     (int Channels, int Patterns, int ShardChannels) CountsOf(Session session);
 
-    /// <summary>To how many a message is delivered.</summary>
+    /// <summary>Returns the number of subscribers that would receive a message published to the channel.</summary>
     int CountSubscribers(ReadOnlySpan<byte> channel, bool isOfShard);
 
-    /// <summary>Delivers a message to all subscribers or only to some, and returns their number.</summary>
+    /// <summary>Delivers a message to all subscribers, or to those that match a filter, and returns the number of recipients.</summary>
     int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? only);
 
     IEnumerable<(byte[] Name, bool IsPattern)> SubscriptionsOf(Session session);

@@ -1,17 +1,19 @@
 namespace RaftNode.Server.Features;
 
-/// <summary>Holds writes before a shutdown, so that a replica that is promoted afterwards has all acknowledged ones.</summary>
+/// <summary>
+/// Pauses writes before a shutdown so that replicas can catch up. A replica that is promoted afterward then has all acknowledged writes.
+/// </summary>
 internal interface IReplicaDrain
 {
-    /// <summary>Whether the replicas have caught up, or <c>shutdown-timeout</c> has passed.</summary>
+    /// <summary>Gets a value indicating whether the replicas have caught up or <c>shutdown-timeout</c> has elapsed.</summary>
     bool IsOver { get; }
 
-    /// <summary>Begins to hold writes. Returns false if there is no need.</summary>
+    /// <summary>Starts pausing writes. Returns false if there is no need to wait for replicas.</summary>
     bool TryBegin();
 
-    /// <summary>Lets writes through again.</summary>
+    /// <summary>Cancels the wait and resumes writes.</summary>
     void Abort();
 
-    /// <summary>Logs the replicas that may lack writes.</summary>
+    /// <summary>Logs the replicas that might be missing writes.</summary>
     void LogLagging();
 }

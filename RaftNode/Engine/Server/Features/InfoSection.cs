@@ -1,11 +1,11 @@
 namespace RaftNode.Server.Features;
 
-/// <summary>A section of INFO.</summary>
-/// <param name="Title">The title in the first line; in lower case it is the name that INFO is asked for.</param>
-/// <param name="Read">Returns the section's lines, under names that scripts look for.</param>
+/// <summary>Defines a section of the INFO reply.</summary>
+/// <param name="Title">The section heading. Its lowercase form is the section name that clients pass to INFO.</param>
+/// <param name="Read">Returns the section's fields. External scripts depend on the field names.</param>
 internal sealed record InfoSection(string Title, Func<IEnumerable<(string Name, object Value)>> Read)
 {
-    /// <summary>Whether INFO without arguments includes the section.</summary>
+    /// <summary>Gets a value indicating whether the section is included when INFO is called without arguments.</summary>
     public bool IsUsual { get; init; } = true;
 
     public string Name { get; } = Title.ToLowerInvariant();

@@ -5,7 +5,7 @@ using static RaftNode.Commands.NestedReply;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>The commands that are about the members of a group, or else about the master and the replicas of a single server.</summary>
+/// <summary>Defines the replication commands that both Raft nodes and standalone masters and replicas implement.</summary>
 internal static class ReplicationRows
 {
     public const string WaitName = "wait";
@@ -20,7 +20,7 @@ internal static class ReplicationRows
         Difference = "in a Raft group, members count that have the write on their disks.",
     };
 
-    /// <summary>ROLE, with the reply of <see cref="MasterRole"/> or <see cref="ReplicaRole"/>.</summary>
+    /// <summary>Defines the ROLE command. Its reply is built with <see cref="MasterRole"/> or <see cref="ReplicaRole"/>.</summary>
     public static Command Role(Func<RespValue> role) => new(
         "role", 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None,
         context => context.Reply.Write(role()))

@@ -4,25 +4,25 @@ using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>The server as features see it: the core, and the parts that are there once all features have joined.</summary>
+/// <summary>Provides features with access to the server: the core components and the services of all features.</summary>
 internal sealed class ServerContext(ServerConfiguration configuration, SettingsTable settings, IMachine machine, ILogger log)
     : ServerCore(configuration, machine, log)
 {
     private ServerServices? _services;
 
-    /// <summary>The settings of the core and of all features, by name.</summary>
+    /// <summary>Gets the settings of the core and of all features, indexed by name.</summary>
     public SettingsTable SettingsTable { get; } = settings;
 
-    /// <summary>Whether a master's snapshot is being loaded.</summary>
+    /// <summary>Gets or sets a value indicating whether the server is loading a snapshot from its master.</summary>
     public bool IsLoading { get; set; }
 
-    /// <summary>The services that features provide. They are not available during <see cref="Feature.Join"/>.</summary>
+    /// <summary>Gets the services that features provide. They aren't available during <see cref="Feature.Join"/>.</summary>
     public ServerServices Services => _services ?? throw new InvalidOperationException("The features have not all joined yet.");
 
-    /// <summary>Creates <see cref="Services"/> after all features have joined.</summary>
+    /// <summary>Creates <see cref="Services"/> after all features have been attached.</summary>
     public void Complete(IReadOnlyList<FeatureParts> features) => _services = new ServerServices(this, features);
 
-    /// <summary>Sets all that INFO counts to nothing.</summary>
+    /// <summary>Resets the statistics that INFO reports.</summary>
     public void ResetStatistics()
     {
         Statistics.Reset();

@@ -41,33 +41,33 @@ internal sealed class ServerServices
             where T : class => features.Select(select).OfType<T>();
     }
 
-    /// <summary>Delivers pub/sub messages to subscribers.</summary>
+    /// <summary>Gets the service that delivers pub/sub messages to subscribers.</summary>
     public IPublisher Publisher { get; }
 
-    /// <summary>Persists data as RDB snapshots or an append-only file.</summary>
+    /// <summary>Gets the service that persists data as RDB snapshots or an append-only file.</summary>
     public IStorage Storage { get; }
 
-    /// <summary>Connects the server to its Raft group. It does nothing on a standalone server.</summary>
+    /// <summary>Gets the service that connects the server to its Raft group. It does nothing on a standalone server.</summary>
     public IGroup Group { get; }
 
-    /// <summary>Receives executed commands for MONITOR.</summary>
+    /// <summary>Gets the observer that receives executed commands for MONITOR.</summary>
     public CommandObserver Observer { get; }
 
-    /// <summary>Lets replicas catch up before a shutdown, or null if Raft is enabled.</summary>
+    /// <summary>Gets the service that lets replicas catch up before a shutdown, or null if Raft is enabled.</summary>
     public IReplicaDrain? ReplicaDrain { get; }
 
-    /// <summary>Replicates ACL user changes through the Raft log, or null if Raft is disabled.</summary>
+    /// <summary>Gets the service that replicates ACL user changes through the Raft log, or null if Raft is disabled.</summary>
     public IUserLog? UserLog { get; }
 
-    /// <summary>Reads the backup metrics, or null if no backup is configured.</summary>
+    /// <summary>Gets the function that reads the backup metrics, or null if no backup is configured.</summary>
     public Func<BackupMetrics?>? BackupMetrics { get; }
 
-    /// <summary>The state that features store in Raft snapshots.</summary>
+    /// <summary>Gets the state that features store in Raft snapshots.</summary>
     public IReadOnlyList<IGroupField> GroupFields { get; }
 
     public CommandTable Commands { get; }
 
-    /// <summary>The subcommands of DEBUG.</summary>
+    /// <summary>Gets the DEBUG subcommands of all features.</summary>
     public IReadOnlyList<DebugSubcommand> Debugging { get; }
 
     public IReadOnlyList<InfoSection> Info { get; }
@@ -81,10 +81,10 @@ internal sealed class ServerServices
 
     public Dispatcher Dispatcher { get; }
 
-    /// <summary>Reads client requests and dispatches them.</summary>
+    /// <summary>Gets the component that reads client requests and dispatches them.</summary>
     public Inputs Inputs { get; }
 
-    /// <summary>Writes replies to client sockets and closes connections.</summary>
+    /// <summary>Gets the component that writes replies to client sockets and closes connections.</summary>
     public ClientSockets Sockets { get; }
 
     /// <summary>Tells every feature to discard its state for a client.</summary>

@@ -4,16 +4,16 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>The arguments of WAITAOF. https://redis.io/docs/latest/commands/waitaof/</summary>
-/// <param name="NeedsLocal">Whether this server must have synced the writes.</param>
-/// <param name="Replicas">The number of replicas that must have synced the writes.</param>
-/// <param name="Deadline">The end of the wait, as <see cref="BlockingTimeout"/> reads it.</param>
+/// <summary>Holds the arguments of WAITAOF. See https://redis.io/docs/latest/commands/waitaof/.</summary>
+/// <param name="NeedsLocal">Whether this server must have fsynced the writes.</param>
+/// <param name="Replicas">The number of replicas that must have fsynced the writes.</param>
+/// <param name="Deadline">The time at which the wait times out, as parsed by <see cref="BlockingTimeout"/>.</param>
 internal readonly record struct WaitAofRequest(bool NeedsLocal, long Replicas, long Deadline)
 {
     public const string Name = "waitaof";
 
-    /// <summary>Returns the command's definition.</summary>
-    /// <param name="wait">Executes a request whose arguments are valid.</param>
+    /// <summary>Creates the definition of the WAITAOF command.</summary>
+    /// <param name="wait">Executes a request after its arguments have been validated.</param>
     public static Command Row(Action<CommandContext, WaitAofRequest> wait) =>
         new(Name, 4, CommandFlags.Blocking, KeySpecification.None, context =>
         {

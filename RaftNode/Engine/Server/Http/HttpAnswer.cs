@@ -2,10 +2,10 @@ using System.Text;
 
 namespace RaftNode.Server.Http;
 
-/// <summary>The response to an HTTP request.</summary>
-/// <param name="Status">Number and words.</param>
-/// <param name="ContentType">Of the body.</param>
-/// <param name="Body">The body.</param>
+/// <summary>Represents an HTTP response.</summary>
+/// <param name="Status">The status code and reason phrase.</param>
+/// <param name="ContentType">The media type of the body.</param>
+/// <param name="Body">The response body.</param>
 internal sealed record HttpAnswer(string Status, string ContentType, string Body)
 {
     public const string Plain = "text/plain; charset=utf-8";
@@ -20,11 +20,11 @@ internal sealed record HttpAnswer(string Status, string ContentType, string Body
 
     public static HttpAnswer HeadTooLarge { get; } = new("431 Request Header Fields Too Large", Plain, "The headers are too long.\n");
 
-    /// <summary>A further line of the head, with its end, or empty.</summary>
+    /// <summary>Gets an additional header line, including its line ending, or an empty string.</summary>
     public string Header { get; init; } = "";
 
-    /// <summary>The bytes of the whole answer; each connection takes one.</summary>
-    /// <param name="isHead">Whether the body is left out, as HEAD wants it.</param>
+    /// <summary>Serializes the response. The connection is closed after one response.</summary>
+    /// <param name="isHead">Whether to omit the body because the request method is HEAD.</param>
     public byte[] ToBytes(bool isHead)
     {
         var body = Encoding.UTF8.GetBytes(Body);

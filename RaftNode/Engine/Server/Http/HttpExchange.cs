@@ -2,13 +2,16 @@ using RaftNode.Network;
 
 namespace RaftNode.Server.Http;
 
-/// <summary>A connection for one request and its answer, and that is all.</summary>
-/// <param name="socket">The connection.</param>
-/// <param name="token">The token by which the poller names the connection.</param>
-/// <param name="deadline">The time at which it has to be over, in ticks of the clock.</param>
+/// <summary>Represents an HTTP connection that handles a single request and response.</summary>
+/// <param name="socket">The connection's socket.</param>
+/// <param name="token">The poller token of the connection.</param>
+/// <param name="deadline">The timestamp by which the exchange must complete.</param>
 internal sealed class HttpExchange(INetworkSocket socket, int token, long deadline)
 {
-    /// <summary>Scrapers send some hundred bytes; a browser with its cookies may send some thousand.</summary>
+    /// <summary>
+    /// The maximum size of the request line and headers, in bytes. Scrapers send a few hundred bytes, and a browser with cookies can send a
+    /// few thousand.
+    /// </summary>
     private const int MaxHeadBytes = 8192;
 
     private readonly byte[] _head = new byte[MaxHeadBytes];
@@ -22,19 +25,19 @@ internal sealed class HttpExchange(INetworkSocket socket, int token, long deadli
 
     public long Deadline { get; } = deadline;
 
-    /// <summary>The request, once it is complete; its path waits for metrics.</summary>
+    /// <summary>Gets the parsed request, or null if it hasn't been fully received yet.</summary>
     public HttpRequest? Request { get; private set; }
 
-    /// <summary>The time at which the request was complete, in ticks of the clock.</summary>
+    /// <summary>Gets or sets the timestamp at which the request was fully received.</summary>
     public long AskedAt { get; set; }
 
-    /// <summary>Whether the answer is known.</summary>
+    /// <summary>Gets a value indicating whether the response has been created.</summary>
     public bool IsAnswered => _answer is not null;
 
-    /// <summary>Whether nothing is left to do.</summary>
+    /// <summary>Gets a value indicating whether the exchange has finished and the connection can be closed.</summary>
     public bool IsOver { get; private set; }
 
-    /// <summary>Receives the available bytes.</summary>
+    /// <summary>Reads the available bytes from the socket and parses the request if it is complete.</summary>
     public void Receive()
     {
         var count = Socket.Receive(_head.AsSpan(_received));
@@ -59,14 +62,14 @@ internal sealed class HttpExchange(INetworkSocket socket, int token, long deadli
         }
     }
 
-    /// <summary>Answers, and sends what there is room for.</summary>
+    /// <summary>Sets the response and sends as much of it as the socket accepts.</summary>
     public void Answer(HttpAnswer answer)
     {
         _answer = answer.ToBytes(isHead: Request is { Method: "HEAD" });
         Send();
     }
 
-    /// <summary>Sends what there is room for.</summary>
+    /// <summary>Sends as much of the remaining response as the socket accepts.</summary>
     public void Send()
     {
         var count = Socket.Send(_answer.AsSpan(_sent));

@@ -11,26 +11,28 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Server.Http;
 
 /// <summary>
-/// Answers <c>/metrics</c> and <c>/health</c> on a thread and a port of its own. It asks the thread that executes commands for metrics
-/// and answers when they come; it never waits for it, nor the other way round.
+/// Serves <c>/metrics</c> and <c>/health</c> on a dedicated thread and port. It requests metrics from the event loop asynchronously, so
+/// neither thread blocks the other.
 /// </summary>
 internal sealed class HttpMonitor : IDisposable
 {
-    /// <summary>More than there are scrapers and probes. A further connection waits in the system's queue until one is over.</summary>
+    /// <summary>The maximum number of concurrent HTTP connections. Additional connections wait in the listen backlog.</summary>
     private const int MaxExchanges = 64;
 
-    /// <summary>Connections that the system keeps until there is room for them.</summary>
+    /// <summary>The maximum length of the queue of connections waiting to be accepted.</summary>
     private const int Backlog = 64;
 
     private const int FirstListenerToken = MaxExchanges + 1;
 
-    /// <summary>A request that is not complete by then, or an answer that is not taken, is given up.</summary>
+    /// <summary>The time allowed for receiving a request and sending its response. Slower connections are closed.</summary>
     private static readonly TimeSpan ExchangeTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>The event loop answers within a round. After this time it is reported as busy.</summary>
+    /// <summary>The maximum time to wait for metrics from the event loop. After this time, the server is reported as busy.</summary>
     private static readonly TimeSpan MetricsPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>The longest wait for sockets. A deadline may be noticed this late, and an idle listener wakes this often.</summary>
+    /// <summary>
+    /// The poll timeout while connections are open, in milliseconds. A deadline can be detected up to this much too late.
+    /// </summary>
     private const int TickMilliseconds = 250;
     private const int IdleTickMilliseconds = 60_000;
 
@@ -48,8 +50,8 @@ internal sealed class HttpMonitor : IDisposable
     private bool _isExhausted;
     private volatile bool _isEnding;
 
-    /// <summary>Listens from now on.</summary>
-    /// <exception cref="ConfigurationException">The port is in use, or the address is not this machine's.</exception>
+    /// <summary>Starts listening for HTTP requests.</summary>
+    /// <exception cref="ConfigurationException">The port is in use, or the address isn't available on this machine.</exception>
     public HttpMonitor(ServerConfiguration configuration, MetricsCache cache, MetricsPage metrics, TimeProvider time, ILogger log)
     {
         var settings = configuration.Http;
@@ -71,7 +73,7 @@ internal sealed class HttpMonitor : IDisposable
         _thread.UnsafeStart();
     }
 
-    /// <summary>Closes all connections and ends.</summary>
+    /// <summary>Closes all connections and stops the HTTP thread.</summary>
     public void Dispose()
     {
         _cache.Unfollow(_poller.Wake);
@@ -92,7 +94,7 @@ internal sealed class HttpMonitor : IDisposable
         }
         catch (SocketException) when (address.IsOptional)
         {
-            // The address is marked as one to do without.
+            // The address is optional, so continue without it.
         }
         catch (SocketException problem)
         {
@@ -171,7 +173,7 @@ internal sealed class HttpMonitor : IDisposable
         }
         else
         {
-            // Nothing is looked for while metrics are waited for, so this is the end of the connection.
+            // No events are requested while waiting for metrics, so this event means that the connection was closed.
             Close(exchange);
             return;
         }
@@ -179,7 +181,9 @@ internal sealed class HttpMonitor : IDisposable
         Continue(exchange);
     }
 
-    /// <summary>A request that needs metrics waits for them. Nothing else is read from this connection any more.</summary>
+    /// <summary>
+    /// Starts handling a complete request, and waits for metrics if they aren't available yet. No more data is read from the connection.
+    /// </summary>
     private void Begin(HttpExchange exchange, HttpRequest request)
     {
         exchange.AskedAt = _time.GetTimestamp();
@@ -231,7 +235,7 @@ internal sealed class HttpMonitor : IDisposable
     private HttpAnswer Metrics(ServerMetrics? metrics) =>
         new("200 OK", PrometheusText.ContentType, _metrics.Of(metrics ?? _cache.Latest));
 
-    /// <summary>Closes what is over, and waits for room where an answer did not go out whole.</summary>
+    /// <summary>Closes a finished connection, or waits for the socket to become writable if the response was only partly sent.</summary>
     private void Continue(HttpExchange exchange)
     {
         if (exchange.IsOver)
@@ -256,7 +260,10 @@ internal sealed class HttpMonitor : IDisposable
         }
     }
 
-    /// <summary>At the limit of exchanges or descriptors, new connections stay in the system's queue for at least a tick.</summary>
+    /// <summary>
+    /// Pauses or resumes the listeners. When the connection limit is reached or file descriptors run out, new connections stay in the
+    /// listen backlog.
+    /// </summary>
     private void WatchListeners()
     {
         var hasRoom = _count < MaxExchanges && !_isExhausted;

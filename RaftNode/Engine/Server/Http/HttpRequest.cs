@@ -3,28 +3,28 @@ using RaftNode.Network.Tls;
 
 namespace RaftNode.Server.Http;
 
-/// <summary>The state of a request that comes in.</summary>
+/// <summary>The result of parsing an incoming HTTP request.</summary>
 internal enum HttpRequestState
 {
-    /// <summary>More bytes of the request are to come.</summary>
+    /// <summary>The request hasn't been fully received yet.</summary>
     Incomplete,
 
     Complete,
 
-    /// <summary>The request is no HTTP.</summary>
+    /// <summary>The request isn't valid HTTP.</summary>
     Malformed,
 }
 
-/// <summary>The first line of a request, which is all that matters of it here: <c>GET /metrics?x=y HTTP/1.1</c>.</summary>
-/// <param name="Method">The method as it was sent.</param>
-/// <param name="Path">Without the query.</param>
+/// <summary>Represents the request line of an HTTP request, such as <c>GET /metrics?x=y HTTP/1.1</c>. Headers are ignored.</summary>
+/// <param name="Method">The HTTP method, as sent by the client.</param>
+/// <param name="Path">The request path, without the query string.</param>
 internal readonly record struct HttpRequest(string Method, string Path)
 {
     private static ReadOnlySpan<byte> EndOfHead => "\r\n\r\n"u8;
 
     private static ReadOnlySpan<byte> EndOfBareHead => "\n\n"u8;
 
-    /// <summary>Reads what has come in so far. A body is not looked at.</summary>
+    /// <summary>Parses the bytes received so far. The request body is ignored.</summary>
     public static HttpRequestState Read(ReadOnlySpan<byte> bytes, out HttpRequest request)
     {
         request = default;

@@ -6,26 +6,27 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Server.Instrumentation;
 
 /// <summary>
-/// Measures commands. Of several in a row the end of one is the beginning of the next, so that each costs one look at the clock.
+/// Measures command execution times. Within a batch, the end time of one command is the start time of the next, so each command reads the
+/// clock only once.
 /// </summary>
 internal sealed class CommandMeter(
     SlowThreshold slow, LatencySettings latency, LatencyMonitor monitor, ServerStatistics statistics, CommandSpans spans)
 {
     private static readonly double NanosecondsInTick = 1e9 / Stopwatch.Frequency;
 
-    /// <summary>The time at which the command before ended, in ticks of the stopwatch.</summary>
+    /// <summary>Gets the stopwatch timestamp at which the previous command finished or the batch started.</summary>
     public long Now { get; private set; }
 
-    /// <summary>Receives each slow command while it is still in the context, with its duration in nanoseconds.</summary>
+    /// <summary>Gets or sets the callback that is invoked for each slow command with its context and its duration in nanoseconds.</summary>
     public Action<CommandContext, long>? TookLong { get; set; }
 
-    /// <summary>Takes the time before the first of several commands.</summary>
+    /// <summary>Records the start time of a batch of commands.</summary>
     public void BeginBatch() => Now = Stopwatch.GetTimestamp();
 
-    /// <summary>Takes the time after a command.</summary>
+    /// <summary>Records the duration of a command that has just finished.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="context">The context of the command.</param>
-    /// <param name="start">The time at which the command began.</param>
+    /// <param name="context">The command's context.</param>
+    /// <param name="start">The stopwatch timestamp at which the command started.</param>
     public void End(Command command, CommandContext context, long start)
     {
         Now = Stopwatch.GetTimestamp();

@@ -7,17 +7,21 @@ using RaftNode.Telemetry.Tracing;
 namespace RaftNode.Server.Instrumentation;
 
 /// <summary>
-/// Creates spans for some commands of each second, for slow ones, and for those in a client's trace. It does nothing without a listener.
+/// Creates trace spans for a limited number of commands per second, for slow commands, and for commands that are part of a client's trace.
+/// No spans are created if there is no listener.
 /// </summary>
 internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
 {
-    /// <summary>With <c>slowlog-log-slower-than 0</c> every command is slow. The exporter keeps no more of a few seconds anyway.</summary>
+    /// <summary>
+    /// The maximum number of spans per second for slow commands. The limit is needed because <c>slowlog-log-slower-than 0</c> makes every
+    /// command slow.
+    /// </summary>
     private const int MaxSlowPerSecond = 1000;
 
     /// <summary>
-    /// A write in a group makes two or three spans on each member, and a person follows only a few traces. Traces beyond this rate end with
-    /// the client's own span.
+    /// The maximum number of requests per second that are added to client traces. Above this rate, a trace ends at the client's span.
     /// </summary>
+    /// <remarks>Each traced write in a Raft group creates two or three spans on every node.</remarks>
     private const int MaxTracedPerSecond = 1000;
 
     private int _left;
@@ -25,10 +29,10 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
     private int _tracedLeft;
     private long _refilledAt;
 
-    /// <summary>Whether the next command is to have one, slow or not.</summary>
+    /// <summary>Gets a value indicating whether the next command should get a span even if it isn't slow.</summary>
     public bool IsWanted => _left > 0;
 
-    /// <summary>To be called each tick.</summary>
+    /// <summary>Refills the span quotas once per second. Call this method on every tick.</summary>
     public void Tick()
     {
         var now = time.GetTimestamp();
@@ -39,9 +43,9 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         }
     }
 
-    /// <summary>Begins the span of a request that belongs to a trace of its client's.</summary>
-    /// <param name="parent">The client's span.</param>
-    /// <returns>Null without a listener, or when this second's quota is used up.</returns>
+    /// <summary>Starts the span of a request that is part of a client's trace.</summary>
+    /// <param name="parent">The context of the client's span.</param>
+    /// <returns>The span, or null if there is no listener or the quota for this second is used up.</returns>
     public Activity? Begin(ActivityContext parent)
     {
         if (_tracedLeft == 0)
@@ -53,17 +57,17 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         return Spans.Begin("request", ActivityKind.Server, parent);
     }
 
-    /// <summary>
-    /// Adds the span of a command on data that has just ended. Monitoring sends PING and ROLE every second, which would bury the rest. A
-    /// slow command always gets a span. A command of a log gets one only if slow, since it was traced where the client sent it. Keys and
-    /// values never appear in a span.
-    /// </summary>
+    /// <summary>Records a span for a command that has just finished, if the quota allows it. Spans never contain keys or values.</summary>
+    /// <remarks>
+    /// Unless they are slow, only commands that read or write data get a span, because PING and ROLE from monitoring tools would drown out
+    /// the rest. Commands replayed from a log get a span only if they are slow, because they were traced on the server that received them.
+    /// </remarks>
     public void Add(Command command, CommandContext context, long nanoseconds, bool isSlow)
     {
         var session = (Session)context.Client;
         if (session.Span is { } traced)
         {
-            // The span of the traced request covers the command, and lasts until the reply may be sent.
+            // The request already has a span, which covers this command and lasts until the reply can be sent.
             traced.SetTag(SpanAttributes.IsSlow, isSlow);
             return;
         }

@@ -1,22 +1,22 @@
 namespace RaftNode.Server.Instrumentation;
 
-/// <summary>The longest time that something took in a second.</summary>
-/// <param name="Seconds">The second, in Unix time.</param>
-/// <param name="Milliseconds">The time that it took.</param>
+/// <summary>Represents the highest latency of an event within one second.</summary>
+/// <param name="Seconds">The Unix time of the sample, in seconds.</param>
+/// <param name="Milliseconds">The latency, in milliseconds.</param>
 internal readonly record struct LatencySample(long Seconds, long Milliseconds);
 
-/// <summary>The events of one kind that took long: the worst of each of the last seconds in which there was any.</summary>
+/// <summary>Stores the recent latency spikes of one event type, with at most one sample per second.</summary>
 internal sealed class LatencyEvents
 {
-    /// <summary>The most samples that are kept, as in Redis; two rows of a graph.</summary>
+    /// <summary>The maximum number of samples to keep. As in Redis, this fills two rows of LATENCY GRAPH.</summary>
     private const int MaxSamples = 160;
 
     private readonly List<LatencySample> _samples = new(MaxSamples);
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Gets the samples, oldest first.</summary>
     public IReadOnlyList<LatencySample> Samples => _samples;
 
-    /// <summary>The worst ever, in milliseconds.</summary>
+    /// <summary>Gets the highest latency recorded for this event, in milliseconds.</summary>
     public long WorstMilliseconds { get; private set; }
 
     public void Add(long seconds, long milliseconds)

@@ -4,8 +4,8 @@ using RaftNode.Server.Configuration;
 namespace RaftNode.Server.Instrumentation;
 
 /// <summary>
-/// Keeps what held all clients up for long, by its kind.
-/// https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/latency-monitor/
+/// Records latency spikes that blocked the event loop, grouped by event type. See
+/// https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/latency-monitor/.
 /// </summary>
 internal sealed class LatencyMonitor(LatencySettings settings)
 {
@@ -13,35 +13,35 @@ internal sealed class LatencyMonitor(LatencySettings settings)
     public const string FastCommand = "fast-command";
     public const string ExpireCycle = "expire-cycle";
 
-    /// <summary>Keys are removed to make room for others.</summary>
+    /// <summary>The name of the latency event for an eviction cycle.</summary>
     public const string EvictionCycle = "eviction-cycle";
 
-    /// <summary>A single key is removed to make room for others.</summary>
+    /// <summary>The name of the latency event for evicting a single key.</summary>
     public const string EvictionDelete = "eviction-del";
 
-    /// <summary>A slice of a snapshot that goes on between commands; redis-server has <c>fork</c> instead.</summary>
+    /// <summary>The name of the latency event for one incremental snapshot step. redis-server reports <c>fork</c> instead.</summary>
     public const string Snapshot = "snapshot";
 
-    /// <summary>The changes are written to the append-only log.</summary>
+    /// <summary>The name of the latency event for writing to the append-only file.</summary>
     public const string LogWrite = "aof-write";
 
-    /// <summary>The same with <c>appendfsync always</c>, which waits for the disk.</summary>
+    /// <summary>The name of the latency event for writing and fsyncing the append-only file with <c>appendfsync always</c>.</summary>
     public const string LogSync = "aof-fsync-always";
 
     private readonly Dictionary<string, LatencyEvents> _events = new(StringComparer.Ordinal);
 
     public long ThresholdMilliseconds => settings.ThresholdMilliseconds;
 
-    /// <summary>The recorded events of each kind.</summary>
+    /// <summary>Gets the recorded samples, indexed by event name.</summary>
     public IReadOnlyDictionary<string, LatencyEvents> Events => _events;
 
-    /// <summary>Returns the time at which something begins, in ticks of the stopwatch; 0 while nothing is kept.</summary>
+    /// <summary>Returns the stopwatch timestamp for the start of an event, or 0 if the latency monitor is disabled.</summary>
     public long Start() => ThresholdMilliseconds == 0 ? 0 : Stopwatch.GetTimestamp();
 
-    /// <summary>Records an event that began at <paramref name="start"/> if it took long.</summary>
-    /// <param name="name">The kind of the event.</param>
-    /// <param name="start">The answer of <see cref="Start"/>.</param>
-    /// <param name="now">The time, in milliseconds of Unix time.</param>
+    /// <summary>Records an event if its duration reached the threshold.</summary>
+    /// <param name="name">The event name.</param>
+    /// <param name="start">The value returned by <see cref="Start"/>.</param>
+    /// <param name="now">The current Unix time, in milliseconds.</param>
     public void End(string name, long start, long now)
     {
         if (start != 0 && Stopwatch.GetTimestamp() - start is var ticks && ticks >= settings.ThresholdTicks)
@@ -50,7 +50,7 @@ internal sealed class LatencyMonitor(LatencySettings settings)
         }
     }
 
-    /// <summary>Records an event with its duration in ticks of the stopwatch.</summary>
+    /// <summary>Records an event with the specified duration in stopwatch ticks.</summary>
     public void Add(string name, long ticks, long now)
     {
         if (!_events.TryGetValue(name, out var events))
@@ -61,8 +61,8 @@ internal sealed class LatencyMonitor(LatencySettings settings)
         events.Add(now / 1000, ticks * 1000 / Stopwatch.Frequency);
     }
 
-    /// <summary>Forgets a kind, or all of them.</summary>
-    /// <returns>The number of kinds that were forgotten.</returns>
+    /// <summary>Clears the samples of the specified event, or of all events if the name is null.</summary>
+    /// <returns>The number of events that were cleared.</returns>
     public int Reset(string? name = null)
     {
         var names = _events.Keys.Where(known => name is null || known.Equals(name, StringComparison.OrdinalIgnoreCase)).ToList();

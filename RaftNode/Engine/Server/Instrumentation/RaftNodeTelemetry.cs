@@ -2,15 +2,17 @@ using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Server.Telemetry;
 
-/// <summary>The stable OpenTelemetry names of the server, for listeners in its process.</summary>
+/// <summary>Defines the stable OpenTelemetry names that in-process listeners use to subscribe to the server's telemetry.</summary>
 public static class RaftNodeTelemetry
 {
-    /// <summary>The name of the meter; its instruments are named <c>raftnode.</c> and so on.</summary>
+    /// <summary>The name of the meter. Its instrument names start with <c>raftnode.</c>.</summary>
     public const string MeterName = "RaftNode";
 
-    /// <summary>The name of the source of spans: of some commands, and of all that belong to a trace of their client.</summary>
+    /// <summary>
+    /// The name of the activity source. It creates spans for sampled commands and for commands that are part of a client's trace.
+    /// </summary>
     public const string ActivitySourceName = Spans.SourceName;
 
-    /// <summary>The category of the lines of the log.</summary>
+    /// <summary>The category name of the server's log messages.</summary>
     public const string LogCategory = "RaftNode";
 }

@@ -5,12 +5,12 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Server.Instrumentation;
 
 /// <summary>
-/// The server's metrics as observable instruments, which cost commands nothing. Durations are reported as a count, a sum and some
-/// quantiles, since OpenTelemetry's histograms would record them one by one.
+/// Exposes the server's metrics as observable instruments, which add no overhead to commands. Durations are reported as a count, a sum and
+/// quantiles, because an OpenTelemetry histogram would have to record every measurement individually.
 /// </summary>
 internal sealed class ServerMeter : IDisposable
 {
-    /// <summary>The instruments are read in sequence and need the metrics of one moment. The event loop answers within a round.</summary>
+    /// <summary>The maximum time to wait for the event loop to collect fresh metrics. Normally, this takes one iteration.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private static readonly double[] Shares = [0.5, 0.99, 0.999];
@@ -79,7 +79,9 @@ internal sealed class ServerMeter : IDisposable
     private static KeyValuePair<string, object?>[] Tags(Metric metric, string? label) =>
         metric.Label is { } name ? [new($"raftnode.{name}", label)] : [];
 
-    /// <summary>Metrics that are not old, or the last ones of a server that is busy; null while it loads its data.</summary>
+    /// <summary>
+    /// Returns recent metrics, or the last known metrics if the server is busy. Returns null while the server is loading its data.
+    /// </summary>
     private ServerMetrics? Metrics()
     {
         var now = _time.GetTimestamp();

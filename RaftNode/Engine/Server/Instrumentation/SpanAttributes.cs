@@ -4,17 +4,19 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Instrumentation;
 
 /// <summary>
-/// The attributes of a command's span, by OpenTelemetry's conventions for databases. Keys and values never appear in them.
+/// Sets the attributes of command spans according to the OpenTelemetry database conventions. Keys and values are never included.
 /// </summary>
 internal static class SpanAttributes
 {
-    /// <summary>Whether the command was slow by <c>slowlog-log-slower-than</c>.</summary>
+    /// <summary>
+    /// The name of the attribute that indicates whether the command reached the <c>slowlog-log-slower-than</c> threshold.
+    /// </summary>
     public const string IsSlow = "raftnode.slow";
 
-    /// <summary>Names a span after a command, and says whose it was.</summary>
+    /// <summary>Sets the name of a span and adds attributes that identify the command and the client.</summary>
     /// <param name="span">The span.</param>
-    /// <param name="command">The name of the command in the table: <c>get</c>, <c>config|set</c>.</param>
-    /// <param name="session">The client.</param>
+    /// <param name="command">The name in the command table, such as <c>get</c> or <c>config|set</c>.</param>
+    /// <param name="session">The client that sent the command.</param>
     public static void Describe(Activity span, string command, Session session)
     {
         span.DisplayName = NameOf(command);
@@ -25,6 +27,6 @@ internal static class SpanAttributes
         span.SetTag("raftnode.client.id", session.Id);
     }
 
-    /// <summary><c>GET</c>, <c>CONFIG SET</c></summary>
+    /// <summary>Returns the span name for a command, such as <c>GET</c> or <c>CONFIG SET</c>.</summary>
     public static string NameOf(string command) => command.ToUpperInvariant().Replace('|', ' ');
 }

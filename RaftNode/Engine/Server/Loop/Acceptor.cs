@@ -11,20 +11,23 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Accepts or refuses new connections.</summary>
+/// <summary>Listens for client connections and accepts or rejects them.</summary>
 internal sealed class Acceptor(
     INetwork network, IPoller poller, SessionTable sessions, ServerSettings settings, ServerStatistics statistics, StoreState state,
     Authentication authentication, ILogger log) : IDisposable
 {
-    /// <summary>Accepted in one round, so that a storm of connections does not hold up those that are here.</summary>
+    /// <summary>
+    /// The maximum number of connections that a listener accepts per event loop iteration, so that a connection storm doesn't delay
+    /// existing clients.
+    /// </summary>
     private const int MaxAccepts = 1000;
 
-    /// <summary>The listeners by their tokens; null for those that were closed.</summary>
+    /// <summary>The listeners, indexed by token offset. Closed listeners are null.</summary>
     private readonly List<IListener?> _listeners = [];
     private readonly List<int> _resting = [];
     private readonly TlsHandshakes _handshakes = new(poller, settings, log);
 
-    /// <summary>The tokens of the listeners at the settings' addresses and port.</summary>
+    /// <summary>The poller tokens of the non-TLS TCP listeners.</summary>
     private List<int> _tcp = [];
     private List<int> _tls = [];
     private int _tlsPort;
@@ -42,8 +45,8 @@ internal sealed class Acceptor(
         + "'--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of "u8
         + "the above things in order for the server to start accepting connections from the outside.\r\n"u8;
 
-    /// <summary>Accepts connections where the settings say, from the next round on.</summary>
-    /// <exception cref="IOException">The port is in use, or the address is not this machine's.</exception>
+    /// <summary>Opens the configured listeners. Connections are accepted starting with the next event loop iteration.</summary>
+    /// <exception cref="IOException">The port is in use, or the address isn't available on this machine.</exception>
     public void Listen()
     {
         _tcp = OpenAtStart("port", settings.Port);
@@ -56,8 +59,8 @@ internal sealed class Acceptor(
         }
     }
 
-    /// <summary>Accepts connections at other addresses or another port than the settings say. Clients that are here stay.</summary>
-    /// <exception cref="SocketException">The change failed, and the listeners are as before.</exception>
+    /// <summary>Rebinds the listeners to different addresses or a different port. Existing connections stay open.</summary>
+    /// <exception cref="SocketException">Rebinding failed. The previous listeners remain in effect.</exception>
     public void Move(IReadOnlyList<BindAddress> addresses, int port)
     {
         if (port != settings.Port)
@@ -68,7 +71,8 @@ internal sealed class Acceptor(
             return;
         }
 
-        // One address may be among others, such as 127.0.0.1 among all, and the system gives a port once.
+        // Close the old listeners first, because the addresses can overlap (such as 127.0.0.1 and 0.0.0.0) and a port can be bound only
+        // once.
         try
         {
             Reopen(addresses);
@@ -80,8 +84,8 @@ internal sealed class Acceptor(
         }
     }
 
-    /// <summary>Accepts TLS connections at another port, or at none for 0.</summary>
-    /// <exception cref="SocketException">The change failed, and the listeners are as before.</exception>
+    /// <summary>Rebinds the TLS listeners to a different port, or closes them if the port is 0.</summary>
+    /// <exception cref="SocketException">Rebinding failed. The previous listeners remain in effect.</exception>
     public void MoveTls(int port)
     {
         if (port != _tlsPort)
@@ -92,7 +96,7 @@ internal sealed class Acceptor(
         }
     }
 
-    /// <summary>Accepts the pending connections of a listener, or one whose handshake is over.</summary>
+    /// <summary>Accepts a listener's pending connections, or admits a connection that has completed its TLS handshake.</summary>
     public void Accept(int token)
     {
         if (token >= TlsHandshakes.FirstToken)
@@ -129,7 +133,7 @@ internal sealed class Acceptor(
         }
     }
 
-    /// <summary>Ends late handshakes, and lets the listeners that rested try again.</summary>
+    /// <summary>Closes timed-out TLS handshakes and resumes the paused listeners.</summary>
     public void Tick()
     {
         _handshakes.CloseLate(state.RealNow);
@@ -221,7 +225,9 @@ internal sealed class Acceptor(
         _listeners[place] = null;
     }
 
-    /// <summary>The connection stays in the system's queue, and the poller would report it again and again.</summary>
+    /// <summary>
+    /// Pauses a listener until the next tick after an accept fails. Otherwise the poller would keep reporting the pending connection.
+    /// </summary>
     private void Rest(IListener listener, int token)
     {
         log.AcceptFailed();
@@ -229,14 +235,14 @@ internal sealed class Acceptor(
         _resting.Add(token);
     }
 
-    /// <summary>Admits a client if there is room.</summary>
+    /// <summary>Creates a session for a new connection, unless <c>maxclients</c> or protected mode rejects it.</summary>
     public void Admit(INetworkSocket socket)
     {
         statistics.Connections++;
         var isRefused = settings.IsProtected && authentication.LacksPassword && !socket.IsLoopback;
         if (isRefused && socket.RemoteAddress == INetworkSocket.Gone)
         {
-            // This is no refusal. The origin of the connection is unknown by now, so none of its requests is executed.
+            // The peer has already disconnected, so its address is unknown. Drop its requests, but don't count the connection as rejected.
             socket.Dispose();
         }
         else if (sessions.Count >= settings.MaxClients)

@@ -4,19 +4,19 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Closes clients that are idle, and those that are too slow to take their output, as clientsCron does in Redis.</summary>
+/// <summary>Disconnects clients that are idle or read their output too slowly, like clientsCron in Redis.</summary>
 internal sealed class ClientsCron(ServerContext server)
 {
-    /// <summary>Each client is looked at about once a second.</summary>
+    /// <summary>The number of ticks in which all clients are checked once, which is about one second.</summary>
     private const int TicksInRound = 10;
 
-    /// <summary>With few clients, all are looked at in each tick.</summary>
+    /// <summary>The minimum number of clients to check per tick.</summary>
     private const int FewSessions = 16;
 
     private readonly List<Session> _visited = [];
     private int _place;
 
-    /// <summary>Looks after some of the clients; to be called each tick.</summary>
+    /// <summary>Checks the next batch of clients. Call this method on every tick.</summary>
     public void Step()
     {
         _visited.Clear();
@@ -47,7 +47,10 @@ internal sealed class ClientsCron(ServerContext server)
         }
     }
 
-    /// <summary>Whether the next step is the client's: it neither waits for a reply nor listens.</summary>
+    /// <summary>
+    /// Returns whether the idle timeout applies to a client. It doesn't apply to subscribers, monitors, replication links or clients that
+    /// are waiting for a reply.
+    /// </summary>
     private bool MayAsk(Session session) =>
         session is { SubscriptionCount: 0, IsMonitor: false, IsReplica: false, IsMaster: false, IsWaiting: false, IsPending: false }
         && server.Services.Group.Gate?.OwesReplies(session) != true;

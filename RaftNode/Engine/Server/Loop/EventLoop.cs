@@ -7,17 +7,17 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Server.Loop;
 
 /// <summary>
-/// The one thread that serves all clients: it waits for sockets, executes what they ask for in order, and at the end of each round sends
-/// every client its replies in one go.
+/// Runs the single thread that serves all clients. Each iteration waits for socket events, executes the received requests in order, and
+/// then sends each client's replies in one batch.
 /// </summary>
-/// <param name="server">Has the clients, and the clock.</param>
-/// <param name="acceptor">Lets clients in.</param>
-/// <param name="timeouts">Ends the waits whose time has come.</param>
-/// <param name="periodic">The actions of each tick, in order.</param>
-/// <param name="metrics">Collects the metrics on request.</param>
+/// <param name="server">The server context, which provides the clients and the clock.</param>
+/// <param name="acceptor">Accepts new connections.</param>
+/// <param name="timeouts">Handles expired timeouts.</param>
+/// <param name="periodic">The actions to run on each tick, in order.</param>
+/// <param name="metrics">The cache that receives metrics when they are requested.</param>
 internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeouts timeouts, Action[] periodic, MetricsCache metrics)
 {
-    /// <summary>The longest wait, so that periodic work runs on time.</summary>
+    /// <summary>The interval of the periodic tasks, which is also the maximum time that the loop sleeps.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private readonly StoreState _state = server.State;
@@ -34,10 +34,12 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
     private long _tickedAt;
     private volatile bool _isStopping;
 
-    /// <summary>Whether the last round has left clients to be served that it could have gone on with for ever.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the last iteration reached its work limit and left some clients to be served in the next one.
+    /// </summary>
     public bool IsCutShort => _replySender.HasMore;
 
-    /// <summary>Serves until the server is shut down.</summary>
+    /// <summary>Runs the event loop until the server shuts down.</summary>
     public void Run()
     {
         while (!server.IsOver)
@@ -46,7 +48,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         }
     }
 
-    /// <summary>Waits for events and handles them.</summary>
+    /// <summary>Runs one iteration of the event loop: waits for events and handles them.</summary>
     public void Round()
     {
         var count = _wait.Wait(_ready, MillisecondsToWait());
@@ -77,7 +79,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
         timeouts.End(_state.Now);
 
-        // Serves the clients blocked on a key that has expired outside any command.
+        // Serve the clients that are blocked on a key that expired outside of a command.
         server.Services.Dispatcher.ServeReady();
         _replySender.Send();
         if (_group.MayEnd && !server.IsOver)
@@ -94,14 +96,14 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         _monitor.EndRound();
     }
 
-    /// <summary>Asks it to end, which it does unless the data cannot be saved; any thread may call it.</summary>
+    /// <summary>Requests a shutdown. The server keeps running if the data can't be saved. This method is thread-safe.</summary>
     public void Stop()
     {
         _isStopping = true;
         _wait.Wake();
     }
 
-    /// <summary>Returns the time for which there is nothing to do but what comes from outside.</summary>
+    /// <summary>Returns how long the loop can wait for socket events before other work is due, in milliseconds.</summary>
     public int MillisecondsToWait() =>
         IsCutShort || _expiry.HasMore || _snapshots.HasMore || _group.HasMore || server.Blocked.HasReady || server.Tracking.HasMore
             ? 0

@@ -4,21 +4,25 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Removes keys whose time is over between the rounds: once a tick, and in every round while there are many.</summary>
+/// <summary>
+/// Removes expired keys in the background. It runs once per tick, or in every event loop iteration while many keys are expiring.
+/// </summary>
 internal sealed class ExpiryWork(ServerCore server)
 {
-    /// <summary>The longest time that a client which asks meanwhile should wait for it.</summary>
+    /// <summary>The time budget for removing expired keys in one iteration, which limits the added latency for clients.</summary>
     private static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(1);
 
     private readonly TimeProvider _time = server.Time;
     private readonly LatencyMonitor _latency = server.Latency;
     private readonly ServerStatistics _statistics = server.Statistics;
 
-    /// <summary>Whether the next round should go on with it.</summary>
+    /// <summary>Gets a value indicating whether the next event loop iteration should continue removing expired keys.</summary>
     public bool HasMore { get; private set; }
 
-    /// <summary>Removes some, where they may be removed.</summary>
-    /// <param name="start">The time at which clients were served last, as the clock's timestamp.</param>
+    /// <summary>
+    /// Removes expired keys until the time budget is used up. Does nothing if the server's role doesn't allow it to remove expired keys.
+    /// </summary>
+    /// <param name="start">The timestamp at which client requests were last processed.</param>
     public void Step(long start)
     {
         if (!server.State.RemovesExpired)

@@ -1,17 +1,18 @@
 namespace RaftNode.Server.Loop;
 
-/// <summary>
-/// The time of a member. It never goes back behind what the log says, and it goes on from there also where this server's own clock is
-/// behind: a clock that was an hour ahead on one member does not make the time stand still for an hour on the next.
-/// </summary>
+/// <summary>Provides the current time on a Raft node. The time is never earlier than the latest time in the Raft log.</summary>
+/// <remarks>
+/// If the local clock is behind the log, time keeps advancing from the log's time. As a result, a previous leader whose clock was an hour
+/// ahead doesn't freeze time for an hour on the next leader.
+/// </remarks>
 internal sealed class GroupClock
 {
     private long _ahead;
     private long _last;
 
-    /// <summary>The time, in milliseconds of Unix time.</summary>
-    /// <param name="own">The time of this server's clock.</param>
-    /// <param name="least">The time that the log says; 0 for a server that has none, whose clock counts.</param>
+    /// <summary>Returns the current Unix time in milliseconds.</summary>
+    /// <param name="own">The time according to the local clock.</param>
+    /// <param name="least">The latest time in the Raft log, or 0 to use the local clock unchanged.</param>
     public long Next(long own, long least)
     {
         if (least == 0)

@@ -3,7 +3,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Monitors the event loop: it measures the rounds, and collects metrics on request.</summary>
+/// <summary>Measures the duration of event loop iterations and collects the server's metrics on request.</summary>
 internal sealed class LoopMonitor(ServerContext server, MetricsCache cache)
 {
     private readonly TimeProvider _time = server.Time;
@@ -12,10 +12,10 @@ internal sealed class LoopMonitor(ServerContext server, MetricsCache cache)
     private readonly double _nanosecondsInTick = 1e9 / server.Time.TimestampFrequency;
     private long _begunAt;
 
-    /// <summary>The waiting is over.</summary>
+    /// <summary>Records the start of an iteration, after the wait for socket events.</summary>
     public void BeginRound() => _begunAt = _time.GetTimestamp();
 
-    /// <summary>All that was to be done is done.</summary>
+    /// <summary>Records the duration of the iteration and publishes the metrics if they were requested.</summary>
     public void EndRound()
     {
         _rounds.Add((long)((_time.GetTimestamp() - _begunAt) * _nanosecondsInTick));

@@ -5,25 +5,28 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Sends clients their replies. A change is in the log before a reply reveals it.</summary>
+/// <summary>Sends replies to clients. Changes are written to the log before any reply that depends on them is sent.</summary>
 internal sealed class ReplySender(ServerContext server)
 {
     /// <summary>
-    /// The most turns in a round. Each serves the released clients, and some clients need several. Without a bound, clients that are
-    /// released and held in alternation would stall all others for ever.
+    /// The maximum number of passes over resumed clients in one event loop iteration. Without a limit, a client that is repeatedly
+    /// suspended and resumed could starve all other clients.
     /// </summary>
     private const int MaxTurns = 100;
 
     private readonly LatencyMonitor _latency = server.Latency;
 
-    /// <summary>Whether the round has left something to be done, which the next one does at once.</summary>
+    /// <summary>Gets a value indicating whether work remains, in which case the next event loop iteration starts immediately.</summary>
     public bool HasMore { get; private set; }
 
-    /// <summary>Sends the replies of a round. One that could be sent at last may let its client ask for more.</summary>
+    /// <summary>
+    /// Sends the replies of the current event loop iteration. Sending a reply can resume a client, whose buffered requests are then
+    /// executed.
+    /// </summary>
     public void Send()
     {
-        // The log of a group's leader comes last: others write theirs meanwhile, and what the group has agreed upon by then can be
-        // answered.
+        // The Raft leader writes its own log last, so that followers write theirs in parallel. Replies that are committed by then go out in
+        // the next pass.
         var turns = 0;
         do
         {
@@ -39,7 +42,7 @@ internal sealed class ReplySender(ServerContext server)
         server.Sessions.Forget();
     }
 
-    /// <summary>Sends a client what its socket had no room for before.</summary>
+    /// <summary>Sends a client's remaining output after its socket becomes writable.</summary>
     public void SendTo(Session session)
     {
         WriteLog();

@@ -8,12 +8,13 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Server.Loop;
 
 /// <summary>
-/// Collects the metrics of the server, on the thread that executes commands: some microseconds, and some more for each command in use.
+/// Collects the server's metrics on the event loop thread. Collection takes a few microseconds, plus a few more for each command type in
+/// use.
 /// </summary>
 internal sealed class ServerMetricsCollector(ServerContext server)
 {
     /// <summary>Collects the server's metrics.</summary>
-    /// <param name="rounds">The times that the rounds of the event loop took.</param>
+    /// <param name="rounds">The histogram of event loop iteration durations.</param>
     public ServerMetrics Collect(LatencyHistogram rounds) => new()
     {
         WriteProblem = server.Services.Storage.WriteProblem ?? server.Services.Group.DiskProblem,

@@ -3,13 +3,15 @@ using RaftNode.Server.Instrumentation;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Goes on with a snapshot that is under way, a slice between two rounds.</summary>
+/// <summary>Advances a running snapshot by one step in each event loop iteration.</summary>
 internal sealed class SnapshotWork(ServerCore server)
 {
-    /// <summary>Whether the next round should go on with it at once.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the snapshot has more work that the next event loop iteration should do immediately.
+    /// </summary>
     public bool HasMore { get; private set; }
 
-    /// <summary>Does a slice, unless the server ends.</summary>
+    /// <summary>Performs one snapshot step, unless the server is shutting down.</summary>
     public void Step()
     {
         var latency = server.Latency;

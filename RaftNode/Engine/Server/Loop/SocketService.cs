@@ -4,13 +4,13 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Serves a socket that is ready.</summary>
+/// <summary>Handles the readiness events of sockets.</summary>
 internal sealed class SocketService(ServerContext server, Acceptor acceptor)
 {
     private readonly ReplySender _replySender = new(server);
 
-    /// <summary>Accepts connections, sends pending output and executes requests.</summary>
-    /// <param name="token">The token of the socket or listener.</param>
+    /// <summary>Accepts connections, sends pending output or executes requests, depending on the socket and its readiness.</summary>
+    /// <param name="token">The poller token of the socket or listener.</param>
     /// <param name="readiness">The operations that the socket is ready for.</param>
     public void Serve(int token, Readiness readiness)
     {

@@ -3,19 +3,19 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>
-/// Waits for sockets. To put a thread to sleep and to wake it costs the system more than a small request does, above all in a virtual
-/// machine, and the client that wakes it pays for it too. So while requests come close to each other, it looks again and again for a
-/// moment before it sleeps; a server with little to do sleeps at once.
-/// </summary>
+/// <summary>Waits for socket events, and busy-waits briefly before sleeping while requests arrive in quick succession.</summary>
+/// <remarks>
+/// Putting a thread to sleep and waking it costs more than executing a small request, especially in a virtual machine, and part of that
+/// cost falls on the client. A lightly loaded server sleeps immediately.
+/// </remarks>
 internal sealed class SocketWait(IPoller poller, ServerSettings settings, TimeProvider time)
 {
     private bool _isBusy;
 
-    /// <summary>Waits until a socket is ready, or the time is over.</summary>
-    /// <param name="ready">Takes token and readiness of the sockets that are.</param>
-    /// <param name="milliseconds">The longest wait; 0 only looks.</param>
-    /// <returns>The number of sockets that are ready.</returns>
+    /// <summary>Waits until a socket is ready or the timeout expires.</summary>
+    /// <param name="ready">Receives the token and readiness of each ready socket.</param>
+    /// <param name="milliseconds">The timeout, or 0 to return immediately.</param>
+    /// <returns>The number of ready sockets.</returns>
     public int Wait(Span<(int Token, Readiness Readiness)> ready, int milliseconds)
     {
         var limit = TimeSpan.FromMicroseconds(settings.BusyWaitMicroseconds);
@@ -31,12 +31,12 @@ internal sealed class SocketWait(IPoller poller, ServerSettings settings, TimePr
             count = poller.Wait(ready, milliseconds);
         }
 
-        // After a wait beyond the limit, the next wait sleeps without polling.
+        // If this wait took longer than the busy-wait limit, the next wait sleeps without polling.
         _isBusy = time.GetElapsedTime(start) <= limit;
         return count;
     }
 
-    /// <summary>Ends the wait; any thread may call it.</summary>
+    /// <summary>Interrupts the wait. This method is thread-safe.</summary>
     public void Wake() => poller.Wake();
 
     private int Look(Span<(int Token, Readiness Readiness)> ready, long start, TimeSpan limit)

@@ -3,12 +3,10 @@ using RaftNode.Server.Features;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>
-/// Ends waits whose time has come: clients have waited long enough in a blocking command, or the alarm of a feature rings.
-/// </summary>
+/// <summary>Handles the timeouts of blocking commands and the alarms of features.</summary>
 internal sealed class Timeouts(BlockedClients blocked, Alarm[] alarms)
 {
-    /// <summary>The time at which the next wait ends, in milliseconds of Unix time.</summary>
+    /// <summary>Gets the time of the next timeout or alarm as a Unix time in milliseconds, or null if there is none.</summary>
     public long? Next
     {
         get
@@ -23,8 +21,8 @@ internal sealed class Timeouts(BlockedClients blocked, Alarm[] alarms)
         }
     }
 
-    /// <summary>Handles the timeouts that are due.</summary>
-    /// <param name="now">The time, in milliseconds of Unix time.</param>
+    /// <summary>Handles the timeouts and alarms that are due.</summary>
+    /// <param name="now">The current Unix time, in milliseconds.</param>
     public void End(long now)
     {
         blocked.TimeOut(now);

@@ -8,17 +8,22 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>The connections at <c>tls-port</c> that are no clients yet. Times are milliseconds.</summary>
+/// <summary>Tracks the connections on <c>tls-port</c> that haven't completed their TLS handshake. All times are in milliseconds.</summary>
 internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILogger log) : IDisposable
 {
     public const int FirstToken = SessionTable.FirstListenerToken + TokenCount;
 
-    /// <summary>Longer than clients wait for a connection, and enough for several lost packets.</summary>
+    /// <summary>
+    /// The TLS handshake timeout, in milliseconds. It exceeds typical client connect timeouts and allows for several lost packets.
+    /// </summary>
     public const int TimeoutMilliseconds = 10_000;
 
     private const int TokenCount = 1 << 28;
 
-    /// <summary>The limit of handshakes is <c>maxclients</c>, but at least this: clients beyond a low limit can read the error.</summary>
+    /// <summary>
+    /// The lower bound for the limit on concurrent handshakes, which is otherwise <c>maxclients</c>. It lets excess clients complete the
+    /// handshake and receive an error when <c>maxclients</c> is low.
+    /// </summary>
     private const int LeastLimit = 128;
 
     private readonly Dictionary<int, (TlsSocket Socket, string Address)> _pending = [];
@@ -28,7 +33,7 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
 
     public void Begin(INetworkSocket accepted, long now)
     {
-        // Silent connections must not keep clients out, so the oldest makes room.
+        // Drop the oldest pending handshake, so that unresponsive connections can't lock out new clients.
         while (_pending.Count >= Math.Max(LeastLimit, settings.MaxClients))
         {
             Refuse(_byAge.Dequeue().Token, "more handshakes are under way than maxclients", now);
@@ -41,7 +46,9 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
         poller.Add(socket, token);
     }
 
-    /// <summary>Takes a connection that the poller has reported, and returns it if its handshake has succeeded.</summary>
+    /// <summary>
+    /// Completes a handshake that the poller has reported. Returns the socket if the handshake succeeded, or null otherwise.
+    /// </summary>
     public TlsSocket? End(int token, long now)
     {
         if (_pending.GetValueOrDefault(token).Socket is { TlsProblem: { } problem } failed)

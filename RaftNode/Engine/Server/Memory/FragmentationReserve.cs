@@ -1,17 +1,24 @@
 namespace RaftNode.Server.Memory;
 
-/// <summary>Lowers the data limit when resident memory nears the container's limit although the data is within its own.</summary>
+/// <summary>
+/// Lowers the data limit when resident memory approaches the container's limit even though the data is within its own limit.
+/// </summary>
 /// <remarks>
-/// That happens when freed memory is too fragmented for new values. Only further growth lowers the limit, because evicting scattered keys
+/// This happens when freed memory is too fragmented for new values. Only further growth lowers the limit, because evicting scattered keys
 /// frees few whole pages, and a process that has stopped growing is safe.
 /// </remarks>
 /// <param name="systemBytes">The memory limit of the container or machine.</param>
 internal sealed class FragmentationReserve(long systemBytes)
 {
-    /// <summary>The factor by which the limit drops faster than resident memory grows. Not all freed memory is reusable.</summary>
+    /// <summary>
+    /// The number of bytes by which the limit is lowered for each byte of resident memory growth. It is greater than 1 because not all
+    /// freed memory can be reused.
+    /// </summary>
     private const int BytesPerGrowth = 8;
 
-    /// <summary>Controls recovery: each tick raises the limit by the free space below the threshold, divided by this value.</summary>
+    /// <summary>
+    /// Controls how fast the limit recovers. Each tick raises the limit by the free space below the threshold, divided by this value.
+    /// </summary>
     private const int RecoveryDivisor = 16;
 
     /// <summary>The resident size above which the data limit is lowered.</summary>
@@ -20,10 +27,12 @@ internal sealed class FragmentationReserve(long systemBytes)
 
     private long _peakBytes;
 
-    /// <summary>The limit of used memory, or <see cref="long.MaxValue"/> if resident memory has never been too high.</summary>
+    /// <summary>
+    /// Gets the limit on used memory, or <see cref="long.MaxValue"/> if resident memory has never exceeded the threshold.
+    /// </summary>
     public long Limit { get; private set; } = long.MaxValue;
 
-    /// <summary>Whether resident memory was close to the container's limit at the last update.</summary>
+    /// <summary>Gets a value indicating whether resident memory was close to the container's limit at the last update.</summary>
     public bool IsNearLimit => _peakBytes > 0;
 
     /// <summary>Adjusts <see cref="Limit"/>. Call it once per tick.</summary>

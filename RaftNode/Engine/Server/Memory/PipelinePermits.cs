@@ -9,7 +9,9 @@ namespace RaftNode.Server.Memory;
 /// </remarks>
 internal sealed class PipelinePermits(MemoryBudget budget)
 {
-    /// <summary>The longest time that a client may be inactive while it keeps another client waiting.</summary>
+    /// <summary>
+    /// The maximum time, in milliseconds, that a permit holder can be inactive while another client is waiting for a permit.
+    /// </summary>
     private const long StallMilliseconds = 10_000;
 
     private static readonly Predicate<Session> IsDone =
@@ -18,10 +20,12 @@ internal sealed class PipelinePermits(MemoryBudget budget)
     private readonly List<Session> _holders = [];
     private readonly List<Session> _waiting = [];
 
-    /// <summary>Whether any client holds a permit or waits for one.</summary>
+    /// <summary>Gets a value indicating whether any client holds a permit or is waiting for one.</summary>
     public bool IsInUse => _holders.Count + _waiting.Count > 0;
 
-    /// <summary>Returns whether the client holds a permit. If none is free, the client is queued for <see cref="GrantNext"/>.</summary>
+    /// <summary>
+    /// Tries to acquire a permit for a client. If no permit is available, queues the client for <see cref="GrantNext"/> and returns false.
+    /// </summary>
     public bool TryAcquire(Session session)
     {
         if (_holders.Contains(session))
@@ -59,8 +63,8 @@ internal sealed class PipelinePermits(MemoryBudget budget)
         return _holders[^1];
     }
 
-    /// <summary>Returns a permit holder that neither sends nor reads while another client can't proceed without the permit.</summary>
-    /// <param name="now">The current Unix time in milliseconds.</param>
+    /// <summary>Returns an inactive permit holder that is blocking another client, or null if there is none.</summary>
+    /// <param name="now">The current Unix time, in milliseconds.</param>
     public Session? FindStalledHolder(long now)
     {
         return _waiting.Exists(IsStalled) ? _holders.Find(IsStalled) : null;

@@ -3,24 +3,30 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Server.Memory;
 
 /// <summary>
-/// The memory in use: the blocks of keys and values with what the allocator is taken to add to each, and everything else as the last
-/// collection of all garbage left it.
+/// Tracks the server's used memory: the native allocations for keys and values, including estimated allocator overhead, plus the managed
+/// memory that survived the last full garbage collection.
 /// </summary>
 /// <remarks>
-/// Garbage is not in use, and neither is what only passes through. Were they counted, a limit would refuse writes, or remove keys, for what
-/// is about to be given back by itself.
+/// Garbage and transient buffers aren't counted. Otherwise the server would reject writes or evict keys because of memory that is about to
+/// be freed anyway.
 /// </remarks>
 internal sealed class UsedMemory
 {
     /// <summary>
-    /// While the limit is reached, what is garbage by now is looked for so often. It is a collection of all generations, and no more often.
+    /// The minimum interval between the full garbage collections that are forced while the memory limit is reached, in milliseconds.
     /// </summary>
     private const long MillisecondsBetweenCollections = 5000;
 
-    /// <summary>A collection stalls all clients. It is worth that only if it may free this fraction of the limit.</summary>
+    /// <summary>
+    /// A collection is forced only if it could free more than the memory limit divided by this value, because a collection stalls all
+    /// clients.
+    /// </summary>
     private const long LeastPart = 64;
 
-    /// <summary>The managed bytes of a server that shares its process: the garbage collector cannot tell whose an object is.</summary>
+    /// <summary>
+    /// The managed memory that is reported for a server that shares its process. The garbage collector can't attribute objects to one
+    /// server.
+    /// </summary>
     private const long NominalBytes = 64 * 1024;
 
     private readonly bool _ownsProcess;
@@ -34,50 +40,65 @@ internal sealed class UsedMemory
         Start();
     }
 
-    /// <summary>In use now.</summary>
+    /// <summary>Gets the total used memory, in bytes.</summary>
     public long Bytes => DataBytes + ManagedBytes;
 
-    /// <summary>The part of the used memory that keys, values and their indexes take.</summary>
+    /// <summary>Gets the memory used by keys, values and their indexes, in bytes.</summary>
     public static long DataBytes => Heap.UsedBytes;
 
-    /// <summary>The memory that was in use when there was no key yet.</summary>
+    /// <summary>Gets the memory that was used at startup before any keys were loaded, in bytes.</summary>
     public long StartupBytes { get; private set; }
 
-    /// <summary>The most that was in use at any tick.</summary>
+    /// <summary>Gets the peak used memory, in bytes. It is sampled once per tick.</summary>
     public long PeakBytes { get; private set; }
 
-    /// <summary>The part of the used memory that the garbage collector looks after: clients, buffers, the server itself.</summary>
+    /// <summary>Gets the managed memory used by clients, buffers and the server itself, in bytes.</summary>
     public long ManagedBytes { get; private set; }
 
-    /// <summary>The memory that only passed through when the rest was measured, in bytes. It is no part of that.</summary>
+    /// <summary>Gets the transient memory that was excluded from <see cref="ManagedBytes"/> at the last measurement, in bytes.</summary>
     public long PassingBytes { get; private set; }
 
-    /// <summary>The memory of the replication backlog. It counts as passing, since each eviction would add to it.</summary>
+    /// <summary>
+    /// Gets or sets the size of the replication backlog, in bytes. It is excluded from used memory, because every eviction adds to the
+    /// backlog.
+    /// </summary>
     public long BacklogBytes { get; set; }
 
-    /// <summary>The further memory of the replication stream that slow replicas still need. It counts as passing too.</summary>
+    /// <summary>
+    /// Gets or sets the size of the replication stream that is retained beyond the backlog for slow replicas. It is excluded from used
+    /// memory.
+    /// </summary>
     public long ReplicaBytes { get; set; }
 
-    /// <summary>Whether used memory exceeded the limit when the running command began, even after eviction.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether used memory still exceeded the limit after eviction when the current command started.
+    /// </summary>
     public bool IsShort { get; set; }
 
-    /// <summary>Whether commands may take memory although it <see cref="IsShort"/>: a script with <c>allow-oom</c> runs.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether commands can exceed the memory limit because a script with the <c>allow-oom</c> flag is
+    /// running.
+    /// </summary>
     public bool MayExceedLimit { get; set; }
 
-    /// <summary>Returns the managed bytes that only pass through; null while they are unknown.</summary>
+    /// <summary>
+    /// Gets or sets the function that returns the size of transient managed memory in bytes, or null if the size is currently unknown.
+    /// </summary>
     public Func<long?> Passing { get; set; } = static () => 0;
 
-    /// <summary>The server is complete, and has no data yet.</summary>
+    /// <summary>Records the baseline memory usage. Call this method after the server is created and before data is loaded.</summary>
     public void Start()
     {
         Measure();
         StartupBytes = PeakBytes = Bytes;
     }
 
-    /// <summary>Takes the figures; to be called each tick.</summary>
-    /// <param name="limit">The limit of the memory in use (<c>maxmemory</c>).</param>
-    /// <param name="isReached">Whether as much is.</param>
-    /// <param name="now">In milliseconds.</param>
+    /// <summary>
+    /// Samples memory usage, and forces a garbage collection if that could help to stay within the limit. Call this method on every tick.
+    /// </summary>
+    /// <param name="limit">The limit on used memory (<c>maxmemory</c>).</param>
+    /// <param name="isReached">Whether the limit has been reached.</param>
+    /// <param name="now">The current time, in milliseconds.</param>
     public void Sample(long limit, bool isReached, long now)
     {
         Measure();
@@ -89,7 +110,9 @@ internal sealed class UsedMemory
         }
     }
 
-    /// <summary>Returns all free memory to the system (MEMORY PURGE). Clients wait meanwhile.</summary>
+    /// <summary>
+    /// Returns all free memory to the operating system (MEMORY PURGE). Clients are blocked until the operation completes.
+    /// </summary>
     public void Purge()
     {
         if (!_ownsProcess)
@@ -103,7 +126,8 @@ internal sealed class UsedMemory
     }
 
     /// <summary>
-    /// A collection of some generations leaves garbage in the others: it can only tell that less is in use than was thought.
+    /// Updates <see cref="ManagedBytes"/> from the last garbage collection. A partial collection can only lower the estimate, because it
+    /// leaves garbage in older generations.
     /// </summary>
     private void Measure()
     {

@@ -3,8 +3,11 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Replay;
 
-/// <summary>The commands and options that newer servers write into their logs, and that clients of this server cannot send.</summary>
-/// <remarks>A method gets a request that the server has refused. It throws <see cref="FormatException"/> to refuse it too.</remarks>
+/// <summary>Replays commands that newer Redis versions write to their logs but that clients of this server can't send.</summary>
+/// <remarks>
+/// A handler receives a request that the dispatcher has rejected. It throws <see cref="FormatException"/> if it can't handle the request
+/// either.
+/// </remarks>
 internal static class NewerCommands
 {
     private static readonly Dictionary<string, Action<RequestWords, ReplayedData>> Rows = new(StringComparer.OrdinalIgnoreCase)
@@ -13,7 +16,7 @@ internal static class NewerCommands
         ["restore-asking"] = static (words, data) => data.Run("RESTORE", words.Take(words.Left)),
     };
 
-    /// <summary>Executes a request that the server has refused, if it is one of these.</summary>
+    /// <summary>Tries to execute a request that the dispatcher has rejected, using one of the compatibility handlers.</summary>
     public static bool TryExecute(in RespRequest request, ReplayedData data) =>
         Find(request[0]) is { } method && data.TryApply(request, method);
 

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace RaftNode.Server.Replay;
 
-/// <summary>Changes of lists in the logs of Redis 8.10.</summary>
+/// <summary>Replays the list commands that appear in the logs of Redis 8.10.</summary>
 internal static class NewerLists
 {
-    /// <summary><c>LMOVEM source target (LEFT | RIGHT) (LEFT | RIGHT) [(COUNT | EXACTLY) count (OBO | BULK)]</c></summary>
+    /// <summary>Replays <c>LMOVEM source target (LEFT | RIGHT) (LEFT | RIGHT) [(COUNT | EXACTLY) count (OBO | BULK)]</c>.</summary>
     public static void Move(RequestWords words, ReplayedData data)
     {
         var (source, target) = (words.Take(), words.Take());
@@ -18,7 +18,7 @@ internal static class NewerLists
             return;
         }
 
-        // A list that is moved into itself may be empty for a moment, and would lose its expiry.
+        // Save the expiration time. If the source and the target are the same list, it can become empty temporarily and lose its TTL.
         var expiresAt = data.Run("PEXPIRETIME", target).AsInt64();
         var elements = data.Run(from == "LEFT" ? "LPOP" : "RPOP", source, TextOf(count)).AsArray().Select(element => element.AsBytes());
         data.Run(to == "LEFT" ? "LPUSH" : "RPUSH", [target, .. keepsOrder && from == to ? elements.Reverse() : elements]);

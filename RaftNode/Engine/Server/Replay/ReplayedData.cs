@@ -5,10 +5,14 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Replay;
 
-/// <summary>The database that a log is loaded into. A failed command is a <see cref="FormatException"/>.</summary>
+/// <summary>
+/// Runs commands against the database that a log is being replayed into. A failed command throws <see cref="FormatException"/>.
+/// </summary>
 internal sealed class ReplayedData(Propagation propagation, Dispatcher dispatcher, Session session)
 {
-    /// <summary>Applies a request by a method of <see cref="NewerCommands"/>. Its commands are propagated as one transaction.</summary>
+    /// <summary>
+    /// Applies a request by using a handler from <see cref="NewerCommands"/>. The resulting commands are propagated as one transaction.
+    /// </summary>
     public bool TryApply(in RespRequest request, Action<RequestWords, ReplayedData> method)
     {
         var wasGathering = propagation.IsGathering;
@@ -29,7 +33,7 @@ internal sealed class ReplayedData(Propagation propagation, Dispatcher dispatche
         }
     }
 
-    /// <summary>Executes a command of this server.</summary>
+    /// <summary>Executes a supported command and returns its reply.</summary>
     public RespValue Run(string command, params byte[][] arguments)
     {
         var writer = new RespWriter(RespVersion.Resp2);

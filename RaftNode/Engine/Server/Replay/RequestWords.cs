@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Replay;
 
-/// <summary>Reads the arguments of a request in order. A missing or wrong one is a <see cref="FormatException"/>.</summary>
+/// <summary>Reads the arguments of a request in order. A missing or invalid argument throws <see cref="FormatException"/>.</summary>
 internal sealed class RequestWords(RespRequest request)
 {
     private int _next = 1;
@@ -16,10 +16,10 @@ internal sealed class RequestWords(RespRequest request)
 
     public long TakeInteger() => long.TryParse(Take(), out var number) ? number : throw Wrong();
 
-    /// <summary>Takes one of some keywords, in any letter case.</summary>
+    /// <summary>Reads the next argument, which must be one of the specified keywords. The comparison is case-insensitive.</summary>
     public string TakeKeyword(params ReadOnlySpan<string> keywords) => TryTakeKeyword(keywords) ?? throw Wrong();
 
-    /// <summary>Takes the next argument if it is one of some keywords; null otherwise.</summary>
+    /// <summary>Reads the next argument if it is one of the specified keywords. Otherwise, returns null.</summary>
     public string? TryTakeKeyword(params ReadOnlySpan<string> keywords)
     {
         foreach (var keyword in keywords)
@@ -34,7 +34,7 @@ internal sealed class RequestWords(RespRequest request)
         return null;
     }
 
-    /// <summary>Checks that no argument is left.</summary>
+    /// <summary>Throws if any arguments remain unread.</summary>
     public void End()
     {
         if (Left > 0)

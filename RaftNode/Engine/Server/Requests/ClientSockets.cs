@@ -7,23 +7,26 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>Sends the pending output of clients, registers their sockets with the poller, and closes them.</summary>
+/// <summary>Sends pending output to clients, updates their poller registrations and closes their connections.</summary>
 internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
 {
     /// <summary>
-    /// While its requests wait a client is heard no further than this, in bytes: all that it has to send would take the memory of a server
-    /// that is only slower.
+    /// The maximum number of request bytes to buffer for a suspended client. Without a limit, a fast client could exhaust the server's
+    /// memory.
     /// </summary>
     private const int MostWaitingBytes = 1 << 20;
 
-    /// <summary>The bytes sent to one client at a time. Without a limit, a fast reader of a long reply would stall all others.</summary>
+    /// <summary>
+    /// The maximum number of bytes to send to one client at a time. Without a limit, a client that reads a large reply quickly would stall
+    /// all other clients.
+    /// </summary>
     private const int MostSentBytes = 1 << 20;
 
     private readonly Outputs _outputs = server.Outputs;
     private readonly ServerStatistics _statistics = server.Statistics;
     private readonly StoreState _state = server.State;
 
-    /// <summary>Sends every client its output of this round, in one go.</summary>
+    /// <summary>Sends each client the output of the current event loop iteration in one batch.</summary>
     public void SendPending()
     {
         foreach (var session in _outputs.TakePending())
@@ -53,7 +56,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         }
     }
 
-    /// <summary>Sends what there is room for; the rest follows when there is more.</summary>
+    /// <summary>Sends as much of a client's output as the socket accepts. The rest is sent when the socket becomes writable.</summary>
     public void Send(Session session)
     {
         if (session.Output is not { } output)
@@ -117,7 +120,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
 
         if (session.LongReply is not null)
         {
-            // The next piece goes when the socket has room for it, and others have had their turn.
+            // Send the next chunk when the socket is reported as writable, so that other clients are served in between.
             session.IsWriteBlocked = true;
             Watch(session);
             return;
@@ -135,7 +138,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         Watch(session);
     }
 
-    /// <summary>Updates the events that the poller watches on a socket, if they have changed.</summary>
+    /// <summary>Updates the events that the poller watches for on a client's socket, if they have changed.</summary>
     public void Watch(Session session)
     {
         var reads = session.ClosesAfterReply || session.EndsWhenServed || (session.Holds != Hold.None && IsFull(session))
@@ -149,7 +152,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         }
     }
 
-    /// <summary>Closes a client that has had more waiting than the soft limit of its class for too long.</summary>
+    /// <summary>Disconnects a client whose output buffer has exceeded the soft limit for too long.</summary>
     public void CheckSoftLimit(Session session)
     {
         var limit = server.Settings.OutputLimits[session.Class];
@@ -177,7 +180,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         server.Sessions.Close(session);
     }
 
-    /// <summary>Whether the server stops receiving from a client whose requests are waiting.</summary>
+    /// <summary>Returns whether the server should stop reading from a suspended client because its buffers are full.</summary>
     private bool IsFull(Session session)
     {
         var isOverShare = session.Reader.UnreadBytes > Math.Min(MostWaitingBytes, server.Budget.ClientBytes(server.Sessions.Count));
@@ -191,7 +194,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
             return true;
         }
 
-        // The client may be unable to read until it has sent its whole pipeline.
+        // Try to keep reading, because the client might not read any replies until it has sent its whole pipeline.
         return isOverShare && !(session.IsWriteBlocked && server.Pipelines.TryAcquire(session));
     }
 
@@ -217,7 +220,9 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         Close(session);
     }
 
-    /// <summary>Moves the unsent output to the front once it is the smaller part, so that moving costs less than sending did.</summary>
+    /// <summary>
+    /// Compacts the output buffer after more than half of it has been sent, which keeps the cost of copying below the cost of sending.
+    /// </summary>
     private static void DropSent(Session session)
     {
         if (session.SentBytes > session.OutputBytes && session.LongReply is null)

@@ -3,12 +3,12 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>Reports an executed request, with the positions of its secret arguments.</summary>
+/// <summary>Handles an executed request. <paramref name="hidden"/> contains the positions of the arguments that must be redacted.</summary>
 internal delegate void ExecutedCommand(Session session, in RespRequest request, IReadOnlyList<int> hidden);
 
-/// <summary>A feature's subscription to the commands that the server executes.</summary>
+/// <summary>Represents a feature's subscription to the commands that the server executes.</summary>
 internal sealed class CommandObserver
 {
-    /// <summary>The callback for each executed command, or null while the feature isn't listening.</summary>
+    /// <summary>Gets or sets the callback that is invoked for each executed command, or null if the feature isn't listening.</summary>
     public ExecutedCommand? Executed { get; set; }
 }

@@ -1,13 +1,18 @@
 namespace RaftNode.Server.Requests;
 
-/// <summary>The group's decision on one attempt of a command. The default is that of a server on its own: it runs here.</summary>
-/// <param name="Route">The way that the command takes.</param>
-/// <param name="Error">The reply of a refused command.</param>
-/// <param name="IsOfData">Whether the command reads or changes data.</param>
-/// <param name="IsSentAhead">Whether the other members already have this long request. No guard may refuse it any more.</param>
+/// <summary>
+/// Represents the Raft routing decision for one attempt to run a command. The default value means that the command runs locally, as on a
+/// standalone server.
+/// </summary>
+/// <param name="Route">The route of the command.</param>
+/// <param name="Error">The error reply if the command is rejected.</param>
+/// <param name="IsOfData">Whether the command reads or writes data.</param>
+/// <param name="IsSentAhead">
+/// Whether this large request has already been replicated to the other nodes. If so, guards can no longer reject it.
+/// </param>
 internal readonly record struct Decision(Route Route, string? Error = null, bool IsOfData = false, bool IsSentAhead = false);
 
-/// <summary>The ways of a command in a group: here, to the leader, an error, or a wait.</summary>
+/// <summary>Specifies how a Raft node handles a command: it executes, forwards, rejects or delays the command.</summary>
 internal enum Route
 {
     /// <summary>This server executes or queues the command.</summary>
@@ -18,23 +23,23 @@ internal enum Route
 
     Refused,
 
-    /// <summary>The command waits for the connection to the leader, or for the replies to earlier commands on it.</summary>
+    /// <summary>The command waits for a connection to the leader, or for the replies to commands that were forwarded earlier.</summary>
     WaitForLeader,
 
-    /// <summary>The read waits until this follower has the leader's commit index.</summary>
+    /// <summary>The read waits until this follower has caught up with the leader's commit index.</summary>
     WaitForReadIndex,
 
-    /// <summary>The command waits for an election, a handover, or room in the log.</summary>
+    /// <summary>The command waits for an election, a leadership transfer or free space in the Raft log.</summary>
     WaitForGroup,
 
-    /// <summary>The command of an escorted client waits at the former leader.</summary>
+    /// <summary>The command waits on the former leader, which is forwarding this client's requests after a leadership transfer.</summary>
     WaitForHandover,
 
-    /// <summary>The long request waits until its chunks are in the log.</summary>
+    /// <summary>The request is large and waits until all of its chunks are in the Raft log.</summary>
     WaitForChunks,
 }
 
-/// <summary>The result of acting on a <see cref="Decision"/>, which tells the dispatcher what to do with the command.</summary>
+/// <summary>Specifies what the dispatcher does with a command after the Raft gate has acted on a <see cref="Decision"/>.</summary>
 internal enum GateOutcome
 {
     /// <summary>The dispatcher executes or queues the command.</summary>

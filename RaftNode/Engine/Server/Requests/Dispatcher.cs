@@ -11,18 +11,24 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>
-/// Takes each request through the server. <see cref="Execute(Session, in RespRequest, RespWriter)"/> has the same numbers:
+/// <summary>Runs each request through the server's request pipeline.</summary>
+/// <remarks>
+/// The steps are numbered as in <see cref="Execute(Session, in RespRequest, RespWriter)"/>:
 /// <code>
-/// 1 find the command, check the user's rights -> 2 the group decides, and it or a guard may refuse -> 3 a guard may delay
-///   -> 4 the group delays or forwards, as decided -> 5 queue it? -> 6 execute it -> 7 serve the clients that waited for it
+/// 1. Look up the command and check the user's permissions.
+/// 2. Get the Raft routing decision. Raft or a guard can reject the command.
+/// 3. Let the guards delay the command.
+/// 4. Delay or forward the command according to the routing decision.
+/// 5. Queue the command if a transaction is open.
+/// 6. Execute the command.
+/// 7. Serve the blocked clients whose keys are now ready.
 /// </code>
-/// </summary>
+/// </remarks>
 internal sealed class Dispatcher(
     ServerCore server, CommandTable commands, Permissions permissions, Guards guards, IGroupGate? group, IStorage storage,
     CommandObserver observer)
 {
-    /// <summary>The error when <see cref="ServerSettings.DebugAccess"/> does not include the client.</summary>
+    /// <summary>The error for a client that <see cref="ServerSettings.DebugAccess"/> doesn't allow to run DEBUG.</summary>
     private const string DebugNotAllowed =
         "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a local connection, "
         + "otherwise you need to set this option in the configuration file, and then restart the server.";
@@ -35,33 +41,33 @@ internal sealed class Dispatcher(
     private readonly ServerSettings _settings = server.Settings;
     private readonly HttpGuard _http = new(server.Outputs, server.State, server.Log);
 
-    /// <summary>Null on a single server, which then pays only for null checks.</summary>
+    /// <summary>The Raft gate, or null on a standalone server, where the only overhead is a null check.</summary>
     private readonly IGroupGate? _group = group;
     private Decision _decision;
 
-    /// <summary>The route that the group has chosen for the command that the guards are judging.</summary>
+    /// <summary>Gets the Raft route of the command that the guards are currently checking.</summary>
     public Route Route => _decision.Route;
 
-    /// <summary>Answers one request.</summary>
+    /// <summary>Processes one client request and writes its reply.</summary>
     public void Execute(Session session, in RespRequest request, RespWriter reply)
     {
-        // 1 and 2
+        // Steps 1 and 2: look up the command and check whether it is allowed.
         if (server.IsOver || Admit(session, request, reply) is not { } command)
         {
             return;
         }
 
-        // A guard may have evicted keys. Their invalidations precede the reply.
+        // A guard might have evicted keys. Send their invalidation messages before the reply.
         _tracking.Deliver();
 
-        // 3
+        // Step 3: let the guards delay the command.
         if (guards.AreOn && guards.TryHold(session, command, request))
         {
             session.Reader.Unread();
             return;
         }
 
-        // 4
+        // Step 4: delay or forward the command according to the Raft routing decision.
         if (_group is not null)
         {
             switch (_group.Carry(_decision, session, command, request, reply))
@@ -75,7 +81,7 @@ internal sealed class Dispatcher(
             }
         }
 
-        // 5
+        // Step 5: queue the command if a transaction is open.
         if (Transaction.Queues(session, command))
         {
             session.Transaction!.Queue(request, command.Flags);
@@ -83,15 +89,15 @@ internal sealed class Dispatcher(
             return;
         }
 
-        // 6
+        // Step 6: execute the command.
         Call(command, request, session, reply, mayBlock: true);
         _context.Propagation.Complete();
 
-        // 7
+        // Step 7: serve the blocked clients whose keys are now ready.
         ServeReady();
     }
 
-    /// <summary>Executes the commands of clients that have waited for a key and can be answered now.</summary>
+    /// <summary>Executes the commands of blocked clients whose keys are ready.</summary>
     public void ServeReady()
     {
         if (_blocked.HasReady)
@@ -100,8 +106,8 @@ internal sealed class Dispatcher(
         }
     }
 
-    /// <summary>Executes a request of a log. Guards are skipped, since it was accepted when it was logged.</summary>
-    /// <returns>Why it cannot be executed at all, or null.</returns>
+    /// <summary>Executes a request from a log. Guards are skipped, because the request was already accepted when it was logged.</summary>
+    /// <returns>An error if the command is unknown or has the wrong number of arguments; otherwise, null.</returns>
     public string? Replay(Session session, in RespRequest request, RespWriter reply)
     {
         if (_table.Whole.Find(request) is not { } command)
@@ -139,7 +145,7 @@ internal sealed class Dispatcher(
         reply.WriteArrayHeader(transaction.Requests.Count);
         foreach (var request in transaction.Requests)
         {
-            // The user's rights may have changed since the command was queued.
+            // The user's permissions might have changed since the command was queued.
             var command = _table.Whole.Find(request)!;
             if (permissions.Enforce(session, command, request, "multi") is { } denial)
             {
@@ -151,12 +157,12 @@ internal sealed class Dispatcher(
             }
         }
 
-        // Errors of the queued commands are not failures of EXEC.
+        // Restore the EXEC context, so that errors from the queued commands don't count as failures of EXEC.
         _context.Begin(exec, own, session, reply);
     }
 
-    /// <summary>Executes a request within another one that is being executed, unless it is refused.</summary>
-    /// <returns>Whether it was executed and is one that changes data or publishes, even if it found nothing to change.</returns>
+    /// <summary>Checks and executes a request that is nested in the currently executing command.</summary>
+    /// <returns><see langword="true"/> if a write or publish command was executed, even if it changed nothing.</returns>
     public bool ExecuteWithin(Session session, in RespRequest request, RespWriter reply)
     {
         var (outer, own, ownReply) = (_context.Command, _context.Request, _context.Reply);
@@ -171,12 +177,12 @@ internal sealed class Dispatcher(
             {
                 Call(command, request, session, reply, mayBlock: false);
 
-                // The error of ACL SETUSER may quote a mistyped password, which must not be recorded.
+                // An ACL SETUSER error can contain a mistyped password, so the reply must not be recorded.
                 mayHaveChanged = CommandUse.MayChangeData(command.Flags) && !(_context.HasFailed && command.Flags.Has(CommandFlags.Admin));
             }
         }
 
-        // An error of the inner command is not a failure of the outer one.
+        // Restore the outer command's context, so that an error from the inner command doesn't count as its failure.
         _context.Begin(outer, own, session, ownReply);
         return mayHaveChanged;
     }
@@ -198,7 +204,7 @@ internal sealed class Dispatcher(
         }
     }
 
-    /// <summary>Serves the blocked clients whose keys are ready. That may make further keys ready.</summary>
+    /// <summary>Serves the blocked clients whose keys are ready. Their commands can make more keys ready.</summary>
     private void ServeBlocked()
     {
         while (_blocked.Next() is var (client, key))
@@ -215,7 +221,7 @@ internal sealed class Dispatcher(
         }
     }
 
-    /// <summary>Returns the command of a request, or answers its error and returns null.</summary>
+    /// <summary>Looks up and checks the command of a request. Returns null if the request is rejected or must wait.</summary>
     private Command? Admit(Session session, in RespRequest request, RespWriter reply)
     {
         var command = _table.Find(request);
@@ -250,7 +256,7 @@ internal sealed class Dispatcher(
         return null;
     }
 
-    /// <summary>Returns the error of a request that its connection may not make, or null.</summary>
+    /// <summary>Returns an error if the request isn't valid for this connection, or null if it is allowed.</summary>
     private string? ProblemOf(Session session, Command command, in RespRequest request)
     {
         if (!command.Accepts(request.Count))
@@ -276,18 +282,19 @@ internal sealed class Dispatcher(
         var isUnknown = server.Authentication.IsDue(session) && !command.Flags.Has(CommandFlags.NoAuthentication);
         var problem = isUnknown ? Errors.NotAuthenticated : permissions.Judge(session, command, request)?.Error;
 
-        // A request that was sent ahead was accepted before the rights changed. If refused, the next one would be taken for it.
+        // A request that is already replicated was accepted before the permissions changed. If it were rejected now, the next request would
+        // be mistaken for it.
         if (problem is null || _group?.Decide(session, command, request).IsSentAhead == true)
         {
             return null;
         }
 
-        // A request behind forwarded ones is judged again after their replies, and is logged then.
+        // Don't log the denial while forwarded requests are outstanding. This request is checked again after their replies arrive.
         return isUnknown || _group?.OwesReplies(session) == true ? problem : permissions.Enforce(session, command, request)?.Error;
     }
 
-    /// <summary>Takes the decision of the group, then asks the guards. All refusals come before any wait.</summary>
-    /// <returns>The first error, or null.</returns>
+    /// <summary>Gets the Raft routing decision and then runs the guards' checks. A command is rejected before it is ever delayed.</summary>
+    /// <returns>The first error, or null if the command is allowed.</returns>
     private string? Judge(Session session, Command command, in RespRequest request)
     {
         if (_group is not null)
@@ -316,7 +323,9 @@ internal sealed class Dispatcher(
     private static bool TellsWriteProblem(Session session, Command command) =>
         command.TellsWriteProblem || (session.Transaction is not null && Transaction.FlagsOf(session, command).Has(CommandFlags.Write));
 
-    /// <summary>A transaction with a command that was refused does not run, and EXEC itself ends it when it is refused.</summary>
+    /// <summary>
+    /// Replies with an error and marks any open transaction as failed. If the rejected command is EXEC, the transaction is discarded.
+    /// </summary>
     private void Refuse(Session session, Command? command, in RespRequest request, RespWriter reply, string error)
     {
         if (command?.Name == Transaction.ExecName)
@@ -339,7 +348,7 @@ internal sealed class Dispatcher(
         reply.WriteError(error);
     }
 
-    /// <summary>Runs the command that the context has begun.</summary>
+    /// <summary>Executes the command in the current context and records its statistics.</summary>
     private void Run()
     {
         var command = _context.Command;

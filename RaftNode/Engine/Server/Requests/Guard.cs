@@ -4,10 +4,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>Decides for a feature whether a command may run now. It is asked only while it is on.</summary>
+/// <summary>Lets a feature reject or delay commands. A guard is called only while it is enabled.</summary>
 internal abstract class Guard
 {
-    /// <summary>Whether it may refuse or delay a command.</summary>
+    /// <summary>Gets or sets a value indicating whether the guard is enabled.</summary>
     public bool IsOn
     {
         get;
@@ -18,24 +18,27 @@ internal abstract class Guard
         }
     }
 
-    /// <summary>Called when the guard may have been switched on or off.</summary>
+    /// <summary>Gets or sets the callback that is invoked whenever <see cref="IsOn"/> is set.</summary>
     public Action Switched { get; set; } = static () => { };
 
-    /// <summary>Does the work that may spare the next command a refusal.</summary>
+    /// <summary>Performs work that might keep the next command from being rejected, such as evicting keys.</summary>
     public virtual void Prepare()
     {
     }
 
-    /// <summary>Returns the error that refuses a command, or null.</summary>
+    /// <summary>Returns the error to reject a command with, or null to allow the command.</summary>
     public virtual string? ProblemOf(Session session, Command command, in RespRequest request) => null;
 
-    /// <summary>Returns the error that rejects a script before it starts, or null. The script declares <paramref name="flags"/>.</summary>
+    /// <summary>
+    /// Returns the error to reject a script with before it starts, or null to allow it. <paramref name="flags"/> are the flags that the
+    /// script declares.
+    /// </summary>
     public virtual string? ProblemOfScript(Session session, CommandFlags flags) => null;
 
-    /// <summary>Whether a command has to wait.</summary>
+    /// <summary>Returns whether a command must be delayed.</summary>
     public virtual bool Delays(Session session, Command command, in RespRequest request) => false;
 
-    /// <summary>Holds a client whose command has to wait. The feature resumes it later.</summary>
+    /// <summary>Suspends a client whose command is delayed. The feature resumes the client later.</summary>
     public virtual void HoldClient(Session session)
     {
     }

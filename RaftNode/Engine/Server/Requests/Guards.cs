@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>The guards of all features, in order. While none is on, a command pays one comparison for all of them.</summary>
+/// <summary>Runs the guards of all features in order. If no guard is enabled, the cost per command is a single flag check.</summary>
 internal sealed class Guards
 {
     private readonly Guard[] _all;
@@ -16,10 +16,10 @@ internal sealed class Guards
         Switch();
     }
 
-    /// <summary>Whether one of them is to be asked.</summary>
+    /// <summary>Gets a value indicating whether any guard is enabled.</summary>
     public bool AreOn { get; private set; }
 
-    /// <summary>Prepares and asks each guard in turn. Returns the first error, or null.</summary>
+    /// <summary>Prepares and runs each enabled guard in order. Returns the first error, or null if the command is allowed.</summary>
     public string? Judge(Session session, Command command, in RespRequest request)
     {
         foreach (var guard in _all)
@@ -39,7 +39,9 @@ internal sealed class Guards
         return null;
     }
 
-    /// <summary>Returns the first error with which an active guard rejects a script before it starts, or null.</summary>
+    /// <summary>
+    /// Checks a script with each enabled guard before the script starts. Returns the first error, or null if the script is allowed.
+    /// </summary>
     public string? JudgeScript(Session session, CommandFlags flags)
     {
         if (!AreOn)
@@ -58,7 +60,7 @@ internal sealed class Guards
         return null;
     }
 
-    /// <summary>Holds the client if a guard delays its command.</summary>
+    /// <summary>Suspends the client and returns true if any guard delays its command.</summary>
     public bool TryHold(Session session, Command command, in RespRequest request)
     {
         foreach (var guard in _all)

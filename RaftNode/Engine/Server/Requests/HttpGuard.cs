@@ -7,19 +7,24 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>
-/// Closes connections that speak HTTP. Any web page can have a browser send <c>POST / HTTP/1.1</c>, <c>Host: ...</c> and a body to this
-/// port, and the lines of the body would be commands. No client has a command of either name.
-/// </summary>
+/// <summary>Closes connections that send HTTP requests, to prevent cross-protocol scripting attacks.</summary>
+/// <remarks>
+/// Any web page can make a browser send <c>POST / HTTP/1.1</c>, <c>Host: ...</c> and a body to this port, and the lines of the body would
+/// run as commands. Neither <c>POST</c> nor <c>Host:</c> is a Redis command.
+/// </remarks>
 internal sealed class HttpGuard(Outputs outputs, StoreState state, ILogger log)
 {
-    /// <summary>A page can have it happen as often as it likes, and must not fill the disk by it.</summary>
+    /// <summary>
+    /// The minimum interval between log messages, in milliseconds, so that a malicious web page can't fill the disk with them.
+    /// </summary>
     private const long MillisecondsBetweenLines = 60_000;
 
     private long? _loggedAt;
 
-    /// <summary>Closes the client of a request that no command is there for, if it is one of HTTP. Nothing behind it is executed.</summary>
-    /// <returns>Whether the request was HTTP.</returns>
+    /// <summary>
+    /// Closes the connection if an unknown command looks like an HTTP request. No later requests on the connection are executed.
+    /// </summary>
+    /// <returns><see langword="true"/> if the request was HTTP.</returns>
     public bool TryClose(Session session, in RespRequest request)
     {
         if (!Ascii.EqualsIgnoreCase(request[0], "POST"u8) && !Ascii.EqualsIgnoreCase(request[0], "Host:"u8))

@@ -4,27 +4,27 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>The one door from a request to the Raft group.</summary>
+/// <summary>Routes client requests on a Raft node. This is the request pipeline's only entry point into Raft.</summary>
 internal interface IGroupGate
 {
-    /// <summary>Decides one attempt of a command, and changes nothing. A command that had to wait makes a new attempt.</summary>
+    /// <summary>Decides how to route a command, without side effects. A delayed command gets a new decision when it is retried.</summary>
     Decision Decide(Session session, Command command, in RespRequest request);
 
-    /// <summary>Acts on the decision for a command that no guard has refused or delayed.</summary>
+    /// <summary>Acts on the routing decision for a command that no guard has rejected or delayed.</summary>
     GateOutcome Carry(in Decision decision, Session session, Command command, in RespRequest request, RespWriter reply);
 
-    /// <summary>Notes that a client gets the error of a decision.</summary>
+    /// <summary>Records that a client's command was rejected by a routing decision.</summary>
     void NoteRefused(in Decision decision, Session session);
 
-    /// <summary>Whether the leader still owes replies to requests that were forwarded for a client.</summary>
+    /// <summary>Returns whether the client has forwarded requests that the leader hasn't replied to yet.</summary>
     bool OwesReplies(Session session);
 
-    /// <summary>Whether one of those replies may take any time, as that of BLPOP does.</summary>
+    /// <summary>Returns whether the client has an outstanding forwarded request that can block indefinitely, such as BLPOP.</summary>
     bool MayTakeLong(Session session);
 
-    /// <summary>Holds a client until the owed replies have come, so that its replies stay in order.</summary>
+    /// <summary>Suspends a client until the leader has replied to its forwarded requests, so that the replies stay in order.</summary>
     void AwaitReplies(Session session);
 
-    /// <summary>Answers the owed replies with errors, since the client has broken the protocol.</summary>
+    /// <summary>Fails the client's outstanding forwarded requests with errors after the client has caused a protocol error.</summary>
     void AbandonReplies(Session session);
 }

@@ -13,7 +13,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>Receives what clients ask for and has it executed, unless their requests are to wait.</summary>
+/// <summary>Reads requests from clients and passes them to the dispatcher, unless the client is suspended.</summary>
 internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGate? group)
 {
     private readonly Dispatcher _dispatcher = dispatcher;
@@ -26,13 +26,13 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
     private readonly ServerStatistics _statistics = server.Statistics;
     private readonly RefusedHandshakes _refused = new(server.Log, "port");
 
-    /// <summary>Receives and executes the available requests.</summary>
-    /// <returns>Whether the connection goes on.</returns>
+    /// <summary>Reads and executes a client's available requests.</summary>
+    /// <returns><see langword="false"/> if the connection should be closed.</returns>
     public bool Receive(Session session)
     {
         if (session.ClosesAfterReply)
         {
-            // Nothing is to be read any more: with nothing to be sent either, this is the end of the connection.
+            // No more requests are read from this client, so close the connection unless output is still pending.
             return session.IsPending || session.IsWriteBlocked || session.IsHeld;
         }
 
@@ -45,7 +45,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
 
         if (session.Reader.ReceivedBytesInAll == 0 && TlsSocket.IsGreeting(buffer[..count]))
         {
-            // The greeting would pass as the beginning of a command, and both ends would wait.
+            // Reject a TLS ClientHello. Otherwise it would be parsed as an incomplete command, and both sides would wait forever.
             _refused.Add(session.Socket.RemoteAddress, "it speaks TLS, which only tls-port does", server.State.Now);
             _outputs.Fail(_outputs.WriterOf(session), "ERR this port has no TLS: connect to tls-port"u8);
             _outputs.CloseAfterReply(session);
@@ -72,17 +72,17 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
         return session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0) <= _settings.MaxQueryBytes || Refuse(session);
     }
 
-    /// <summary>Whether a client's requests must wait until it has read its replies.</summary>
+    /// <summary>Returns whether a client's requests must wait until the client has read its replies.</summary>
     /// <remarks>
-    /// Some clients send a whole pipeline before they read. To avoid a deadlock, the server keeps receiving from them, and buffers
-    /// whichever is smaller: their requests or their replies. Subscribers have an output limit instead.
+    /// Some clients send a whole pipeline before they read. To avoid a deadlock, the server keeps receiving from them and buffers whichever
+    /// is smaller: their requests or their replies. Subscribers have an output buffer limit instead.
     /// </remarks>
     private bool IsOutputFull(Session session) =>
         session.OutputBytes is > MemoryBudget.MinClientBytes and var bytes && session.Class == ClientClass.Normal
         && (bytes > server.Budget.PipelineBytes
             || (bytes > session.Reader.UnreadBytes && bytes > server.Budget.ClientBytes(server.Sessions.Count)));
 
-    /// <summary>Serves the clients whose holds have ended.</summary>
+    /// <summary>Executes the buffered requests of clients that have been resumed.</summary>
     public void ServeReleased()
     {
         while (server.Holds.TryTakeReleased(out var session))
@@ -96,20 +96,20 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
 
             if (!session.Watched.HasFlag(Readiness.Read))
             {
-                // It may be heard again, whether or not it is answered now.
+                // Mark the client as pending even if it has no reply, so that the server resumes reading from its socket.
                 _outputs.MarkPending(session);
             }
         }
     }
 
     /// <summary>
-    /// Keeps a client that has stopped sending, if the group or the leader still owes it a reply. A blocked client gets none.
+    /// Returns whether to keep a half-closed connection open because replies are still outstanding. A blocked client doesn't get its reply.
     /// </summary>
     private bool TryServeToEnd(Session session)
     {
         if (session.Holds.HasFlag(Hold.Output))
         {
-            // Its remaining requests run once it has read the replies.
+            // The client's remaining requests run after it has read its replies.
             session.EndsWhenServed = true;
             return true;
         }
@@ -119,7 +119,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
             return false;
         }
 
-        // The group's answer and the end of the input can arrive in one round: the client then waits no longer, and has no reply yet.
+        // A client can be resumed by Raft and reach end of stream in the same iteration. It is then no longer waiting but has no reply yet.
         if (server.Holds.IsResuming(session))
         {
             session.EndsWhenServed = true;
@@ -147,7 +147,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
 
         if (WaitsForKey(session))
         {
-            // It may be gone, and an element that it was given would be lost.
+            // Close the connection instead of blocking. The client might be gone, and an element popped for it would be lost.
             session.IsKilled = true;
             _outputs.MarkPending(session);
         }
@@ -205,11 +205,13 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
             _outputs.CloseAfterReply(session);
         }
 
-        // The next client receives into the same buffer, which is in the processor's cache by now.
+        // Release the buffer so that the next client reuses it while it is still in the CPU cache.
         session.Reader.Release();
     }
 
-    /// <summary>Reads a request within the limits of this moment: AUTH and CONFIG SET change them for the request that follows.</summary>
+    /// <summary>
+    /// Reads the next request. The size limits are updated first, because a preceding AUTH or CONFIG SET can change them.
+    /// </summary>
     private bool TryRead(Session session, out RespRequest request)
     {
         session.Reader.Limits = session.IsAuthenticated || server.Users.IsOpen

@@ -5,26 +5,31 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>
-/// Loads the keys of a pipeline into the processor's cache before its commands run. A lookup in a large database waits for memory twice,
-/// which takes longer than the rest of a GET. Here the waits of several lookups overlap.
-/// </summary>
-/// <remarks>The first argument of a request is taken for its key. A wrong guess costs a hash and changes nothing.</remarks>
+/// <summary>Prefetches the keys of pipelined requests into the CPU cache before the commands run.</summary>
+/// <remarks>
+/// A lookup in a large database causes two cache misses, which take longer than the rest of a GET. Prefetching overlaps the misses of
+/// several lookups. The first argument of each request is assumed to be its key, and a wrong guess costs only one hash computation.
+/// </remarks>
 internal static class KeyPrefetch
 {
-    /// <summary>A smaller database takes less than two megabytes with short values, and mostly stays in the cache.</summary>
+    /// <summary>
+    /// The minimum database size for prefetching. With short values, a smaller database uses less than 2 MB and mostly stays in the CPU
+    /// cache.
+    /// </summary>
     public const int LeastKeys = 20_000;
 
-    /// <summary>A processor has about so many loads from memory under way at a time.</summary>
+    /// <summary>
+    /// The number of keys to prefetch per batch, which is about the number of memory loads that a CPU can have in flight.
+    /// </summary>
     private const int KeysAtOnce = 16;
 
-    /// <summary>A longer key takes more time to hash than its prefetch saves.</summary>
+    /// <summary>The maximum length of a prefetched key, in bytes. Hashing a longer key takes more time than the prefetch saves.</summary>
     private const int MaxKeyBytes = 128;
 
-    /// <summary>The keys of more requests than these would push the first ones out of the cache.</summary>
+    /// <summary>The maximum number of request bytes to scan. Prefetching more keys would evict the first ones from the CPU cache.</summary>
     private const int MaxRequestBytes = 64 * 1024;
 
-    /// <summary>Prefetches the keys of the requests, unless there is only one or the database is small.</summary>
+    /// <summary>Prefetches the keys of the requests, unless there is only one request or the database is small.</summary>
     /// <returns>The number of keys that were prefetched.</returns>
     public static int Run(ReadOnlySpan<byte> requests, HashIndex<EntryLayout> keys)
     {

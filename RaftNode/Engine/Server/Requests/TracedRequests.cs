@@ -7,13 +7,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
 
-/// <summary>Executes requests that belong to a client's trace, and adds their spans to it.</summary>
-/// <param name="dispatcher">Executes requests.</param>
-/// <param name="propagation">Receives the trace that changes belong to.</param>
-/// <param name="held">Knows until when replies are held.</param>
+/// <summary>Executes requests that are part of a client's distributed trace and records their spans.</summary>
+/// <param name="dispatcher">The dispatcher that executes requests.</param>
+/// <param name="propagation">Receives the trace context for the changes that a request makes.</param>
+/// <param name="held">Ends each span when its reply can be sent.</param>
 internal sealed class TracedRequests(Dispatcher dispatcher, Propagation propagation, HeldReplies held)
 {
-    /// <summary>Answers the request that the span of a client is for.</summary>
+    /// <summary>Executes a request within the client's current span.</summary>
     public void Execute(Session session, in RespRequest request, RespWriter reply)
     {
         var span = session.Span!;
@@ -24,7 +24,7 @@ internal sealed class TracedRequests(Dispatcher dispatcher, Propagation propagat
         propagation.Trace = null;
         if (session.Span != span || (session.IsWaiting && session.Blocked is null))
         {
-            // The client has named another trace, or the request is not executed yet.
+            // The client has switched to another trace, or the request hasn't been executed yet.
             return;
         }
 
@@ -41,7 +41,7 @@ internal sealed class TracedRequests(Dispatcher dispatcher, Propagation propagat
     {
         if (reply is [(byte)'-', .. var error])
         {
-            // -WRONGTYPE Operation against a key...
+            // The error code is the first word of the reply, such as WRONGTYPE.
             var code = Encoding.ASCII.GetString(error[..Math.Max(0, error.IndexOfAny(" \r"u8))]);
             span.SetTag("db.response.status_code", code);
             span.SetTag("error.type", code);

@@ -1,6 +1,8 @@
 namespace RaftNode.Server.Sessions;
 
-/// <summary>The last entry of the group's log that a client's replies depend on. Its last write is in that entry or before it.</summary>
+/// <summary>
+/// Records the last Raft log entry that a client's replies depend on. The client's last write is in that entry or an earlier one.
+/// </summary>
 internal sealed class AgreedEntry
 {
     public long Index { get; set; }

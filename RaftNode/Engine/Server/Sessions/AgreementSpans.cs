@@ -4,21 +4,21 @@ using RaftNode.Telemetry.Tracing;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>
-/// The spans of requests of one round whose replies wait for the group. They last until it has agreed, with a span below each that says how
-/// long that took: <c>commit</c> for writes, <c>confirm</c> for reads.
+/// Holds the spans of the requests from one event loop iteration whose replies are waiting for a Raft quorum. Each request gets a child
+/// span for the wait: <c>commit</c> for writes or <c>confirm</c> for reads.
 /// </summary>
 internal sealed class AgreementSpans
 {
     private readonly List<(Activity Request, bool IsInLog)> _requests = [];
     private readonly List<Activity> _agreements = [];
 
-    /// <summary>Adds a request that was executed.</summary>
+    /// <summary>Adds the span of an executed request.</summary>
     /// <param name="request">The request's span.</param>
-    /// <param name="isInLog">Whether it has changed anything, which is an entry of the log then.</param>
+    /// <param name="isInLog">Whether the request made a change that was appended to the Raft log.</param>
     public void Add(Activity request, bool isInLog) => _requests.Add((request, isInLog));
 
-    /// <summary>The group is asked.</summary>
-    /// <returns>The same spans.</returns>
+    /// <summary>Starts the child spans that measure the wait for a quorum.</summary>
+    /// <returns>This instance.</returns>
     public AgreementSpans Begin()
     {
         foreach (var (request, isInLog) in _requests)
@@ -32,7 +32,9 @@ internal sealed class AgreementSpans
         return this;
     }
 
-    /// <summary>The replies are let go, or thrown away where it is not known whether the group will have agreed.</summary>
+    /// <summary>
+    /// Ends all spans when the replies are released or discarded. The spans are marked as failed if the commit outcome is unknown.
+    /// </summary>
     public void End(bool isAgreed)
     {
         foreach (var span in _agreements.Concat(_requests.Select(request => request.Request)))

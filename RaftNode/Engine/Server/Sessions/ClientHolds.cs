@@ -2,18 +2,20 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>Holds the requests of clients, and resumes them before the round ends.</summary>
+/// <summary>
+/// Suspends request processing for clients, and queues resumed clients to be served before the event loop iteration ends.
+/// </summary>
 internal sealed class ClientHolds
 {
     private readonly Queue<Session> _released = new();
 
-    /// <summary>Whether there are clients whose requests are not to wait any more.</summary>
+    /// <summary>Gets a value indicating whether any resumed clients are waiting to be served.</summary>
     public bool HasReleased => _released.Count > 0;
 
-    /// <summary>Lets the requests of a client wait from the next one on.</summary>
+    /// <summary>Suspends a client for the specified reason, starting with its next request.</summary>
     public static void Hold(Session session, Hold hold) => session.Holds |= hold;
 
-    /// <summary>Ends a reason for waiting, if there was one.</summary>
+    /// <summary>Clears one reason for suspending a client and, if that reason was set, schedules the client to be served.</summary>
     public void Release(Session session, Hold hold)
     {
         if (session.Holds.HasFlag(hold))
@@ -23,12 +25,12 @@ internal sealed class ClientHolds
         }
     }
 
-    /// <summary>Schedules a client's buffered requests to be served before the round ends.</summary>
+    /// <summary>Schedules a client's buffered requests to be executed before the event loop iteration ends.</summary>
     public void Resume(Session session) => _released.Enqueue(session);
 
-    /// <summary>Whether a client's hold has ended in this round, and its requests are still to be executed.</summary>
+    /// <summary>Returns whether a client was resumed in this event loop iteration and still has buffered requests to execute.</summary>
     public bool IsResuming(Session session) => session.Reader.UnreadBytes > 0 && _released.Contains(session);
 
-    /// <summary>Takes the next released client, whose requests are to be executed now.</summary>
+    /// <summary>Dequeues the next resumed client so that its requests can be executed.</summary>
     public bool TryTakeReleased([NotNullWhen(true)] out Session? session) => _released.TryDequeue(out session);
 }

@@ -1,9 +1,9 @@
 namespace RaftNode.Server.Sessions;
 
-/// <summary>A client in words.</summary>
+/// <summary>Formats clients for log messages.</summary>
 internal static class ClientText
 {
-    /// <summary>Names a client with as little as a log needs to tell one from another.</summary>
+    /// <summary>Returns a short description that identifies a client by its ID, address and name.</summary>
     public static string NameOf(Session session) => session.Name.Length == 0
         ? $"id={session.Id} addr={session.Socket.RemoteAddress}"
         : $"id={session.Id} addr={session.Socket.RemoteAddress} name={session.Name}";

@@ -4,12 +4,12 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>
-/// Holds replies until the group has committed the data that they reveal. A client's replies of one round wait as a whole. Later replies
-/// wait behind them, which keeps the order of the requests.
-/// </summary>
-/// <param name="outputs">The outputs that the replies lie in.</param>
-/// <param name="time">Tells how long they wait.</param>
+/// <summary>Holds back replies until the Raft group has committed the data that they depend on.</summary>
+/// <remarks>
+/// A client's replies from one event loop iteration are held together. Later replies queue behind them, which preserves the request order.
+/// </remarks>
+/// <param name="outputs">The output buffers that contain the replies.</param>
+/// <param name="time">The clock that measures how long replies are held.</param>
 internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
 {
     private readonly double _nanosecondsInTick = 1e9 / time.TimestampFrequency;
@@ -21,25 +21,32 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     private static ReadOnlySpan<byte> OutcomeUnknown =>
         "TIMEOUT not committed yet: this server leads no more, and whether what was asked has happened is not known"u8;
 
-    /// <summary>Whether replies are held at all; false where no other member has to agree.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether replies are held. It is false if no other node has to acknowledge changes.
+    /// </summary>
     public bool IsOn { get; set; }
 
-    /// <summary>Whether something of this round is held, and <see cref="EndRound"/> is to say until when.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the current iteration has held replies. If so, <see cref="EndRound"/> must be called to set their
+    /// release condition.
+    /// </summary>
     public bool HasCurrent => _current.Count > 0;
 
-    /// <summary>Whether for all that is held of this round the leader's lease will do.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the leader's lease is enough to release every reply held in the current iteration.
+    /// </summary>
     public bool NeedsLeaseOnly { get; private set; } = true;
 
-    /// <summary>The number of rounds that wait.</summary>
+    /// <summary>Gets the number of reply batches that are waiting to be released.</summary>
     public int Count => _rounds.Count;
 
-    /// <summary>The times that rounds waited on which the group has agreed.</summary>
+    /// <summary>Gets the histogram of how long reply batches were held before they were released.</summary>
     public LatencyHistogram Durations { get; } = new();
 
-    /// <summary>The number of rounds that were thrown away.</summary>
+    /// <summary>Gets the number of reply batches that were discarded.</summary>
     public long Cancelled { get; private set; }
 
-    /// <summary>Holds the replies of this round.</summary>
+    /// <summary>Holds the replies of the current event loop iteration that must wait for a quorum.</summary>
     public void Take()
     {
         foreach (var session in outputs.Pending)
@@ -48,12 +55,12 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
         }
     }
 
-    /// <summary>Holds a client's new replies if they reveal data, or follow replies that do.</summary>
+    /// <summary>Holds a client's new replies if they depend on data or follow replies that are already held.</summary>
     public void Take(Session session)
     {
         var total = session.SentBytesInAll + session.OutputBytes;
 
-        // Messages from the end of a round, such as a loss of leadership, were sent without passing here.
+        // Skip bytes that were sent without this check, such as a loss-of-leadership message from the end of an iteration.
         var first = Math.Max(session.SeenBytesInAll, session.SentBytesInAll);
         if (IsOn && total > first && (session.TellsOfData || session.IsHeld))
         {
@@ -67,10 +74,10 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
         session.TellsOfData = false;
     }
 
-    /// <summary>Ends the span of a request that was executed, as soon as its reply may be sent.</summary>
-    /// <param name="span">The span.</param>
-    /// <param name="session">The client whose request it was.</param>
-    /// <param name="isInLog">Whether it has changed anything that the group agrees upon.</param>
+    /// <summary>Ends the span of an executed request as soon as its reply can be sent.</summary>
+    /// <param name="span">The request's span.</param>
+    /// <param name="session">The client that sent the request.</param>
+    /// <param name="isInLog">Whether the request made a change that was appended to the Raft log.</param>
     public void End(Activity span, Session session, bool isInLog)
     {
         if (IsOn && (session.TellsOfData || session.IsHeld))
@@ -83,7 +90,7 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
         }
     }
 
-    /// <summary>Closes the round. Its replies wait for all that is needed.</summary>
+    /// <summary>Closes the current batch of replies. The batch is held until the Raft group reaches <paramref name="needed"/>.</summary>
     public void EndRound(Agreement needed)
     {
         _rounds.Enqueue(new Round(needed, time.GetTimestamp(), _current, _spans?.Begin()));
@@ -92,7 +99,7 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
         _current = _spareLists.TryPop(out var spare) ? spare : [];
     }
 
-    /// <summary>Releases, in order, the rounds whose needs are met.</summary>
+    /// <summary>Releases, in order, the reply batches whose conditions are satisfied by <paramref name="reached"/>.</summary>
     public void Release(Agreement reached)
     {
         while (_rounds.TryPeek(out var round) && reached.Covers(round.Needed))
@@ -116,8 +123,8 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     }
 
     /// <summary>
-    /// Drops all held replies, since their outcome is unknown. Each client gets an error and is closed: a client with several requests
-    /// could not match the error to one of them.
+    /// Discards all held replies because their outcome is unknown. Each affected client gets an error and is disconnected, because a client
+    /// with several outstanding requests couldn't tell which one the error belongs to.
     /// </summary>
     public void Cancel()
     {
@@ -146,6 +153,6 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
         NeedsLeaseOnly = true;
     }
 
-    /// <summary>The replies that are held of one round, and what they wait for.</summary>
+    /// <summary>Represents the held replies of one event loop iteration and the condition for releasing them.</summary>
     private readonly record struct Round(Agreement Needed, long BegunAt, List<(Session Session, long End)> Replies, AgreementSpans? Spans);
 }

@@ -1,14 +1,16 @@
 namespace RaftNode.Server.Sessions;
 
-/// <summary>The state of a client's WATCH. Transactions keep it, and a group breaks it when it cannot follow the keys any more.</summary>
+/// <summary>Holds a client's WATCH state. A Raft node marks the watch as broken if it can no longer track changes to the keys.</summary>
 internal sealed class KeyWatch
 {
     private Action? _forgetKeys;
 
-    /// <summary>Whether the client watches keys on this server.</summary>
+    /// <summary>Gets a value indicating whether the client is watching keys on this server.</summary>
     public bool IsOn => _forgetKeys is not null;
 
-    /// <summary>Whether a watched key may have changed, so that EXEC runs nothing.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a watched key might have changed, in which case EXEC aborts the transaction.
+    /// </summary>
     public bool IsBroken { get; set; }
 
     public void Begin(Action forgetKeys) => _forgetKeys = forgetKeys;

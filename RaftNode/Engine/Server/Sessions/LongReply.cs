@@ -3,18 +3,15 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>
-/// A long string that a client is sent piece by piece, straight from the data: others are served in between, and there is no copy of it but
-/// where it changes before all is sent.
+/// Streams a large string to a client in chunks, directly from the store, so that other clients are served in between. The string is copied
+/// only if it is modified before it has been fully sent.
 /// </summary>
 internal sealed class LongReply : IStringReader
 {
-    /// <summary>
-    /// A string of this length is worth the rounds of the event loop that it takes, in bytes. A shorter one is copied in less than a
-    /// millisecond.
-    /// </summary>
+    /// <summary>The minimum length of a streamed string, in bytes. A shorter string can be copied in less than a millisecond.</summary>
     public const int LeastBytes = 1 << 20;
 
-    /// <summary>Fits into the buffer that a writer keeps, in bytes.</summary>
+    /// <summary>The size of each chunk, in bytes. A chunk fits in the buffer that a writer retains between replies.</summary>
     private const int PieceBytes = 512 * 1024;
 
     private readonly Session _session;
@@ -30,7 +27,7 @@ internal sealed class LongReply : IStringReader
 
     public Entry Entry { get; }
 
-    /// <summary>Begins the reply. The client's next request waits until all is sent.</summary>
+    /// <summary>Starts streaming a reply. The client's next request waits until the whole reply has been sent.</summary>
     public static void Begin(Session session, Entry entry, OpenStrings open)
     {
         session.Output!.WriteBulkHeader(entry.ValueLength);
@@ -39,7 +36,7 @@ internal sealed class LongReply : IStringReader
         open.Add(session.LongReply);
     }
 
-    /// <summary>Writes the next piece where all before it is sent.</summary>
+    /// <summary>Writes the next chunk to the output buffer if all previous output has been sent.</summary>
     public void TakePiece()
     {
         var output = _session.Output!;
@@ -53,10 +50,10 @@ internal sealed class LongReply : IStringReader
         Take(Math.Min(PieceBytes, Entry.ValueLength - _taken));
     }
 
-    /// <summary>Writes all that is left.</summary>
+    /// <summary>Writes the rest of the string to the output buffer.</summary>
     public void TakeRest() => Take(Entry.ValueLength - _taken);
 
-    /// <summary>Nothing more is to be sent of it.</summary>
+    /// <summary>Stops streaming and releases the string.</summary>
     public void End()
     {
         _session.LongReply = null;

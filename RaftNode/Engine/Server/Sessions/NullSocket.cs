@@ -2,7 +2,7 @@ using RaftNode.Network;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>The socket of a session without a client.</summary>
+/// <summary>A placeholder socket for a session that has no client connection.</summary>
 internal sealed class NullSocket : INetworkSocket
 {
     public static NullSocket Instance { get; } = new();

@@ -9,27 +9,30 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>
-/// The replies, and what else is pushed to clients, until the end of the round sends them. Writers are reused:
-/// a client without pending output has none.
+/// Buffers replies and push messages until they are sent at the end of the event loop iteration. Writers are pooled, so a client without
+/// pending output has no writer.
 /// </summary>
-/// <param name="settings">Has the output limits.</param>
-/// <param name="statistics">Counts the clients that exceed them.</param>
+/// <param name="settings">The settings that provide the output buffer limits.</param>
+/// <param name="statistics">Counts the clients that exceed the limits.</param>
 /// <param name="errors">Counts the errors sent to clients.</param>
-/// <param name="log">Names the clients that are closed for that.</param>
+/// <param name="log">Logs the clients that are disconnected for exceeding the limits.</param>
 internal sealed class Outputs(ServerSettings settings, ServerStatistics statistics, ErrorCounts errors, ILogger log)
 {
-    /// <summary>Writers kept for the next replies.</summary>
+    /// <summary>The maximum number of writers in the pool.</summary>
     private const int MaxSpareWriters = 256;
 
-    /// <summary>The total capacity of the spare writers.</summary>
+    /// <summary>The maximum total capacity of the pooled writers, in bytes.</summary>
     private const int MaxSpareBytes = 8 << 20;
 
     /// <summary>
-    /// The most bytes that may wait for any client: a writer holds 2 GB at most, and this leaves room for the largest string of one reply.
+    /// The maximum size of any client's unsent output, in bytes. A writer holds at most 2 GB, and this limit leaves room for one more
+    /// maximum-size string.
     /// </summary>
     private const long MostBytes = 1L << 30;
 
-    /// <summary>Below this no limit is worth a look, so that a reply costs one comparison.</summary>
+    /// <summary>
+    /// The output size below which limits aren't checked when a reply is written, so that a small reply costs only one comparison.
+    /// </summary>
     private const int UnlimitedBytes = 4096;
 
     private readonly Stack<RespWriter> _spareWriters = new();
@@ -38,7 +41,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
     private List<Session> _pending = [];
     private List<Session> _sending = [];
 
-    /// <summary>Returns the writer for a client; what it has is sent at the end of the round.</summary>
+    /// <summary>Returns the writer for a client's output. The output is sent at the end of the event loop iteration.</summary>
     public RespWriter WriterOf(Session session)
     {
         if (session.Output is null)
@@ -47,10 +50,10 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
             _spareBytes -= spare?.Capacity ?? 0;
         }
 
-        // New output follows the reply to the earlier request.
+        // Finish any streamed reply first, so that the new output comes after it.
         session.LongReply?.TakeRest();
 
-        // HELLO may have changed it where its own reply went nowhere.
+        // Update the protocol version, because HELLO might have changed it while replies were suppressed.
         session.Output.Version = session.Version;
         MarkPending(session);
         if (session.Output.WrittenCount < UnlimitedBytes)
@@ -62,11 +65,17 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         return session.IsKilled ? EmptySink() : session.Output;
     }
 
-    /// <summary>Returns the writer for a reply to a client; CLIENT REPLY may suppress the reply.</summary>
+    /// <summary>
+    /// Returns the writer for a reply to a client. If CLIENT REPLY has turned replies off, the writer discards its output.
+    /// </summary>
     public RespWriter ReplyTo(Session session) => session.Replies is ReplyMode.On ? WriterOf(session) : EmptySink();
 
-    /// <summary>Sends a client a string piece by piece where that is long, and the client's class may have so much waiting.</summary>
-    /// <returns>Whether it does; else the reply is to be written as a whole.</returns>
+    /// <summary>
+    /// Starts streaming a string to a client in chunks if the string is large and fits within the client's output buffer limit.
+    /// </summary>
+    /// <returns>
+    /// <see langword="true"/> if the string is streamed, or <see langword="false"/> if the caller must write the whole reply.
+    /// </returns>
     public bool TryAnswerInPieces(Session session, RespWriter reply, Entry entry, OpenStrings open)
     {
         if (entry.ValueLength < LongReply.LeastBytes
@@ -80,17 +89,19 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         return true;
     }
 
-    /// <summary>Sends a client an error outside a running command.</summary>
-    /// <param name="reply">The writer for the client.</param>
-    /// <param name="error">The error, in Redis's words.</param>
+    /// <summary>Writes an error reply outside of a running command and counts it in the error statistics.</summary>
+    /// <param name="reply">The client's writer.</param>
+    /// <param name="error">The error message, in Redis format.</param>
     public void Fail(RespWriter reply, ReadOnlySpan<byte> error)
     {
         errors.Add(error);
         reply.WriteError(error);
     }
 
-    /// <summary>Enforces the limits in the middle of a long reply, so that a reply that is cut short is never sent.</summary>
-    /// <returns>Whether the client gets the reply; else the command may stop writing it.</returns>
+    /// <summary>Enforces the output buffer limits while a large reply is being written, so that a truncated reply is never sent.</summary>
+    /// <returns>
+    /// <see langword="true"/> if the client will receive the reply, or <see langword="false"/> if the command can stop writing it.
+    /// </returns>
     public bool TryContinueReply(Session session, RespWriter writer)
     {
         if (writer == _sink || writer.IsOverflowed)
@@ -102,10 +113,12 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         return !session.IsKilled;
     }
 
-    /// <summary>The clients with unsent output.</summary>
+    /// <summary>Gets the clients that have unsent output.</summary>
     public IReadOnlyList<Session> Pending => _pending;
 
-    /// <summary>Takes out the clients with pending output. A reply that exceeds the limit by itself is not sent at all.</summary>
+    /// <summary>
+    /// Removes and returns the clients that have pending output. A single reply that exceeds the output buffer limit isn't sent at all.
+    /// </summary>
     public List<Session> TakePending()
     {
         _sending.Clear();
@@ -119,11 +132,12 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         return _sending;
     }
 
-    /// <summary>Whether a client has pending output or is to be closed.</summary>
+    /// <summary>Gets a value indicating whether any client has pending output or is waiting to be closed.</summary>
     public bool HasPending => _pending.Count > 0;
 
     /// <summary>
-    /// Throws away what a client was to be sent, all of which has been, or will never be, and takes its writer for others.
+    /// Discards a client's output buffer and returns its writer to the pool. Call this method when the output has been sent or is no longer
+    /// needed.
     /// </summary>
     public void Discard(Session session)
     {
@@ -144,14 +158,16 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         }
     }
 
-    /// <summary>Closes a client once its output is sent, or at the end of the round if it has none.</summary>
+    /// <summary>
+    /// Closes a client's connection after its output is sent, or at the end of the event loop iteration if it has no output.
+    /// </summary>
     public void CloseAfterReply(Session session)
     {
         session.ClosesAfterReply = true;
         MarkPending(session);
     }
 
-    /// <summary>Schedules a client for the end of the round.</summary>
+    /// <summary>Schedules a client to be flushed at the end of the event loop iteration.</summary>
     public void MarkPending(Session session)
     {
         if (!session.IsPending)
@@ -161,7 +177,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         }
     }
 
-    /// <summary>Clears and returns the writer for replies that are thrown away.</summary>
+    /// <summary>Clears and returns the writer for discarded replies.</summary>
     private RespWriter EmptySink()
     {
         _sink.Clear();
@@ -171,7 +187,9 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
     private bool IsOverLimit(Session session) =>
         session.OutputBytes > MostBytes || settings.OutputLimits[session.Class].IsOverHard(session.QueuedBytes);
 
-    /// <summary>Marks a client whose unsent output exceeds the limit of its class. It is closed at the end of the round.</summary>
+    /// <summary>
+    /// Marks a client for disconnection at the end of the event loop iteration if its unsent output exceeds the hard limit.
+    /// </summary>
     private void EnforceLimits(Session session)
     {
         if (!session.IsKilled && IsOverLimit(session))

@@ -1,19 +1,19 @@
 namespace RaftNode.Server.Sessions;
 
-/// <summary>The ways in which a member of a Raft group serves reads of a client.</summary>
+/// <summary>Specifies how a Raft node serves a client's reads.</summary>
 internal enum ReadMode
 {
-    /// <summary>The leader serves them, once a majority has confirmed that it leads still.</summary>
+    /// <summary>The leader serves reads after a quorum has confirmed that it is still the leader.</summary>
     Linearizable,
 
     /// <summary>
-    /// The leader serves them, as long as the clocks of the members, running about equally fast, say that no other member can lead.
+    /// The leader serves reads while it holds a valid lease. This mode assumes that the nodes' clocks run at about the same rate.
     /// </summary>
     Lease,
 
-    /// <summary>A follower serves them too, once it has reached the leader's read index.</summary>
+    /// <summary>Followers also serve reads, after they have caught up with the leader's read index.</summary>
     Follower,
 
-    /// <summary>Any member that has heard of the leader a short while ago serves them, as of what it has.</summary>
+    /// <summary>Any node that has recently heard from the leader serves reads from its local data, which might be stale.</summary>
     Stale,
 }

@@ -8,96 +8,101 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>The connection and state of a client.</summary>
+/// <summary>Represents a client's connection and its state.</summary>
 internal sealed class Session(int token, long id, INetworkSocket socket, long connectedAt) : IClient
 {
     private static int _kinds;
 
     private object?[] _kept = [];
 
-    /// <summary>Makes one in whose name entries of a log are executed.</summary>
+    /// <summary>Creates a session that has no client and is used to replay log entries.</summary>
     public static Session OfLog() => new(token: 0, id: 0, NullSocket.Instance, connectedAt: 0);
 
-    /// <summary>The token by which the poller names the connection.</summary>
+    /// <summary>Gets the token that identifies the connection in the poller.</summary>
     public int Token { get; } = token;
 
     public long Id { get; } = id;
 
-    /// <summary>Whether the session has no client and executes the entries of a log.</summary>
+    /// <summary>Gets a value indicating whether the session replays log entries and has no client.</summary>
     public bool IsOfLog => Id == 0;
 
-    /// <summary>Serves the socket if this server has opened it to its master; null for a client.</summary>
+    /// <summary>Gets or sets the socket event handler for this server's connection to its master, or null for a regular client.</summary>
     public Action<Readiness>? MasterLink { get; set; }
 
     public bool IsMaster => MasterLink is not null;
 
-    /// <summary>The place of the connection among those that the table has.</summary>
+    /// <summary>Gets or sets the index of this session in the session table's list of open connections.</summary>
     public int Place { get; set; }
 
     public INetworkSocket Socket { get; } = socket;
 
-    /// <summary>In milliseconds of Unix time.</summary>
+    /// <summary>Gets the time at which the client connected, as a Unix time in milliseconds.</summary>
     public long ConnectedAt { get; } = connectedAt;
 
-    /// <summary>The value of <see cref="HeldFrom"/> while all may be sent.</summary>
+    /// <summary>The value of <see cref="HeldFrom"/> when no output is held.</summary>
     public const long NothingHeld = long.MaxValue;
 
-    /// <summary>The buffer that redis-server gives each client for its replies, in bytes.</summary>
+    /// <summary>The size of the static reply buffer that redis-server allocates for each client, in bytes.</summary>
     private const int OwnBufferBytes = 16 * 1024;
 
-    /// <summary>The value of <see cref="LastCommand"/> while there is none, in Redis's word.</summary>
+    /// <summary>The value of <see cref="LastCommand"/> when there is no command to report. Redis uses the same text.</summary>
     public const string NoCommand = "NULL";
 
-    /// <summary>The time at which it sent or took something last, in milliseconds of Unix time.</summary>
+    /// <summary>Gets or sets the time at which the client last sent or received data, as a Unix time in milliseconds.</summary>
     public long ActiveAt { get; set; } = connectedAt;
 
     public RespRequestReader Reader { get; } = new();
 
-    /// <summary>Replies that have not been sent, or null when there are none: an idle connection holds no buffer.</summary>
+    /// <summary>
+    /// Gets or sets the buffer of unsent replies. It is null if there are none, so that an idle connection holds no buffer.
+    /// </summary>
     public RespWriter? Output { get; set; }
 
-    /// <summary>The rest of a long string that follows <see cref="Output"/>, or null.</summary>
+    /// <summary>Gets or sets the large string that is being streamed after <see cref="Output"/>, or null if there is none.</summary>
     public LongReply? LongReply { get; set; }
 
-    /// <summary>The number of bytes of <see cref="Output"/> that have been sent.</summary>
+    /// <summary>Gets or sets the number of bytes in <see cref="Output"/> that have been sent.</summary>
     public int SentBytes { get; set; }
 
-    /// <summary>The number of bytes that it has been sent since it came.</summary>
+    /// <summary>Gets or sets the total number of bytes sent to the client since it connected.</summary>
     public long SentBytesInAll { get; set; }
 
     /// <summary>
-    /// The position up to which <see cref="HeldReplies"/> has looked at what it is sent, counted as <see cref="SentBytesInAll"/> is.
+    /// Gets or sets the offset in the client's output stream up to which <see cref="HeldReplies"/> has checked the replies.
     /// </summary>
     public long SeenBytesInAll { get; set; }
 
     /// <summary>
-    /// The start of the first reply that is not to be sent yet, counted as <see cref="SentBytesInAll"/> is: nothing behind it is either.
+    /// Gets or sets the offset of the first held reply in the client's output stream. Nothing after this offset can be sent yet.
     /// </summary>
     public long HeldFrom { get; set; } = NothingHeld;
 
-    /// <summary>The end of the last reply that is held for a reason of its own.</summary>
+    /// <summary>Gets or sets the offset of the end of the last held reply in the client's output stream.</summary>
     public long HeldTo { get; set; }
 
-    /// <summary>Whether something is not to be sent yet.</summary>
+    /// <summary>Gets a value indicating whether any of the client's output is being held back.</summary>
     public bool IsHeld => HeldFrom != NothingHeld;
 
-    /// <summary>The number of bytes of <see cref="Output"/> that may be sent now.</summary>
+    /// <summary>Gets the number of bytes in <see cref="Output"/> that can be sent now.</summary>
     public int SendableBytes => (int)Math.Min(OutputBytes, HeldFrom - SentBytesInAll);
 
-    /// <summary>Whether its replies of this round reveal data, and not only the state of this server or connection.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the client's replies in this iteration depend on stored data rather than only on server or
+    /// connection state.
+    /// </summary>
     public bool TellsOfData { get; set; }
 
-    /// <summary>The number of bytes of <see cref="Output"/> that are still to be sent.</summary>
+    /// <summary>Gets the number of bytes in <see cref="Output"/> that haven't been sent yet.</summary>
     public long OutputBytes => Output is { } output ? output.WrittenCount - SentBytes : 0;
 
     /// <summary>
-    /// The number of these bytes that count for the limits of its class: none that redis-server would have in the buffer that each client
-    /// has.
+    /// Gets the number of unsent bytes that count toward the output buffer limits. It is 0 if the output would fit in redis-server's static
+    /// reply buffer.
     /// </summary>
     public long QueuedBytes => OutputBytes > OwnBufferBytes ? OutputBytes : 0;
 
     /// <summary>
-    /// The time since which its output has been beyond the soft limit of its class, in milliseconds of Unix time; 0 when it is not.
+    /// Gets or sets the Unix time, in milliseconds, at which the output exceeded the soft limit, or 0 if it is within the limit.
     /// </summary>
     public long OverSoftLimitSince { get; set; }
 
@@ -107,19 +112,23 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
 
     public bool IsNoTouch { get; set; }
 
-    /// <summary>The name that CLIENT SETNAME gave it, or empty.</summary>
+    /// <summary>Gets or sets the name assigned with CLIENT SETNAME, or an empty string.</summary>
     public string Name { get; set; } = "";
 
-    /// <summary>Whether it has given the password, or has come while there was none.</summary>
+    /// <summary>Gets a value indicating whether the client has authenticated or connected while no password was required.</summary>
     public bool IsAuthenticated { get; private set; } = true;
 
-    /// <summary>The user whose rights it has. Entries of a log run with all rights.</summary>
+    /// <summary>Gets the client's ACL user. Sessions that replay a log have all permissions.</summary>
     public User User { get; private set; } = User.Open;
 
-    /// <summary>Whether it is authenticated and unrestricted, so that its requests need no check.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the client is authenticated as an unrestricted user, so that permission checks can be skipped.
+    /// </summary>
     public bool MayDoAll { get; private set; } = true;
 
-    /// <summary>Whether it is a follower that acts for a client, after RAFT.AS.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the connection is from a follower that acts on behalf of a client (RAFT.AS).
+    /// </summary>
     public bool IsDelegated { get; set; }
 
     public void SetUser(User user, bool isAuthenticated) =>
@@ -127,20 +136,22 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
 
     public bool MayReadAllKeys(Command command, in RespRequest request) => MayDoAll || User.MayReadAllKeys(command, request, Database);
 
-    /// <summary>The name of the command that it sent last, whether that was executed or refused.</summary>
+    /// <summary>Gets or sets the name of the client's most recent command, whether it was executed or rejected.</summary>
     public string LastCommand { get; set; } = NoCommand;
 
-    /// <summary>The span of its next request, where its client has named a trace for that; else null.</summary>
+    /// <summary>Gets or sets the span for the client's next request, or null if the client hasn't sent a trace context.</summary>
     public Activity? Span { get; set; }
 
-    /// <summary>The members of a group that may answer its reads. Clients send reads to any replica without asking it for leave.</summary>
+    /// <summary>
+    /// Gets or sets the read mode in a Raft group. Follower reads are the default, because Redis clients expect any replica to serve reads.
+    /// </summary>
     public ReadMode Reads { get; set; } = ReadMode.Follower;
 
-    /// <summary>The commands that are queued since MULTI, or null.</summary>
+    /// <summary>Gets or sets the transaction that was started with MULTI, or null if there is none.</summary>
     public Transaction? Transaction { get; set; }
 
     /// <summary>
-    /// The state that a feature keeps for it, in a type of its own; made when it is asked for first, and gone with the client.
+    /// Returns a feature's per-client state of the specified type. The state is created on first use and lives as long as the session.
     /// </summary>
     public TKept Kept<TKept>()
         where TKept : class, new()
@@ -154,64 +165,80 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
         return (TKept)(_kept[number] ??= new TKept());
     }
 
-    /// <summary>The command that it is blocked in, or null. While it is, its further requests are not executed.</summary>
+    /// <summary>
+    /// Gets or sets the request that the client is blocked on, or null. A blocked client's later requests aren't executed.
+    /// </summary>
     public BlockedRequest? Blocked { get; set; }
 
-    /// <summary>To how many channels and patterns it has subscribed, those of shards included.</summary>
+    /// <summary>Gets or sets the number of channels, shard channels and patterns that the client is subscribed to.</summary>
     public int SubscriptionCount { get; set; }
 
-    /// <summary>Whether it is shown every command that is executed (MONITOR). It is to read and write no keys meanwhile.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the client is in MONITOR mode. A monitoring client can't read or write keys.
+    /// </summary>
     public bool IsMonitor { get; set; }
 
-    /// <summary>Whether it gets the replication stream, after SYNC or PSYNC.</summary>
+    /// <summary>Gets or sets a value indicating whether the client is a replica that has sent SYNC or PSYNC.</summary>
     public bool IsReplica { get; set; }
 
-    /// <summary>The bytes of the replication stream that wait for it. They lie in the backlog, not in <see cref="Output"/>.</summary>
+    /// <summary>
+    /// Gets or sets the number of replication stream bytes waiting to be sent to this replica. They are stored in the backlog, not in
+    /// <see cref="Output"/>.
+    /// </summary>
     public long StreamBytes { get; set; }
 
-    /// <summary>The class that sets the limits of its output.</summary>
+    /// <summary>Gets the client class that determines the output buffer limits.</summary>
     public ClientClass Class => SubscriptionCount > 0 ? ClientClass.PubSub : ClientClass.Normal;
 
-    /// <summary>The reasons why its requests wait, apart from being <see cref="Blocked"/>.</summary>
+    /// <summary>Gets or sets the reasons why the client's requests are suspended, other than being <see cref="Blocked"/>.</summary>
     public Hold Holds { get; set; }
 
-    /// <summary>The readiness that the poller watches its socket for.</summary>
+    /// <summary>Gets or sets the events that the poller watches for on the client's socket.</summary>
     public Readiness Watched { get; set; } = Readiness.Read;
 
-    /// <summary>Whether it gets replies, after CLIENT REPLY.</summary>
+    /// <summary>Gets or sets the reply mode that was selected with CLIENT REPLY.</summary>
     public ReplyMode Replies { get; set; }
 
-    /// <summary>Whether it waits for the socket to have room again.</summary>
+    /// <summary>Gets or sets a value indicating whether the session is waiting for its socket to become writable.</summary>
     public bool IsWriteBlocked { get; set; }
 
-    /// <summary>Whether it has replies that the end of this round sends.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the session is scheduled to be flushed at the end of the event loop iteration.
+    /// </summary>
     public bool IsPending { get; set; }
 
-    /// <summary>Whether it ends once its replies are sent. Later requests are ignored.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the connection is closed after its replies are sent. Later requests are ignored.
+    /// </summary>
     public bool ClosesAfterReply { get; set; }
 
-    /// <summary>Whether it sends nothing more, and is closed once what it has asked for is answered.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the client has half-closed the connection. It is closed after all outstanding replies are
+    /// sent.
+    /// </summary>
     public bool EndsWhenServed { get; set; }
 
-    /// <summary>Whether it is to be closed at the end of this round, whatever is still to be sent.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the connection is closed at the end of this iteration, even if it has unsent output.
+    /// </summary>
     public bool IsKilled { get; set; }
 
     public bool IsClosed { get; set; }
 
-    /// <summary>Whether its command is not over: it waits for something, or for the end of a pause.</summary>
+    /// <summary>Gets a value indicating whether the client's current command is blocked, paused or waiting for the Raft group.</summary>
     public bool IsWaiting => Blocked is not null || (Holds & (Hold.Paused | Hold.Group)) != Hold.None;
 
-    /// <summary>Whether its next request may be executed.</summary>
+    /// <summary>Gets a value indicating whether the client's next request can be executed.</summary>
     public bool IsServed => Blocked is null && Holds == Hold.None && !ClosesAfterReply && !IsKilled && !IsClosed;
 
-    /// <summary>Drops the queued commands and the watched keys.</summary>
+    /// <summary>Discards the queued commands and unwatches all keys.</summary>
     public void EndTransaction()
     {
         Transaction = null;
         Kept<KeyWatch>().End();
     }
 
-    /// <summary>Advances the reply mode after a command, so that CLIENT REPLY SKIP drops the reply of the next command only.</summary>
+    /// <summary>Advances the reply mode after a command, so that CLIENT REPLY SKIP suppresses only the next command's reply.</summary>
     public void CommandEnded() => Replies = Replies switch
     {
         ReplyMode.SkipNext => ReplyMode.Skip,
@@ -219,14 +246,14 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
         var unchanged => unchanged,
     };
 
-    /// <summary>Numbers the types of what features keep.</summary>
+    /// <summary>Assigns a unique index to each type of per-client feature state.</summary>
     private static class KindOf<TKept>
     {
         public static readonly int Number = Interlocked.Increment(ref _kinds) - 1;
     }
 }
 
-/// <summary>The reasons why the requests of a client wait.</summary>
+/// <summary>Specifies the reasons why a client's requests are suspended.</summary>
 [Flags]
 internal enum Hold
 {
@@ -235,22 +262,22 @@ internal enum Hold
     /// <summary>The next command is delayed by CLIENT PAUSE, a failover or memory backpressure.</summary>
     Paused = 1,
 
-    /// <summary>The client asks for more than it takes.</summary>
+    /// <summary>The client must read its pending replies before more requests are executed.</summary>
     Output = 2,
 
-    /// <summary>The group agrees on nothing new just now.</summary>
+    /// <summary>The client's next command is waiting for the Raft group.</summary>
     Group = 4,
 }
 
-/// <summary>Whether a client gets replies.</summary>
+/// <summary>Specifies whether a client receives replies, as set by CLIENT REPLY.</summary>
 internal enum ReplyMode
 {
     On,
     Off,
 
-    /// <summary>Not to the command after the one that runs.</summary>
+    /// <summary>The reply to the next command is suppressed.</summary>
     SkipNext,
 
-    /// <summary>Not to the command that runs.</summary>
+    /// <summary>The reply to the current command is suppressed.</summary>
     Skip,
 }

@@ -2,10 +2,10 @@ using RaftNode.Network;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>All clients that are connected, by the tokens that the poller names them by.</summary>
+/// <summary>Holds the sessions of all connected clients, indexed by poller token.</summary>
 internal sealed class SessionTable
 {
-    /// <summary>Tokens from 1 on are sessions', those from here on listeners'.</summary>
+    /// <summary>The first poller token for listeners. Session tokens start at 1.</summary>
     public const int FirstListenerToken = 1 << 30;
 
     private readonly Dictionary<long, Session> _byId = [];
@@ -16,16 +16,16 @@ internal sealed class SessionTable
     private int _nextToken = 1;
     private long _lastId;
 
-    /// <summary>The number of clients that are connected.</summary>
+    /// <summary>Gets the number of connected clients.</summary>
     public int Count => _open.Count;
 
-    /// <summary>All that are connected, the oldest first.</summary>
+    /// <summary>Gets all connected clients, oldest first.</summary>
     public IEnumerable<Session> All => _open.OrderBy(session => session.Id);
 
-    /// <summary>The session of a token, or null when it is closed.</summary>
+    /// <summary>Gets the session with the specified token, or null if the session is closed.</summary>
     public Session? this[int token] => _sessions[token] is { IsClosed: false } session ? session : null;
 
-    /// <summary>The session that CLIENT LIST names so, or null.</summary>
+    /// <summary>Returns the session with the specified client ID, or null if there is none.</summary>
     public Session? Find(long id) => _byId.GetValueOrDefault(id);
 
     public Session Add(INetworkSocket socket, long now)
@@ -47,7 +47,7 @@ internal sealed class SessionTable
         session.IsClosed = true;
         _byId.Remove(session.Id);
 
-        // The last one takes its place, so that there are no gaps to go over.
+        // Move the last session into the freed slot so that the list has no gaps.
         var last = _open[^1];
         _open[session.Place] = last;
         last.Place = session.Place;
@@ -55,7 +55,10 @@ internal sealed class SessionTable
         _closed.Add(session);
     }
 
-    /// <summary>Frees the tokens of those that were closed. Not before a round is over, which may still name them.</summary>
+    /// <summary>
+    /// Frees the tokens of closed sessions. Call this method only at the end of an event loop iteration, because pending events can still
+    /// refer to the tokens.
+    /// </summary>
     public void Forget()
     {
         foreach (var session in _closed)
@@ -67,7 +70,7 @@ internal sealed class SessionTable
         _closed.Clear();
     }
 
-    /// <summary>Adds the next few of the sessions to a list, going round; the place to go on from is kept by the caller.</summary>
+    /// <summary>Adds the next batch of sessions to a list in round-robin order. The caller keeps the cursor between calls.</summary>
     public void Visit(ref int place, int count, List<Session> visited)
     {
         for (var i = 0; i < Math.Min(count, _open.Count); i++)

@@ -3,13 +3,16 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Tracking;
 
-/// <summary>The prefixes of BCAST. The keys that change under a prefix in one round make one invalidation.</summary>
+/// <summary>
+/// Implements the broadcasting mode (BCAST) of client tracking. All keys that change under a prefix in one event loop iteration are sent in
+/// one invalidation message.
+/// </summary>
 internal sealed class Broadcasts
 {
     private readonly Dictionary<byte[], Prefix> _prefixes = new(BytesComparer.Instance);
     private readonly List<Prefix> _changed = [];
 
-    /// <summary>The order in which Redis lists keys and prefixes.</summary>
+    /// <summary>Gets the comparer that sorts keys and prefixes in the same order as Redis.</summary>
     public static IComparer<byte[]> Order { get; } = Comparer<byte[]>.Create(static (one, other) => one.AsSpan().SequenceCompareTo(other));
 
     public int PrefixCount => _prefixes.Count;
@@ -54,13 +57,15 @@ internal sealed class Broadcasts
                 _changed.Add(prefix);
             }
 
-            // NOLOOP must not hide another client's change of the same key.
+            // If several clients changed the key, record none of them, so that NOLOOP doesn't hide another client's change.
             var changers = prefix.Changers.GetAlternateLookup<ReadOnlySpan<byte>>();
             changers[key] = changers.TryGetValue(key, out var earlier) && earlier != changer ? null : changer;
         }
     }
 
-    /// <summary>Hands the changed keys to the clients of their prefixes that may read them.</summary>
+    /// <summary>
+    /// Queues invalidations for the changed keys. Each client subscribed to a prefix receives only the keys that it has permission to read.
+    /// </summary>
     public void Flush()
     {
         foreach (var prefix in _changed)
@@ -82,7 +87,10 @@ internal sealed class Broadcasts
     {
         public HashSet<TrackingClient> Clients { get; } = [];
 
-        /// <summary>The changed keys, each with the only client that changed it, or null.</summary>
+        /// <summary>
+        /// Gets or sets the changed keys. Each key maps to the client that changed it, or to null if the server or several clients changed
+        /// it.
+        /// </summary>
         public Dictionary<byte[], Session?> Changers { get; set; } = new(BytesComparer.Instance);
     }
 }

@@ -2,10 +2,11 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Tracking;
 
-/// <summary>
-/// The keys of a client's requests that are at the leader. Invalidations come from this follower's log and can overtake the leader's reply.
-/// The client would then cache that reply for ever, so such a key is invalidated again behind the reply.
-/// </summary>
+/// <summary>Tracks the keys of the requests that a follower has forwarded to the leader for one client.</summary>
+/// <remarks>
+/// Invalidations come from the follower's log and can arrive before the leader's reply. The client would then cache a stale reply forever,
+/// so such a key is invalidated again after the reply.
+/// </remarks>
 internal sealed class ForwardedKeys
 {
     private readonly Dictionary<byte[], int> _requestCounts = new(BytesComparer.Instance);
@@ -23,7 +24,9 @@ internal sealed class ForwardedKeys
 
     public void OutdateAll() => _outdated.UnionWith(_requestCounts.Keys);
 
-    /// <summary>Removes the keys of an answered request, and returns the outdated ones.</summary>
+    /// <summary>
+    /// Removes the keys of a completed request and returns those that were invalidated while the request was outstanding.
+    /// </summary>
     public byte[][] Remove(List<byte[]> keys)
     {
         byte[][] outdated = [.. keys.Where(_outdated.Contains).Distinct(BytesComparer.Instance)];

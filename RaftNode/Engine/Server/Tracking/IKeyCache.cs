@@ -2,14 +2,21 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Tracking;
 
-/// <summary>A client's cache, as the server sees it. It is called in the middle of the command that makes the change.</summary>
+/// <summary>
+/// Represents a client-side cache on the server. Its methods are called synchronously by the command that makes a change.
+/// </summary>
 internal interface IKeyCache
 {
-    /// <summary>A key has changed or has left the table. It is tracked again when the client reads it again.</summary>
-    /// <param name="key">The key, in any database.</param>
-    /// <param name="changer">The client whose command changed the key; null for expiry, eviction and a full table.</param>
+    /// <summary>
+    /// Called when a key has changed or was removed from the tracking table. The key is tracked again the next time that the client reads
+    /// it.
+    /// </summary>
+    /// <param name="key">The key, regardless of its database.</param>
+    /// <param name="changer">
+    /// The client that changed the key, or null if the key expired, was evicted, or was dropped because the table is full.
+    /// </param>
     void Invalidate(ReadOnlySpan<byte> key, Session? changer);
 
-    /// <summary>Any key may have changed, and none is tracked any more.</summary>
+    /// <summary>Called when all keys are invalidated. No keys are tracked afterward.</summary>
     void InvalidateAll();
 }

@@ -3,14 +3,17 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Tracking;
 
-/// <summary>Writes invalidations to clients. They wait until no command runs, so that none lands inside a reply.</summary>
+/// <summary>
+/// Sends invalidation messages to clients. Messages are queued until no command is running, so that they are never written in the middle of
+/// a reply.
+/// </summary>
 internal sealed class Invalidations(SessionTable sessions, Outputs outputs)
 {
     private readonly Queue<(TrackingClient Client, byte[][]? Keys)> _waiting = new();
 
     public bool AreWaiting => _waiting.Count > 0;
 
-    /// <summary>Queues an invalidation; null stands for all keys.</summary>
+    /// <summary>Queues an invalidation message. If <paramref name="keys"/> is null, all keys are invalidated.</summary>
     public void Add(TrackingClient client, byte[][]? keys) => _waiting.Enqueue((client, keys));
 
     public void Deliver()
@@ -25,7 +28,8 @@ internal sealed class Invalidations(SessionTable sessions, Outputs outputs)
             }
             else if (Listens(target) && (target.Version == RespVersion.Resp3 || (redirect != 0 && target.SubscriptionCount > 0)))
             {
-                // A leader holds it until the change is committed. Else the client could read the old value again at a follower.
+                // Make the leader hold the message until the change is committed. Otherwise the client could read the old value again from
+                // a follower.
                 target.TellsOfData = true;
                 Write(outputs.WriterOf(target), target.Version, next.Keys);
             }

@@ -7,12 +7,15 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Tracking;
 
 /// <summary>
-/// Notes the keys that clients read, and invalidates them when the store changes them. It observes the store only while it has a cache.
-/// https://redis.io/docs/latest/develop/reference/client-side-caching/
+/// Implements client-side caching: tracks the keys that clients read and sends invalidations when they change. The store is observed only
+/// while at least one cache is registered. See https://redis.io/docs/latest/develop/reference/client-side-caching/.
 /// </summary>
 internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Outputs outputs) : IKeyObserver
 {
-    /// <summary>The keys by which the table shrinks in one turn of a round. The turns of a round then take a few milliseconds.</summary>
+    /// <summary>
+    /// The maximum number of keys that one flush removes from the tracking table. This limits the work per event loop iteration to a few
+    /// milliseconds.
+    /// </summary>
     private const int ShrinkSteps = 100;
 
     private readonly Invalidations _invalidations = new(sessions, outputs);
@@ -21,11 +24,13 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
     private readonly Dictionary<IKeyCache, long> _ownerIds = [];
     private readonly List<KeyPosition> _positions = [];
 
-    /// <summary>Whether all caches were just emptied. FLUSHALL clears each database, and is reported once.</summary>
+    /// <summary>
+    /// Whether all caches have just been invalidated. FLUSHALL clears each database separately but must send only one invalidation.
+    /// </summary>
     private bool _isEmptied;
     private bool _hasScriptRead;
 
-    /// <summary>Whether there is a cache. Requests skip tracking while there is none.</summary>
+    /// <summary>Gets a value indicating whether any cache is registered. If not, requests skip tracking.</summary>
     public bool IsOn { get; private set; }
 
     public TrackingTable Table { get; } = new();
@@ -34,17 +39,17 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
 
     public int PrefixCount => _broadcasts.PrefixCount;
 
-    /// <summary>Whether <see cref="Flush"/> has work.</summary>
+    /// <summary>Gets a value indicating whether <see cref="Flush"/> has work to do.</summary>
     public bool HasMore => _invalidations.AreWaiting || (IsOn && (_isEmptied || _broadcasts.HasChanges || Table.HasExcess));
 
-    /// <summary>Returns the tracking state of a client, or null if it does not track.</summary>
+    /// <summary>Returns the tracking state of a client, or null if the client hasn't enabled tracking.</summary>
     public TrackingClient? Find(Session session) => _clients.GetValueOrDefault(session);
 
-    /// <summary>Whether any client's invalidations go to a connection.</summary>
+    /// <summary>Returns whether the specified connection receives invalidations, either its own or redirected ones.</summary>
     public bool SendsTo(Session session) =>
         Find(session) is { Options.Redirect: 0 } || _clients.Values.Any(client => client.Options.Redirect == session.Id);
 
-    /// <summary>Turns a client's tracking on, or changes its options.</summary>
+    /// <summary>Enables tracking for a client or changes its tracking options.</summary>
     public void Start(Session session, TrackingOptions options)
     {
         var client = _clients[session] = Find(session) ?? new TrackingClient(session, _invalidations);
@@ -69,7 +74,9 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         }
     }
 
-    /// <summary>Adds a cache that takes the reads of clients which redirect to its owner. It outlives all their connections.</summary>
+    /// <summary>
+    /// Registers a shared cache that tracks the reads of all clients that redirect to its owner. The cache outlives their connections.
+    /// </summary>
     public void Add(IKeyCache cache, Session owner)
     {
         _ownerIds[cache] = owner.Id;
@@ -84,10 +91,12 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         ObserveIfNeeded();
     }
 
-    /// <summary>Returns the added cache of the client with an ID, or null.</summary>
+    /// <summary>Returns the shared cache that is owned by the client with the specified ID, or null if there is none.</summary>
     public IKeyCache? CacheOf(long ownerId) => _ownerIds.FirstOrDefault(owned => owned.Value == ownerId).Key;
 
-    /// <summary>Tracks the keys of an executed read. A script that has read anything also counts as a read of its declared keys.</summary>
+    /// <summary>
+    /// Tracks the keys of an executed read command. A script that performed any read also counts as a read of its declared keys.
+    /// </summary>
     public void NoteExecuted(Session session, Command command, in RespRequest request, bool isInScript)
     {
         _isEmptied = false;
@@ -102,8 +111,8 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         }
     }
 
-    /// <summary>Tracks the keys of requests that the leader executes for this follower's client.</summary>
-    /// <returns>The action to run behind the reply, or null.</returns>
+    /// <summary>Tracks the keys of requests that this follower forwards to the leader.</summary>
+    /// <returns>An action to run after the reply is written, or null if none is needed.</returns>
     public Action? NoteForwarded(Session session, CommandTable commands, IReadOnlyList<RespRequest> requests)
     {
         if (Find(session) is not { SharedCache: null } client)
@@ -130,7 +139,7 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         };
     }
 
-    /// <summary>Writes the waiting invalidations. No command may be running.</summary>
+    /// <summary>Writes the queued invalidation messages. Don't call this method while a command is running.</summary>
     public void Deliver()
     {
         if (_invalidations.AreWaiting)
@@ -139,7 +148,7 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         }
     }
 
-    /// <summary>Delivers the invalidations of a request, and ends the effect of CLIENT CACHING unless the request has to wait.</summary>
+    /// <summary>Delivers the invalidations caused by a request, and resets the CLIENT CACHING flag unless the request is delayed.</summary>
     public void EndRequest(Session session)
     {
         Deliver();
@@ -151,7 +160,7 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         }
     }
 
-    /// <summary>Writes all that a round has left, before its replies are held or sent.</summary>
+    /// <summary>Writes the remaining invalidations of an event loop iteration, before its replies are held or sent.</summary>
     public void Flush()
     {
         if (HasMore)
@@ -191,7 +200,8 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         if (!isRead && !client.Options.IsNoLoop
             && (Table.Has(client, key) || client.Prefixes.Any(prefix => key.AsSpan().StartsWith(prefix))))
         {
-            // The log brings the write later than the reply does, and a client expects to read its own write at once.
+            // Invalidate the key right after the reply. The write reaches this follower's log later, but the client expects to read its own
+            // write immediately.
             client.Forwarded.Outdate([key]);
         }
 

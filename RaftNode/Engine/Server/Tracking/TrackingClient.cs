@@ -2,26 +2,29 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Tracking;
 
-/// <summary>A client after CLIENT TRACKING ON.</summary>
+/// <summary>Holds the state of a client that has enabled CLIENT TRACKING.</summary>
 internal sealed class TrackingClient(Session session, Invalidations invalidations) : IKeyCache
 {
     public Session Session { get; } = session;
 
     public TrackingOptions Options { get; set; } = new();
 
-    /// <summary>The prefixes of all its requests for BCAST.</summary>
+    /// <summary>Gets all prefixes that the client has registered in BCAST mode.</summary>
     public SortedSet<byte[]> Prefixes { get; } = new(Broadcasts.Order);
 
-    /// <summary>The cache that the target of its REDIRECT owns, or null. That cache gets the invalidations in its place.</summary>
+    /// <summary>
+    /// Gets or sets the shared cache of the client's REDIRECT target, or null. If set, that cache receives the invalidations instead of
+    /// this client.
+    /// </summary>
     public IKeyCache? SharedCache { get; set; }
 
-    /// <summary>Whether CLIENT CACHING applies to the next command or transaction.</summary>
+    /// <summary>Gets or sets a value indicating whether CLIENT CACHING applies to the next command or transaction.</summary>
     public bool HasOpted { get; set; }
 
-    /// <summary>Whether an invalidation was lost because the target of its REDIRECT is gone.</summary>
+    /// <summary>Gets or sets a value indicating whether an invalidation was lost because the REDIRECT target has disconnected.</summary>
     public bool IsRedirectBroken { get; set; }
 
-    /// <summary>Whether the keys of its current read go into the table.</summary>
+    /// <summary>Gets a value indicating whether the keys of the client's current read are added to the tracking table.</summary>
     public bool TracksRead => !Options.IsBroadcast && (Options.IsOptIn ? HasOpted : !(Options.IsOptOut && HasOpted));
 
     public ForwardedKeys Forwarded { get; } = new();
@@ -43,7 +46,7 @@ internal sealed class TrackingClient(Session session, Invalidations invalidation
         }
     }
 
-    /// <summary>Queues one invalidation for some keys, if there are any.</summary>
+    /// <summary>Queues one invalidation message for the specified keys. Does nothing if the array is empty.</summary>
     public void Send(byte[][] keys)
     {
         if (keys.Length > 0)

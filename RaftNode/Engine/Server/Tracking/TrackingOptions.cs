@@ -1,22 +1,25 @@
 namespace RaftNode.Server.Tracking;
 
-/// <summary>The options of CLIENT TRACKING ON.</summary>
+/// <summary>Holds the options of CLIENT TRACKING ON.</summary>
 internal sealed record TrackingOptions
 {
-    /// <summary>The ID of the client that gets the invalidations; 0 for the tracking client itself.</summary>
+    /// <summary>Gets the ID of the client that receives the invalidations, or 0 for the tracking client itself.</summary>
     public long Redirect { get; init; }
 
-    /// <summary>Whether the client hears of all keys with its prefixes, read or not.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the client receives invalidations for all keys that match its prefixes, even keys that it hasn't
+    /// read.
+    /// </summary>
     public bool IsBroadcast { get; init; }
 
     public IReadOnlyList<byte[]> Prefixes { get; init; } = [];
 
-    /// <summary>Whether a read is tracked only after CLIENT CACHING YES.</summary>
+    /// <summary>Gets a value indicating whether reads are tracked only after CLIENT CACHING YES.</summary>
     public bool IsOptIn { get; init; }
 
-    /// <summary>Whether CLIENT CACHING NO exempts a read.</summary>
+    /// <summary>Gets a value indicating whether reads are tracked unless they follow CLIENT CACHING NO.</summary>
     public bool IsOptOut { get; init; }
 
-    /// <summary>Whether the client's own changes are not reported to it.</summary>
+    /// <summary>Gets a value indicating whether invalidations for the client's own changes are suppressed.</summary>
     public bool IsNoLoop { get; init; }
 }

@@ -3,13 +3,16 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Tracking;
 
-/// <summary>The keys that caches may hold, the oldest first. A key leaves the table with its invalidation.</summary>
+/// <summary>Tracks the keys that clients might have cached, oldest first. A key is removed from the table when it is invalidated.</summary>
 internal sealed class TrackingTable
 {
-    /// <summary>The limit of all names together. Reads of missing keys with long names would else take any amount of memory.</summary>
+    /// <summary>
+    /// The maximum total length of the tracked key names, in bytes. Without a limit, reading nonexistent keys with long names could use
+    /// unbounded memory.
+    /// </summary>
     private const long MaxNameBytes = 256L << 20;
 
-    /// <summary>The approximate memory of a tracked key with one cache, without its name.</summary>
+    /// <summary>The approximate memory used by a key that one cache tracks, in bytes, excluding the key name.</summary>
     private const int KeyOverheadBytes = 250;
 
     private readonly Dictionary<IKeyCache, Holder> _holders = [];
@@ -18,26 +21,29 @@ internal sealed class TrackingTable
     private LinkedList<TrackedKey> _byAge = [];
     private long _nameBytes;
 
-    /// <summary><c>tracking-table-max-keys</c>; 0 for no limit.</summary>
+    /// <summary>Gets or sets the maximum number of tracked keys (<c>tracking-table-max-keys</c>), or 0 for no limit.</summary>
     public long MaxKeys { get; set; }
 
-    /// <summary>The limit of the table's memory.</summary>
+    /// <summary>Gets or sets the memory limit of the table, in bytes.</summary>
     public long MaxBytes { get; set; } = long.MaxValue;
 
     public int CacheCount => _holders.Count;
 
     public int KeyCount => _keys.Count;
 
-    /// <summary>The number of pairs of a key and a cache.</summary>
+    /// <summary>Gets the total number of tracked items. A key is counted once for each cache that holds it.</summary>
     public long ItemCount => _holders.Values.Sum(holder => (long)holder.Keys.Count);
 
-    /// <summary>Whether <see cref="Shrink"/> has work.</summary>
+    /// <summary>Gets a value indicating whether <see cref="Shrink"/> has keys to remove.</summary>
     public bool HasExcess => _leaving.Count > 0 || (MaxKeys > 0 && _keys.Count > MaxKeys) || _nameBytes > MaxNameBytes
         || _nameBytes + ((long)_keys.Count * KeyOverheadBytes) > MaxBytes;
 
     public void Add(IKeyCache cache) => _holders.TryAdd(cache, new Holder(cache));
 
-    /// <summary>Removes a cache. Its keys go by <see cref="Shrink"/>, since a million at once would stall the server.</summary>
+    /// <summary>
+    /// Removes a cache. <see cref="Shrink"/> removes its keys incrementally, because removing a million keys at once would stall the
+    /// server.
+    /// </summary>
     public void Remove(IKeyCache cache)
     {
         if (_holders.Remove(cache, out var holder))
@@ -55,7 +61,7 @@ internal sealed class TrackingTable
     public bool Has(IKeyCache cache, ReadOnlySpan<byte> key) =>
         _holders.TryGetValue(cache, out var holder) && Find(key) is { } node && holder.Keys.Contains(node);
 
-    /// <summary>Notes that a cache may hold a key from now on. In a full table the oldest key makes room.</summary>
+    /// <summary>Records that a cache might hold a key. If the table is full, the oldest key is invalidated to make room.</summary>
     public void Track(IKeyCache cache, ReadOnlySpan<byte> key)
     {
         if (!_holders.TryGetValue(cache, out var holder))
@@ -105,7 +111,10 @@ internal sealed class TrackingTable
         }
     }
 
-    /// <summary>Drops keys of removed caches, then invalidates the oldest keys beyond the limits. A step is one key.</summary>
+    /// <summary>
+    /// Removes the keys of removed caches, and then invalidates the oldest keys while the table exceeds its limits. Each step handles one
+    /// key.
+    /// </summary>
     public void Shrink(int steps)
     {
         for (; steps > 0 && HasExcess; steps--)
@@ -139,7 +148,7 @@ internal sealed class TrackingTable
         _nameBytes -= node.Value.Name.Length;
     }
 
-    /// <summary>New collections take constant time, and let the memory of the old ones go.</summary>
+    /// <summary>Clears the table by replacing its collections, which takes constant time and lets their memory be reclaimed.</summary>
     private void Clear()
     {
         _keys = new(BytesComparer.Instance);
@@ -150,7 +159,7 @@ internal sealed class TrackingTable
 
     private readonly record struct TrackedKey(byte[] Name, List<Holder> Holders);
 
-    /// <summary>A cache with its keys.</summary>
+    /// <summary>Associates a cache with the keys that are tracked for it.</summary>
     private sealed class Holder(IKeyCache cache)
     {
         public IKeyCache Cache { get; } = cache;
