@@ -10,27 +10,28 @@ internal static class CommandDocument
 {
     private const string Introduction =
         """
-        # Commands of RaftNode
+        # RaftNode commands
 
         This page is generated from the server's command table. To update it, run
         `dotnet run --project RaftNode -- --document-commands > docs/reference/commands.md`.
 
-        RaftNode reports itself as Redis 8.8. Commands and options that Redis 7.0 has reply as Redis 7.0.15 does, byte for byte. Newer ones
-        reply as Redis 8.8 does, or as Valkey 9.1 does if only Valkey has them. `tests/Conformance.Tests` checks this. The next sections
-        list the deliberate differences and [what is missing](#missing-commands-and-options).
+        RaftNode reports its version as Redis 8.8. For commands and options that exist in Redis 7.0, replies match Redis 7.0.15 byte for
+        byte. Newer commands and options match Redis 8.8, or Valkey 9.1 if they exist only in Valkey. The tests in
+        `tests/Conformance.Tests` verify this compatibility. The following sections list the intentional differences and the
+        [missing commands and options](#missing-commands-and-options).
 
-        ## Requests that redis-server reads differently
+        ## Protocol parsing differences
 
-        Client libraries send none of these. After a protocol error the server closes the connection, as redis-server does.
+        Client libraries don't send these requests. Like redis-server, RaftNode closes the connection after a protocol error.
 
-        | request | RaftNode | redis-server 7.0 |
+        | Request | RaftNode | redis-server 7.0 |
         | --- | --- | --- |
-        | an inline command (a plain line) over 64 KB | `too big inline request`; send an array | takes a little more, such as 70 KB |
-        | a NUL byte in an inline command | takes it as a byte of the argument | waits for the end of the line for ever |
-        | a NUL byte in an option, such as `NX\0x` | `syntax error` | ignores the rest of the option |
-        | a NUL byte in a length | `invalid bulk length` or `invalid multibulk length` | waits for ever |
-        | a string of another length than announced | `a string does not end where its length says` | skips two bytes unseen and executes |
-        | a length that ends with LF alone | accepts it | waits for a CR, or answers a protocol error |
+        | An inline command over 64 KB | Returns `too big inline request`. Send an array instead. | Accepts slightly more, such as 70 KB |
+        | A NUL byte in an inline command | Treats the byte as part of the argument | Waits indefinitely for the end of the line |
+        | A NUL byte in an option, such as `NX\0x` | Returns `syntax error` | Ignores the rest of the option |
+        | A NUL byte in a length prefix | Returns `invalid bulk length` or `invalid multibulk length` | Waits indefinitely |
+        | A bulk string that doesn't match its declared length | Returns a protocol error | Skips two bytes and runs the command |
+        | A length prefix that ends with LF instead of CRLF | Accepts the request | Waits for a CR or returns a protocol error |
 
         """;
 
@@ -46,7 +47,7 @@ internal static class CommandDocument
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"\n## {Title(group.Key)}\n\n| command | since | time | what it does |\n| --- | --- | --- | --- |\n");
+                $"\n## {Title(group.Key)}\n\n| Command | Since | Complexity | Description |\n| --- | --- | --- | --- |\n");
             foreach (var command in group.OrderBy(command => command.Name, StringComparer.Ordinal))
             {
                 WriteRows(text, command);
@@ -58,8 +59,9 @@ internal static class CommandDocument
 
     private static void WriteMissing(StringBuilder text)
     {
-        text.Append("\n## Missing commands and options\n\nRedis 8.8 or Valkey 9.1 has these, and RaftNode replies with an error. ")
-            .Append("`*` stands for the rest of a name.\n\n| area | commands and options |\n| --- | --- |\n");
+        text.Append("\n## Missing commands and options\n\n")
+            .Append("RaftNode returns an error for these Redis 8.8 and Valkey 9.1 commands and options. ")
+            .Append("A trailing `*` is a wildcard.\n\n| Area | Commands and options |\n| --- | --- |\n");
         foreach (var (area, names) in MissingCommands.All)
         {
             text.Append(CultureInfo.InvariantCulture, $"| {area} | {string.Join(", ", names.Select(Code))} |\n");

@@ -45,11 +45,11 @@ internal static class HealthCheck
                 return 0;
             }
 
-            output.WriteLine($"The server answers PING with: {Encoding.UTF8.GetString(reply).TrimEnd()}");
+            output.WriteLine($"Unexpected reply to PING: {Encoding.UTF8.GetString(reply).TrimEnd()}");
         }
         catch (Exception problem) when (problem is SocketException or IOException or AuthenticationException)
         {
-            output.WriteLine($"The server does not answer: {problem.GetBaseException().Message}");
+            output.WriteLine($"The server is not responding: {problem.GetBaseException().Message}");
         }
 
         return 1;

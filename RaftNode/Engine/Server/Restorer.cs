@@ -33,7 +33,7 @@ internal static class Restorer
         // Reject ignored options. If a misspelled --until were ignored, the restore would include the mistake that the user wants to undo.
         if (setup.LeftOut.FirstOrDefault(line => line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })
         {
-            throw new ConfigurationException($"{unknown}: --restore does not know it. It takes --until, --list and a server's settings");
+            throw new ConfigurationException($"{unknown}: unknown option. --restore accepts --until, --list and server settings");
         }
 
         using var archive = new Archive(options.Location, StoreVariables.OfProcess, cloudStores);
@@ -42,7 +42,7 @@ internal static class Restorer
         switch (groups)
         {
             case []:
-                throw new BackupException($"{options.Location}/{options.Group} has no backup. Give the location of raft.backup");
+                throw new BackupException($"No backup was found at {options.Location}/{options.Group}. Specify the raft.backup location");
             case not null when options.Lists:
                 output.WriteLine(list);
                 break;
@@ -50,7 +50,7 @@ internal static class Restorer
                 Run(setup, archive, id, catalog, options.Until, output);
                 break;
             default:
-                throw new BackupException($"Several groups have backups there. Give --restore one of them:{Environment.NewLine}{list}");
+                throw new BackupException($"Found backups of several Raft groups. Pass one to --restore:{Environment.NewLine}{list}");
         }
     }
 
@@ -72,8 +72,8 @@ internal static class Restorer
     {
         if (catalog.BasesFor(until) is not [_, ..] snapshots)
         {
-            var wanted = until is { } moment ? Moment.Text(moment) : "its end";
-            throw new BackupException($"The backup cannot be restored to {wanted}: {catalog}. Give --until a moment that it covers");
+            var wanted = until is { } moment ? Moment.Text(moment) : "its latest state";
+            throw new BackupException($"The backup cannot be restored to {wanted}: {catalog}. Set --until to a time that it covers");
         }
 
         RequireNoOtherData(setup.Configuration);
@@ -87,14 +87,14 @@ internal static class Restorer
         if (context.Services.GroupFields.Any(field => field.IsDataPartial))
         {
             throw new BackupException(
-                $"At {Moment.Text(reached)} the group had only a part of its master's snapshot. Give --until another moment");
+                $"At {Moment.Text(reached)} the Raft group was still importing its master's snapshot. Set --until to a different time");
         }
 
         Save(server, folder.Found(server.Group.Endpoints, context.Time));
         folder.Commit();
         output.WriteLine($"Restored {context.Databases.Sum(keys => (long)keys.Count)} keys of group {group} as of {Moment.Text(reached)}.");
-        output.WriteLine($"{server.Group.Folder} holds the only member of the new group {folder.Identity.Cluster}.");
-        output.WriteLine("Start a server there with --raft.enabled yes, and add empty servers with RAFT.CLUSTER JOIN.");
+        output.WriteLine($"{server.Group.Folder} contains the only node of the new Raft group {folder.Identity.Cluster}.");
+        output.WriteLine("Start a server in that directory with --raft.enabled yes, then add empty servers with RAFT.CLUSTER JOIN.");
     }
 
     /// <summary>
@@ -106,7 +106,7 @@ internal static class Restorer
         string[] names = [configuration.Snapshots.FileName, configuration.Aof.FileName, configuration.Aof.FolderName];
         if (names.Select(name => Path.Combine(configuration.Snapshots.Folder, name)).FirstOrDefault(Path.Exists) is { } path)
         {
-            throw new BackupException($"{path} has the data of a server. Give another --dir, or move it away");
+            throw new BackupException($"{path} contains existing server data. Move the data or specify a different --dir");
         }
     }
 
@@ -125,7 +125,7 @@ internal static class Restorer
 
         if (problem is not null)
         {
-            throw new BackupException($"The restored data cannot be written: {problem.Message}");
+            throw new BackupException($"Failed to write the restored data: {problem.Message}");
         }
     }
 }

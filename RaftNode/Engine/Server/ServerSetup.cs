@@ -52,7 +52,7 @@ internal sealed record ServerSetup(
         {
             if (name.StartsWith("tls-", StringComparison.OrdinalIgnoreCase))
             {
-                problems[name] = $"{origin}: {name}: {reason}. Leave it out to start without it";
+                problems[name] = $"{origin}: {name}: {reason}. Remove the setting to start the server";
             }
         }
 
@@ -66,7 +66,7 @@ internal sealed record ServerSetup(
         if (configuration is { Group.IsOn: true, Server.Tls: { Port: 0, BetweenMembers: true } tls })
         {
             configuration.Server.Tls = tls with { Cluster = false, Replication = false };
-            leftOut.Add(("TLS", tls.Cluster ? "tls-cluster" : "tls-replication", "it needs tls-port, so this member uses clear text"));
+            leftOut.Add(("TLS", tls.Cluster ? "tls-cluster" : "tls-replication", "tls-port is not set, so this node uses plaintext"));
         }
 
         configuration.Snapshots.Rules.IsStarting = false;

@@ -41,14 +41,14 @@ internal static class StartReport
     {
         if (configuration.Group.IsOn)
         {
-            return "the group's log and its snapshots";
+            return "Raft log and snapshots";
         }
 
         var rules = configuration.Snapshots.Rules;
         var kinds = new List<string>();
         if (configuration.Aof.IsOn)
         {
-            kinds.Add($"append-only log, appendfsync {SyncName(configuration.Aof.Sync)}");
+            kinds.Add($"append-only file, appendfsync {SyncName(configuration.Aof.Sync)}");
         }
 
         if (rules.All.Count > 0)

@@ -48,7 +48,7 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
             if (IsProgram(argument, Shells))
             {
                 throw new ConfigurationException(
-                    $"{argument}: the arguments are settings, not a command. Leave the shell out and give the options alone: --save 60 1");
+                    $"{argument}: the arguments must be settings, not a shell command. Pass only the options, such as --save 60 1");
             }
 
             if (IsProgram(argument, Servers))
@@ -118,7 +118,7 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
     {
         if (depth > MaxIncludeDepth)
         {
-            throw new ConfigurationException($"{path}: files include each other without end");
+            throw new ConfigurationException($"{path}: the include directives are circular or nested too deeply");
         }
 
         var number = 0;
@@ -148,7 +148,7 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or SettingException)
         {
             throw new ConfigurationException(
-                $"The settings cannot be read: {problem.Message} The first argument is a file of settings unless it begins with --.");
+                $"Failed to read the configuration: {problem.Message} The first argument is a file name unless it starts with --.");
         }
     }
 }

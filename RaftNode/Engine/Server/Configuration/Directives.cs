@@ -33,7 +33,7 @@ internal sealed class Directives(ServerSettings server, UserSettings users)
         if (words is not [var command, ""])
         {
             throw new SettingException(
-                "commands keep their names here, and what is to be hidden would not be. An empty new name (\"\") removes a command");
+                "renaming commands is not supported. To disable a command, use an empty string (\"\") as the new name");
         }
 
         server.RemovedCommands.Add(command);

@@ -16,10 +16,10 @@ internal static class NewerValues
     public static (string Value, string Reason)? NearestTo(string setting, string value) => (setting, value.ToLowerInvariant()) switch
     {
         ("maxmemory-policy", "allkeys-lrm" or "volatile-lrm") =>
-            (value.Replace("lrm", "lru", StringComparison.OrdinalIgnoreCase), "a read counts as a use of a key here"),
-        ("rdbcompression", "lzf" or "lz4" or "zstd") => ("yes", "strings are compressed one by one with LZF"),
+            (value.Replace("lrm", "lru", StringComparison.OrdinalIgnoreCase), "LRM eviction is not supported"),
+        ("rdbcompression", "lzf" or "lz4" or "zstd") => ("yes", "only LZF compression of individual strings is supported"),
         ("notify-keyspace-events", _) when value.Any(EventClasses.Contains) =>
-            (string.Concat(value.Except(EventClasses)), $"there are no events of the classes {EventClasses}"),
+            (string.Concat(value.Except(EventClasses)), $"the event classes {EventClasses} are not supported"),
         _ => null,
     };
 }

@@ -150,7 +150,7 @@ internal sealed class SettingsTable
         if (values is [var newer] && NewerValues.NearestTo(setting.Name, newer) is var (nearest, reason))
         {
             setting.Parse(nearest)();
-            return ($"{setting.Name} {newer}", $"{reason}, so '{nearest}' counts instead");
+            return ($"{setting.Name} {newer}", $"{reason}, so '{nearest}' is used instead");
         }
 
         try
@@ -238,5 +238,5 @@ internal sealed class SettingsTable
 
     private static IReadOnlyList<BindAddress> Addresses(IReadOnlyList<string> words) =>
         [.. words.Select(word => BindAddress.Parse(word)
-            ?? throw new SettingException($"'{word}' is neither an IP address nor the name of a host that this machine finds"))];
+            ?? throw new SettingException($"'{word}' is not an IP address or a resolvable host name"))];
 }

@@ -47,7 +47,7 @@ internal static class UnknownSettings
         // Check for typos first. Otherwise "maxmemory-polcy" would match the ignored prefix "maxmemory-".
         if (!UnsupportedSettings.IsListed(name) && Resembled(name, ownNames) is { } meant)
         {
-            throw new SettingException($"{BadDirective}. Did you mean {meant}? Correct it, or leave it out");
+            throw new SettingException($"{BadDirective}. Did you mean {meant}? Correct or remove the setting");
         }
 
         if (UnsupportedSettings.ReasonToIgnore(name, values) is { } reason)
@@ -57,14 +57,14 @@ internal static class UnknownSettings
 
         if (!isOfFile || values.Count == 0 || name is not [not '-', ..] || name != ConfigurationLine.ShownName(name))
         {
-            throw new SettingException($"{BadDirective}. Correct it, or leave it out");
+            throw new SettingException($"{BadDirective}. Correct or remove the setting");
         }
 
         var isOff = values is [var value] && Off.Contains(value, StringComparer.OrdinalIgnoreCase);
         return Guarding.Concat(isOff ? [] : Keeping).Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase))
             ? throw new SettingException(
-                "this server has no such setting, and it may promise something about security or data. Leave it out to start without it")
-            : "this server has no such setting. It is of another version or product, or misspelt";
+                "this setting is unknown and might affect security or data safety. Remove it to start the server")
+            : "this setting is unknown. It might be misspelled or belong to another version or product";
     }
 
     private static string? Resembled(string name, IEnumerable<string> ownNames)

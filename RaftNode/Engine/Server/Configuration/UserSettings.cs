@@ -47,7 +47,7 @@ internal sealed class UserSettings
         var user = Parse(line);
         if (!isOfFile && !_namedByOptions.Add(user.Name) && user is not { Name: User.DefaultName, IsEnabled: true })
         {
-            throw new SettingException("Duplicate user found. Give all rules of a user in one option");
+            throw new SettingException("Duplicate user found. Specify all rules for a user in a single option");
         }
 
         _lines[user.Name] = line;

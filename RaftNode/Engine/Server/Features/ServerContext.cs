@@ -17,7 +17,8 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
     public bool IsLoading { get; set; }
 
     /// <summary>Gets the services that features provide. They aren't available during <see cref="Feature.Join"/>.</summary>
-    public ServerServices Services => _services ?? throw new InvalidOperationException("The features have not all joined yet.");
+    public ServerServices Services =>
+        _services ?? throw new InvalidOperationException("Services are not available until all features are attached.");
 
     /// <summary>Creates <see cref="Services"/> after all features have been attached.</summary>
     public void Complete(IReadOnlyList<FeatureParts> features) => _services = new ServerServices(this, features);

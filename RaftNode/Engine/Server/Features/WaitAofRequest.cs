@@ -23,7 +23,7 @@ internal readonly record struct WaitAofRequest(bool NeedsLocal, long Replicas, l
             }
         })
         {
-            Summary = "Wait until the connection's writes are synced to the disks of this server and its replicas",
+            Summary = "Wait until the connection's writes are fsynced to disk on this server and its replicas",
             Since = "7.2.0", Complexity = "O(1)",
             Arguments = "numlocal:integer numreplicas:integer timeout:integer",
             Categories = AclCategories.Connection, Tips = ["request_policy:all_shards", "response_policy:agg_min"],

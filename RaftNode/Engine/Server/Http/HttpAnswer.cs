@@ -11,14 +11,15 @@ internal sealed record HttpAnswer(string Status, string ContentType, string Body
     public const string Plain = "text/plain; charset=utf-8";
     public const string Json = "application/json; charset=utf-8";
 
-    public static HttpAnswer BadRequest { get; } = new("400 Bad Request", Plain, "This is not HTTP.\n");
+    public static HttpAnswer BadRequest { get; } = new("400 Bad Request", Plain, "The request is not valid HTTP.\n");
 
-    public static HttpAnswer NotFound { get; } = new("404 Not Found", Plain, "There are /metrics and /health.\n");
+    public static HttpAnswer NotFound { get; } = new("404 Not Found", Plain, "Not found. The available paths are /metrics and /health.\n");
 
     public static HttpAnswer MethodNotAllowed { get; } =
-        new("405 Method Not Allowed", Plain, "GET and HEAD are all that is answered.\n") { Header = "Allow: GET, HEAD\r\n" };
+        new("405 Method Not Allowed", Plain, "Only GET and HEAD are supported.\n") { Header = "Allow: GET, HEAD\r\n" };
 
-    public static HttpAnswer HeadTooLarge { get; } = new("431 Request Header Fields Too Large", Plain, "The headers are too long.\n");
+    public static HttpAnswer HeadTooLarge { get; } =
+        new("431 Request Header Fields Too Large", Plain, "The request headers are too large.\n");
 
     /// <summary>Gets an additional header line, including its line ending, or an empty string.</summary>
     public string Header { get; init; } = "";

@@ -167,9 +167,9 @@ internal sealed class Acceptor(
         catch (SocketException problem)
         {
             throw new IOException(
-                $"The server cannot listen on port {port} of "
+                $"The server cannot listen on port {port} at "
                 + $"{string.Join(", ", settings.Bind.Select(address => address.Address))}: {problem.Message}. "
-                + $"Set another port (--{setting}) or other addresses (--bind), or end the program that has it.",
+                + $"Choose a different port (--{setting}) or address (--bind), or stop the process that is using the port.",
                 problem);
         }
     }

@@ -36,7 +36,7 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
         // Drop the oldest pending handshake, so that unresponsive connections can't lock out new clients.
         while (_pending.Count >= Math.Max(LeastLimit, settings.MaxClients))
         {
-            Refuse(_byAge.Dequeue().Token, "more handshakes are under way than maxclients", now);
+            Refuse(_byAge.Dequeue().Token, "the number of pending handshakes exceeds maxclients", now);
         }
 
         _next = (_next + 1) % TokenCount;
@@ -63,7 +63,7 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
     {
         while (_byAge.TryPeek(out var oldest) && (oldest.Deadline <= now || !_pending.ContainsKey(oldest.Token)))
         {
-            Refuse(_byAge.Dequeue().Token, $"its handshake was not complete after {TimeoutMilliseconds / 1000} seconds", now);
+            Refuse(_byAge.Dequeue().Token, $"the handshake timed out after {TimeoutMilliseconds / 1000} seconds", now);
         }
     }
 

@@ -47,6 +47,6 @@ internal sealed class ReplayedData(Propagation propagation, Dispatcher dispatche
         var written = writer.Written.Span;
         return refusal is null && new RespReader().TryRead(ref written, out var reply) && !reply.IsError
             ? reply
-            : throw new FormatException($"{command} has failed");
+            : throw new FormatException($"The {command} command failed.");
     }
 }

@@ -43,5 +43,5 @@ internal sealed class RequestWords(RespRequest request)
         }
     }
 
-    public FormatException Wrong() => new($"The request is wrong near argument {_next}");
+    public FormatException Wrong() => new($"The request is invalid near argument {_next}.");
 }

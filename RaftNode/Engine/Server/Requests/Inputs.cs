@@ -46,8 +46,8 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
         if (session.Reader.ReceivedBytesInAll == 0 && TlsSocket.IsGreeting(buffer[..count]))
         {
             // Reject a TLS ClientHello. Otherwise it would be parsed as an incomplete command, and both sides would wait forever.
-            _refused.Add(session.Socket.RemoteAddress, "it speaks TLS, which only tls-port does", server.State.Now);
-            _outputs.Fail(_outputs.WriterOf(session), "ERR this port has no TLS: connect to tls-port"u8);
+            _refused.Add(session.Socket.RemoteAddress, "TLS clients must connect to tls-port", server.State.Now);
+            _outputs.Fail(_outputs.WriterOf(session), "ERR this port does not use TLS, connect to tls-port instead"u8);
             _outputs.CloseAfterReply(session);
             return true;
         }

@@ -41,7 +41,7 @@ internal sealed class AgreementSpans
         {
             if (!isAgreed)
             {
-                span.SetStatus(ActivityStatusCode.Error, "not known to be committed");
+                span.SetStatus(ActivityStatusCode.Error, "the commit outcome is unknown");
             }
 
             span.Stop();

@@ -19,7 +19,7 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     private AgreementSpans? _spans;
 
     private static ReadOnlySpan<byte> OutcomeUnknown =>
-        "TIMEOUT not committed yet: this server leads no more, and whether what was asked has happened is not known"u8;
+        "TIMEOUT not committed yet: leadership was lost; the command may or may not have been applied"u8;
 
     /// <summary>
     /// Gets or sets a value indicating whether replies are held. It is false if no other node has to acknowledge changes.
