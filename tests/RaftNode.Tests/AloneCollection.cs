@@ -1,6 +1,8 @@
 namespace RaftNode.Tests;
 
-/// <summary>Tests that count what the whole process uses, and want no others beside them.</summary>
+/// <summary>
+/// The collection for tests that measure process-wide resource usage and therefore can't run in parallel with other tests.
+/// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AloneCollection
 {

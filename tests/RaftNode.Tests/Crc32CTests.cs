@@ -5,7 +5,7 @@ public sealed class Crc32CTests
     [Fact]
     public void The_values_of_its_specification_come_out()
     {
-        // RFC 3720, appendix B.4, and the check value of the catalogue of checksums.
+        // The test vectors from RFC 3720, appendix B.4, and the standard CRC-32C check value.
         Assert.Equal(0xE3069283u, Crc32C.Append(0, "123456789"u8));
         Assert.Equal(0x8A9136AAu, Crc32C.Append(0, new byte[32]));
         Assert.Equal(0x62A8AB43u, Crc32C.Append(0, Enumerable.Repeat((byte)0xff, 32).ToArray()));

@@ -5,12 +5,12 @@ using Xunit.Abstractions;
 namespace RaftNode.Tests;
 
 /// <summary>
-/// Begins with the tests that start groups of servers. They take longest, and begun last they would run when nothing else is left to do.
-/// The names decide the rest, so that every checkout has the same order.
+/// Orders test collections so that the slow Raft group tests start first and overlap with the other tests. The remaining collections are
+/// sorted by name, so the order is the same in every checkout.
 /// </summary>
 public sealed class GroupsFirst : ITestCollectionOrderer
 {
-    /// <summary>The parts of the names of those, the longest first.</summary>
+    /// <summary>The namespace fragments that identify the Raft group tests, slowest first.</summary>
     private static readonly string[] Groups = [".Features.Group.Proxying.", ".Features.Group."];
 
     /// <inheritdoc/>

@@ -6,13 +6,14 @@ using TestServers;
 
 namespace RaftNode.Tests;
 
-/// <summary>
-/// Servers and groups on threads of the tests, which cost a fraction of a process. A kill comes between two rounds, so tests of torn
-/// files need processes, as do those of signals, exit codes, the environment and the memory of a process.
-/// </summary>
+/// <summary>Starts servers and Raft groups on threads in the test process, which is much cheaper than starting a process.</summary>
+/// <remarks>
+/// An in-process server can be killed only between event loop iterations. Use a real process to test torn writes, signals, exit codes,
+/// environment variables or process memory.
+/// </remarks>
 internal static class InProcess
 {
-    /// <summary>An election timeout that outlasts the stalls of a busy machine.</summary>
+    /// <summary>Arguments that set an election timeout long enough to tolerate stalls on a busy machine.</summary>
     public static readonly string[] Steady = ["--raft.election-timeout", "2000"];
 
     public static Task<RaftNodeProcess> StartAsync(params string[] arguments) => RaftNodeProcess.StartByAsync(RunAsync, arguments);
@@ -30,7 +31,7 @@ internal static class InProcess
         var setup = ServerSetup.Read(CommandLine.Read(["--busy-wait-microseconds", "0", .. Steady, .. arguments]));
         var server = new EmbeddedServer(setup, testClock: null, NullLogger.Instance);
 
-        // The caller finds a failed start in Errors.
+        // A startup failure is reported to the caller through the Errors property.
         await server.Opened.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new ThreadRun(server);
     }

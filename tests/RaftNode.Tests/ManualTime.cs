@@ -1,6 +1,6 @@
 namespace RaftNode.Tests;
 
-/// <summary>A clock that stands still until it is moved on; it begins a thousand seconds after the Unix epoch.</summary>
+/// <summary>A fake clock that moves only when <see cref="Advance"/> is called. It starts 1,000 seconds after the Unix epoch.</summary>
 internal sealed class ManualTime : TimeProvider
 {
     private TimeSpan _now = TimeSpan.FromSeconds(1000);

@@ -38,7 +38,7 @@ public sealed class BackupTests : IDisposable
         var digest = old.Do("DEBUG DIGEST");
         old.Do("FLUSHALL", "FUNCTION FLUSH", "ACL DELUSER user1", BackUp);
 
-        // The second generation has all of it in a snapshot of two pieces.
+        // The second restore reads all of the data from a snapshot that is split into two chunks.
         using var first = await RestoreAsync(moment, $"raft.backup {Store}2");
         using var second = await SoleMember.RestoreAsync(NewFolder(), $"{Store}2", first.Do(BackUp));
 
@@ -98,7 +98,7 @@ public sealed class BackupTests : IDisposable
         old.Do(BackUp);
         Directory.Move(Mount, $"{Mount}.away");
 
-        // A call that was under way may have made the folder again.
+        // A write that was already in progress may have re-created the directory.
         await Eventually.Is(() => old.Ask(BackUp).Contains("does not exist") || Remove(Mount));
         old.Do("INCR key", "RAFT.SNAPSHOT", "INCR key", "RAFT.SNAPSHOT", "INCR key", "RAFT.SNAPSHOT");
         Assert.Equal("failing", old.Info("backup_status"));
@@ -233,7 +233,9 @@ public sealed class BackupTests : IDisposable
         return folder;
     }
 
-    /// <summary>Leaves a backup that no call changes any more, and returns the moments at which its key was 1, 2 and 3.</summary>
+    /// <summary>
+    /// Creates a backup that no server is still writing to, and returns the timestamps at which the key had the values 1, 2 and 3.
+    /// </summary>
     private async Task<string[]> FillAsync()
     {
         var written = NewFolder();

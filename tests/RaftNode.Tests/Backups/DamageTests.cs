@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Backups;
 
-/// <summary>The leader finds damage in its backup, reports it, and repairs it.</summary>
+/// <summary>Tests that the leader detects, reports and repairs corruption in its backup.</summary>
 public sealed class DamageTests : IDisposable
 {
     private const string BackUp = "RAFT.BACKUP";
@@ -113,7 +113,7 @@ public sealed class DamageTests : IDisposable
         leader.Do(BackUp);
         var latest = ((SnapshotPiece)BackupObject.Parse(Path.GetRelativePath(Store, Objects("snapshot-*").Single()))!).Snapshot;
 
-        // Both are years old and unmodified, so only retention has a reason to read one.
+        // Both snapshots are years old and unmodified, so only the retention check has a reason to read them.
         var successor = WriteOld(latest with { Time = 2 });
         Apply(Harm.Rot, successor);
         var expired = WriteOld(latest with { Time = 1 });

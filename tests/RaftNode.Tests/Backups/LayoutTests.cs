@@ -11,7 +11,7 @@ public sealed class LayoutTests
     private static readonly SnapshotPiece Early = new(new BackupSnapshot(Index: 5, Time: 100, Term: 2, Pieces: 1), Number: 1);
     private static readonly SnapshotPiece Late = new(new BackupSnapshot(Index: 25, Time: 300, Term: 3, Pieces: 1), Number: 1);
 
-    /// <summary>Two leaders have both copied entries 11 to 15.</summary>
+    /// <summary>Log ranges that overlap, as if two leaders had both backed up entries 11 to 15.</summary>
     private static readonly LogRange[] Logs = [new(1, 10, 100), new(11, 20, 200), new(11, 15, 150), new(16, 30, 300), new(31, 40, 400)];
 
     [Fact]

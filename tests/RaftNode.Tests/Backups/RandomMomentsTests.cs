@@ -27,7 +27,7 @@ public sealed class RandomMomentsTests(ITestOutputHelper output)
         var histories = await Task.WhenAll(Enumerable.Range(1, Writers).Select(writer => WriteAsync(group, writer)));
         await BackUpAsync(group);
 
-        // Each tenth of the load has a moment, so that some lie before the kill and some after it.
+        // Pick one restore point from each tenth of the workload, so that some are before the leader is killed and some after.
         var random = new Random(26);
         for (var tenth = 0; tenth < 10; tenth++)
         {
@@ -99,7 +99,7 @@ public sealed class RandomMomentsTests(ITestOutputHelper output)
         return reply;
     }
 
-    /// <summary>Appends numbers one after the other, each exactly once. The first writer kills the leader halfway.</summary>
+    /// <summary>Appends consecutive numbers to a key, each exactly once. The first writer kills the leader halfway through.</summary>
     private static async Task<List<(long Sent, long Acknowledged)>> WriteAsync(RaftGroupServers group, int writer)
     {
         var history = new List<(long, long)>();

@@ -2,7 +2,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Backups;
 
-/// <summary>A group is started from an older copy of its disk, so its backup ends with entries of an abandoned history.</summary>
+/// <summary>
+/// Tests a Raft group that is restarted from an older copy of its disk, so that its backup ends with entries from an abandoned history.
+/// </summary>
 public sealed class RollbackTests : IDisposable
 {
     private const string BackUp = "RAFT.BACKUP";
@@ -19,7 +21,7 @@ public sealed class RollbackTests : IDisposable
         CopyDirectory(Folder("disk"), Folder("copy"));
         var abandonedAt = await RunAsync("disk", "store", "SET abandoned 1", BackUp);
 
-        // A leader with a compacted log would continue the backup after a gap. The leader below still has the entries of that gap.
+        // A leader with a compacted log would continue the backup after a gap. The leader started below still has the entries in that gap.
         await RunAsync("copy", "other", [.. Enumerable.Repeat("INCR kept", 20), BackUp, "INCR kept", BackUp]);
         var last = Directory.GetFiles(Path.Combine(Folder("other"), Id, "v1"), "log-*").Max(StringComparer.Ordinal)!;
         File.Copy(last, Path.Combine(Folder("store"), Id, "v1", Path.GetFileName(last)));

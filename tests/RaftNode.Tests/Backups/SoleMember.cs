@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Backups;
 
-/// <summary>A group of one in the process of the tests, on a folder that may hold a member already.</summary>
+/// <summary>A single-node Raft group that runs in the test process. Its directory may already contain a node's data.</summary>
 internal sealed class SoleMember : IDisposable
 {
     private readonly TestConnection _connection;

@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Commands;
 
-/// <summary>Commands that are sent by the million leave nothing to the garbage collector.</summary>
+/// <summary>Tests that frequently used commands don't allocate managed memory.</summary>
 public sealed class AllocationTests
 {
     [Theory]

@@ -7,7 +7,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Commands;
 
-/// <summary>Databases and the commands of data, without a server around them.</summary>
+/// <summary>Runs data commands against in-memory databases, without a server.</summary>
 internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
 {
     private const int DatabaseCount = 3;
@@ -48,7 +48,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
 
     public int Database { get; set; }
 
-    /// <summary>Runs a command as the server does, and answers the reply.</summary>
+    /// <summary>Runs a command the way the server does and returns the reply.</summary>
     public RespValue Run(params IReadOnlyList<byte[]> words)
     {
         RunTransaction([words]);
@@ -59,7 +59,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
     /// <inheritdoc cref="Run(IReadOnlyList{byte[]})"/>
     public RespValue Run(string line) => Run(Words(line));
 
-    /// <summary>Runs commands as one.</summary>
+    /// <summary>Runs several commands as a single transaction.</summary>
     public void RunTransaction(IEnumerable<IReadOnlyList<byte[]>> requests)
     {
         _reply.Clear();
@@ -71,10 +71,10 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
         Propagation.Complete();
     }
 
-    /// <summary>Whether some commands, one after the other, come to take no memory of the garbage collector.</summary>
+    /// <summary>Runs the commands repeatedly and returns whether a pass eventually completes without allocating managed memory.</summary>
     public bool RunsWithoutAllocation(params IReadOnlyList<string> lines)
     {
-        // The runtime optimizes what has run often, some time later: until then it allocates where the code does not.
+        // Tiered compilation optimizes hot code only after a delay. Until then, unoptimized code can allocate where optimized code doesn't.
         const int MostRounds = 10_000_000;
         var requests = lines.Select(line => RequestOf(Words(line))).ToArray();
         var commands = requests.Select(request => _table.Find(request)!).ToArray();
@@ -97,7 +97,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
         return false;
     }
 
-    /// <summary>The words of a line as redis-cli splits it.</summary>
+    /// <summary>Splits a command line into arguments the way redis-cli does.</summary>
     public static IReadOnlyList<byte[]> Words(string line) =>
         InlineWords.TrySplit(Encoding.UTF8.GetBytes(line), out var words) ? [.. words] : throw new FormatException(line);
 

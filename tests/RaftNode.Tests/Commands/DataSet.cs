@@ -3,13 +3,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Commands;
 
-/// <summary>All that databases hold, as text to compare.</summary>
+/// <summary>Describes the contents of databases as text, so that tests can compare them.</summary>
 internal static class DataSet
 {
-    /// <summary>Answers a request.</summary>
+    /// <summary>Sends a request and returns the reply.</summary>
     public delegate RespValue Asking(IReadOnlyList<byte[]> words);
 
-    /// <summary>The data of databases without a server.</summary>
+    /// <summary>Describes the data in all databases of a <see cref="CommandRunner"/>.</summary>
     public static IReadOnlyList<string> Describe(CommandRunner runner)
     {
         var lines = new List<string>();
@@ -22,7 +22,7 @@ internal static class DataSet
         return lines;
     }
 
-    /// <summary>The data of any server.</summary>
+    /// <summary>Describes the data in the given databases of a server.</summary>
     public static IReadOnlyList<string> Describe(Asking ask, params IEnumerable<int> databases)
     {
         var lines = new List<string>();
@@ -35,7 +35,7 @@ internal static class DataSet
         return lines;
     }
 
-    /// <summary>A line for each key of the selected database: key, when it ends, type and value.</summary>
+    /// <summary>Returns one line for each key in the selected database, with its name, expiration time, type and value.</summary>
     private static IEnumerable<string> Describe(Asking ask, int database) =>
         Ask(ask, "KEYS", "*").AsArray().Select(key => $"{database} {Describe(ask, key.AsBytes())}").Order(StringComparer.Ordinal);
 
@@ -55,7 +55,9 @@ internal static class DataSet
         return $"{Text(RespValue.BulkString(key))} {Text(Ask(ask, "PEXPIRETIME", key))} {type} {value}";
     }
 
-    /// <summary>Returns the time at which a field ends; nothing for one that stays, or where the server knows no such thing.</summary>
+    /// <summary>
+    /// Returns a hash field's expiration time as text, or an empty string if the field has no TTL or the server doesn't support field TTLs.
+    /// </summary>
     private static string EndOf(Asking ask, byte[] key, byte[] field) =>
         ask(["HPEXPIRETIME"u8.ToArray(), key, "FIELDS"u8.ToArray(), "1"u8.ToArray(), field]) is { IsError: false } reply && reply.AsArray()[0].AsInt64() is > 0 and var endsAt
             ? $" until {endsAt}"

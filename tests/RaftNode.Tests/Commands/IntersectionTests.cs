@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Commands;
 
-/// <summary>The number of members that sets have in common, as far as a limit.</summary>
+/// <summary>Tests the LIMIT option of SINTERCARD and ZINTERCARD.</summary>
 public sealed class IntersectionTests
 {
     [Theory]

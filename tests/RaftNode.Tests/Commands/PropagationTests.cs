@@ -3,7 +3,9 @@ using RaftNode.Commands;
 
 namespace RaftNode.Tests.Commands;
 
-/// <summary>Propagated requests come to the same as those that were asked for, whenever and wherever they are executed.</summary>
+/// <summary>
+/// Tests that propagated commands have the same effect as the original commands, regardless of when and where they are executed.
+/// </summary>
 public sealed class PropagationTests
 {
     private readonly CommandRunner _runner = new();
@@ -141,7 +143,7 @@ public sealed class PropagationTests
     [Fact]
     public void A_HyperLogLog_that_is_damaged_in_the_midst_is_told_as_it_is()
     {
-        // All registers but the last ones are there.
+        // This sparse HyperLogLog is corrupt because its last registers are missing.
         _runner.Run("SET h \"HYLL\\x01\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x80\\x7f\\x00\"");
         Assert.StartsWith("INVALIDOBJ", _runner.Run($"PFADD h {string.Join(' ', Enumerable.Range(0, 1000))}").AsString());
 
@@ -207,7 +209,7 @@ public sealed class PropagationTests
         var random = new Random(seed);
         var requests = new RandomRequests(random, hasNewer: true);
         var runner = new CommandRunner(seed);
-        // Long after, and with chance of its own: neither has a part in it.
+        // The replica has a much later clock and a different random seed. Neither should affect the result.
         var replica = new Replica(seed + 100);
         runner.Propagation.Follow(replica);
         var known = runner.Commands.Select(command => command.Name.ToUpperInvariant()).ToHashSet(StringComparer.Ordinal);
@@ -226,7 +228,7 @@ public sealed class PropagationTests
         Assert.Equal(DataSet.Describe(runner), replica.DescribeAt(runner.State.Now));
     }
 
-    /// <summary>The requests that were propagated, those of a unit in brackets when they are several.</summary>
+    /// <summary>Records propagated commands as text. Multiple commands that are propagated atomically are enclosed in brackets.</summary>
     private sealed class Log : IEffectFollower
     {
         private readonly List<string> _units = [];
@@ -248,7 +250,7 @@ public sealed class PropagationTests
         }
     }
 
-    /// <summary>Executes what it is told.</summary>
+    /// <summary>A fake replica that executes the commands propagated to it.</summary>
     private sealed class Replica(int seed) : IEffectFollower
     {
         private readonly CommandRunner _runner = new(seed) { State = { Now = 2_000_000, Role = new() { IsApplyingLog = true } } };

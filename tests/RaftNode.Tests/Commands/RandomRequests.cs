@@ -2,19 +2,24 @@ using System.Text;
 
 namespace RaftNode.Tests.Commands;
 
-/// <summary>Requests of every command that changes data, on few keys, so that they meet values of any type, or none.</summary>
-/// <param name="random">Chance.</param>
-/// <param name="timeUnit">The factor by which times to live are multiplied, so that none ends while real time passes.</param>
-/// <param name="hasNewer">Whether there are commands among them that redis-server 7.0 does not know.</param>
+/// <summary>
+/// Generates random requests for every write command. It uses only a few keys, so that commands encounter missing keys and values of every
+/// type.
+/// </summary>
+/// <param name="random">The random number generator.</param>
+/// <param name="timeUnit">A multiplier for TTLs. Use a large value to keep keys from expiring in tests that run in real time.</param>
+/// <param name="hasNewer">Whether to include commands that Redis 7.0 doesn't support.</param>
 internal sealed class RandomRequests(Random random, int timeUnit = 1, bool hasNewer = false)
 {
     private const int KeyCount = 12;
 
-    /// <summary>
-    /// The forms of requests. Where a word begins with <c>$</c> chance chooses: <c>$key</c>; <c>$value</c>, text or number; <c>$member</c>, one of few;
-    /// <c>$int</c> and <c>$float</c>, small; <c>$index</c>, from either end; <c>$time</c> and <c>$seconds</c>, a short time to live, in milliseconds or seconds;
-    /// <c>$at</c>, a point in time; <c>$id</c>, the time of an entry of a stream, and <c>$group</c>, one of two; <c>$payload</c>, what DUMP answers of a set.
-    /// </summary>
+    /// <summary>The request templates. Placeholders that start with <c>$</c> are replaced when a request is generated.</summary>
+    /// <remarks>
+    /// <c>$key</c> is a key, <c>$value</c> is text or a number, and <c>$member</c> is one of a few member names. <c>$int</c> and
+    /// <c>$float</c> are small numbers, and <c>$index</c> is a positive or negative index. <c>$time</c> and <c>$seconds</c> are short TTLs
+    /// in milliseconds and seconds, and <c>$at</c> is a timestamp. <c>$id</c> is the time part of a stream ID, and <c>$group</c> is one of
+    /// two consumer groups. <c>$payload</c> is the DUMP payload of a set.
+    /// </remarks>
     private static readonly string[] Forms =
     [
         "APPEND $key $value", "COPY $key $key", "DECR $key", "DECRBY $key $int", "DEL $key", "DEL $key $key $key",
@@ -77,16 +82,16 @@ internal sealed class RandomRequests(Random random, int timeUnit = 1, bool hasNe
         "XNACK $key $group FAIL IDS 2 $id-1 $id FORCE", "XREADGROUP GROUP $group $member COUNT 2 CLAIM $int STREAMS $key >",
         "XADD $key IDMP $group $member * $member $value", "XCFGSET $key IDMP-MAXSIZE 2", "XIDMPRECORD $key $group $member $id-1",
 
-        // Redis does not tell others of what a consumer reads again.
+        // Redis doesn't propagate a consumer's re-read of its pending entries.
         "XREADGROUP GROUP $group $member STREAMS $key 0",
     ];
 
     private readonly string[] _forms = hasNewer ? [.. Forms, .. NewerForms, .. NewerForms] : Forms;
 
-    // The type, one element of one byte, the version and the checksum.
+    // The DUMP payload of a set: the type, a single one-byte element, the RDB version and the checksum.
     private static readonly byte[] Payload = [.. "\x02\x01\x01m\x0a\0"u8, 0xc6, 0xfc, 0xb6, 0x57, 0xe0, 0x86, 0xa5, 0xb0];
 
-    /// <summary>The names of all commands that are asked for.</summary>
+    /// <summary>Gets the names of all commands that the templates use.</summary>
     public static IEnumerable<string> Names => Forms.Concat(NewerForms).Select(form => form.Split(' ')[0]).Distinct(StringComparer.Ordinal);
 
     public IReadOnlyList<byte[]> Next() =>

@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Commands;
 
-/// <summary>Commands that store what they have found under a key.</summary>
+/// <summary>Tests commands that store their result in a destination key.</summary>
 public sealed class StoredResultTests
 {
     [Theory]

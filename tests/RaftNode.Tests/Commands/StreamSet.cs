@@ -3,12 +3,17 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Commands;
 
-/// <summary>All that a stream holds, as text to compare: what does not depend on when somebody looks, or on how it came to be.</summary>
+/// <summary>
+/// Describes the contents of a stream as text for comparison. It omits details that depend on the current time or on how the stream was
+/// built.
+/// </summary>
 internal static class StreamSet
 {
     private static readonly string[] Facts = ["length", "last-generated-id", "max-deleted-entry-id", "entries-added", "recorded-first-entry-id", "entries"];
 
-    /// <summary>Redis 7.0 doesn't report these. A stream that has them at their defaults is described without them.</summary>
+    /// <summary>
+    /// The XINFO fields for idempotent producers. Redis 7.0 doesn't report them, so they are omitted when they have their default values.
+    /// </summary>
     private static readonly string[] ProducerFacts = ["idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked"];
 
     public static string Describe(DataSet.Asking ask, byte[] key)
@@ -21,7 +26,10 @@ internal static class StreamSet
             + (producers == "100 100 0 0" ? "" : producers);
     }
 
-    /// <summary>A group, with what is pending of entries that are there: requests that make a stream anew cannot tell of others.</summary>
+    /// <summary>
+    /// Describes a consumer group. Pending entries that were deleted from the stream are omitted, because the commands that rebuild a
+    /// stream can't re-create them.
+    /// </summary>
     private static string Describe(Dictionary<string, RespValue> group, HashSet<string> ids)
     {
         var pending = group["pending"].AsArray().Where(entry => ids.Contains(entry.AsArray()[0].AsString())).Select(Text);

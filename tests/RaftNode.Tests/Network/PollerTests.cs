@@ -8,11 +8,11 @@ using TestServers;
 
 namespace RaftNode.Tests.Network;
 
-/// <summary>Both ways to wait for sockets, with real ones.</summary>
+/// <summary>Tests the Linux poller and the portable poller with real sockets.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class PollerTests
 {
-    /// <summary>Far more than it takes: a wait that is over only by this has failed.</summary>
+    /// <summary>A generous timeout, in milliseconds. A wait that reaches it indicates a failure.</summary>
     private const int Long = 10_000;
 
     private const int Token = 7;
@@ -242,8 +242,8 @@ public sealed class PollerTests
         Assert.Contains("refused", near.ConnectProblem()!.Message, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>The system draws the port of a connection, and may draw that of a member which starts later.</summary>
-    /// <remarks>A connection of another program may share the drawn port and forbid that. The test then draws again.</remarks>
+    /// <summary>The OS may give an outgoing connection an ephemeral port that a node later needs to listen on.</summary>
+    /// <remarks>The test retries because another process's connection may share the same port and prevent the bind.</remarks>
     [Theory]
     [MemberData(nameof(Networks))]
     public Task A_server_may_listen_on_the_port_that_a_connection_goes_out_from(string name) => Eventually.Is(() =>

@@ -6,7 +6,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Network;
 
-/// <summary>The portable poller with more connections than it keeps in its select.</summary>
+/// <summary>Tests the portable poller with more connections than it keeps in its select set.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class SelectPollerTests : IDisposable
 {

@@ -2,7 +2,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Tests.Store;
 
-/// <summary>Takes the place of the server: counts what expired and gives memory back at once.</summary>
+/// <summary>A store observer that stands in for the server. It counts expired keys and frees discarded values immediately.</summary>
 internal sealed class RecordedEvents : IStoreObserver
 {
     public int Expired { get; private set; }

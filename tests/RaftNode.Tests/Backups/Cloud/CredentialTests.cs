@@ -2,7 +2,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Backups.Cloud;
 
-/// <summary>Credentials from the SDKs' default chains. tests/backup/check-stores.sh also runs these against the trimmed build.</summary>
+/// <summary>
+/// Tests credentials from the cloud SDKs' default credential chains. tests/backup/check-stores.sh also runs these tests against the trimmed
+/// build.
+/// </summary>
 [Trait("Duration", "Long")]
 public sealed class CredentialTests : IAsyncLifetime
 {

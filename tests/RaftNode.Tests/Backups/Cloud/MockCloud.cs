@@ -8,10 +8,12 @@ using TestServers;
 
 namespace RaftNode.Tests.Backups.Cloud;
 
-/// <summary>Mock object stores and identity services on loopback, and RaftNode processes that can reach nothing else.</summary>
+/// <summary>
+/// Hosts mock object stores and identity services on loopback, and starts RaftNode processes that can reach only these mocks.
+/// </summary>
 /// <remarks>
-/// The SDKs read the environment of their process, so these tests never run them in the test process. A process inherits no variables,
-/// has an empty home directory, and has this mock as each metadata and token endpoint and as its proxy for all other hosts.
+/// The SDKs read environment variables, so these tests never run them in the test process. Each child process inherits no variables and has
+/// an empty home directory. It uses this mock for every metadata and token endpoint, and as its proxy for all other hosts.
 /// </remarks>
 internal sealed class MockCloud : IAsyncDisposable
 {
@@ -59,7 +61,7 @@ internal sealed class MockCloud : IAsyncDisposable
 
     public MockIdentity Identity { get; } = new();
 
-    /// <summary>The entire environment of the processes.</summary>
+    /// <summary>Gets the complete set of environment variables for the child processes.</summary>
     public Dictionary<string, string> Variables { get; }
 
     public string Http => $"http://127.0.0.1:{_ports.Http}";
@@ -73,7 +75,7 @@ internal sealed class MockCloud : IAsyncDisposable
         return cloud;
     }
 
-    /// <summary>Sets variables given as <c>NAME=value</c>.</summary>
+    /// <summary>Sets environment variables, each given as <c>NAME=value</c>.</summary>
     public void Set(params string[] assignments)
     {
         foreach (var pair in assignments.Select(assignment => assignment.Split('=', 2)))
@@ -82,7 +84,7 @@ internal sealed class MockCloud : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets fixed keys for both kinds of store.</summary>
+    /// <summary>Sets static access keys for both S3 and Azure Blob Storage.</summary>
     public void SetKeys() => Set(
         "AWS_ACCESS_KEY_ID=fixed",
         "AWS_SECRET_ACCESS_KEY=hunter2",
@@ -97,7 +99,7 @@ internal sealed class MockCloud : IAsyncDisposable
         return path;
     }
 
-    /// <summary>Starts a group of one that backs up to the mock.</summary>
+    /// <summary>Starts a single-node Raft group that backs up to the mock store.</summary>
     public async Task<RaftNodeProcess> StartLeaderAsync(string scheme, params string[] settings)
     {
         // A null value removes an inherited variable.
@@ -111,7 +113,9 @@ internal sealed class MockCloud : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Runs <c>--restore</c> and returns its output or its error. RAFTNODE_PROGRAM selects a published build.</summary>
+    /// <summary>
+    /// Runs <c>--restore</c> and returns its output or error message. Set <c>RAFTNODE_PROGRAM</c> to run a published build instead.
+    /// </summary>
     public async Task<string> RestoreAsync(string scheme, params string[] arguments)
     {
         string[] program = Environment.GetEnvironmentVariable("RAFTNODE_PROGRAM") is { } published

@@ -2,17 +2,17 @@ using Microsoft.AspNetCore.Http;
 
 namespace RaftNode.Tests.Backups.Cloud;
 
-/// <summary>The metadata and token services of AWS and Azure. Each credential names the service that issued it.</summary>
+/// <summary>Mocks the AWS and Azure metadata and token services. Each credential contains the name of the service that issued it.</summary>
 internal sealed class MockIdentity
 {
-    /// <summary>The token that a platform gives a workload, which the services require in exchange for credentials.</summary>
+    /// <summary>The token that the platform issues to a workload. The mock services require it in exchange for credentials.</summary>
     public const string PlatformToken = "platform-hunter2";
 
     private const string RolePath = "/latest/meta-data/iam/security-credentials";
 
     public int Requests { get; private set; }
 
-    /// <summary>Whether the machine has an instance role or a managed identity.</summary>
+    /// <summary>Gets or sets a value indicating whether the machine has an instance role or a managed identity.</summary>
     public bool HasMachineIdentity { get; set; } = true;
 
     private static DateTimeOffset Expiry => TimeProvider.System.GetUtcNow().AddHours(6);

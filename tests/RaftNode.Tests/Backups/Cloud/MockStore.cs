@@ -5,24 +5,26 @@ using Microsoft.AspNetCore.Http;
 
 namespace RaftNode.Tests.Backups.Cloud;
 
-/// <summary>The S3 bucket and the Azure container named <c>backups</c>, which share their objects.</summary>
+/// <summary>Mocks an S3 bucket and an Azure container, both named <c>backups</c> and backed by the same objects.</summary>
 internal sealed class MockStore
 {
-    /// <summary>A tiny page size makes every listing use pagination.</summary>
+    /// <summary>The number of objects per listing page. It is small so that listings exercise pagination.</summary>
     private const int PageSize = 2;
 
     public ConcurrentDictionary<string, MockObject> Objects { get; } = new();
 
-    /// <summary>The provider's own rule. It returns the error for a request that it rejects, or null.</summary>
+    /// <summary>
+    /// Gets or sets a provider-specific rule that returns the error for a rejected request, or null to accept the request.
+    /// </summary>
     public Func<HttpRequest, (int Status, string Code)?> Rule { get; set; } = _ => null;
 
-    /// <summary>Whether S3 listings ignore the parameters of ListObjectsV2.</summary>
+    /// <summary>Gets or sets a value indicating whether S3 listings ignore the ListObjectsV2 parameters.</summary>
     public bool HasOnlyListV1 { get; set; }
 
-    /// <summary>The store corrupts each upload whose name contains this text.</summary>
+    /// <summary>Gets or sets a name fragment. The store corrupts every uploaded object whose name contains it.</summary>
     public string? Corrupts { get; set; }
 
-    /// <summary>The Authorization header and the query of the latest request.</summary>
+    /// <summary>Gets the Authorization header and query string of the most recent request.</summary>
     public string LastAuthorization { get; private set; } = "";
 
     public void Corrupt(string name) => Objects[name].Bytes[0] ^= 1;
@@ -70,7 +72,7 @@ internal sealed class MockStore
         }
     }
 
-    /// <summary>Like some real stores, the error quotes the request's tokens.</summary>
+    /// <summary>Sends an error response that echoes the request's tokens, as some real stores do.</summary>
     private static Task FailAsync(HttpContext call, int status, string code)
     {
         var headers = call.Request.Headers;

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Backups.Cloud;
 
-/// <summary>Backups to stores as providers and their customers configure them.</summary>
+/// <summary>Tests backups against provider-specific object store behavior and common bucket configurations.</summary>
 [Trait("Duration", "Long")]
 public sealed class ProviderTests : IAsyncLifetime
 {

@@ -1,6 +1,8 @@
 namespace RaftNode.Tests.Commands.Bitmaps;
 
-/// <summary>The operations of Redis 8.2, which no server is here to compare with.</summary>
+/// <summary>
+/// Tests the BITOP operations added in Redis 8.2. The expected values are hard-coded because no reference server is available.
+/// </summary>
 public sealed class BitopTests
 {
     private readonly CommandRunner _runner = new();

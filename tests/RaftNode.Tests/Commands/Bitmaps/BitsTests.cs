@@ -31,7 +31,7 @@ public sealed class BitsTests
         Assert.Equal(-1, Bits.IndexOf([255], isSet: true, none));
     }
 
-    /// <summary>Long runs of equal bytes, with others between them.</summary>
+    /// <summary>Returns long runs of identical bytes, separated by random bytes.</summary>
     private static byte[] RandomText(Random random, int length)
     {
         var text = new byte[length];

@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Commands.Hashes;
 
-/// <summary>Fields of hashes that end by themselves.</summary>
+/// <summary>Tests hash field expiration.</summary>
 public sealed class FieldTimeTests
 {
     private readonly CommandRunner _runner = new();
@@ -56,7 +56,7 @@ public sealed class FieldTimeTests
         Assert.Equal("-1", Text("HTTL h FIELDS 1 a"));
     }
 
-    /// <summary>While clients are paused nothing is removed by the clock.</summary>
+    /// <summary>While clients are paused, expired keys and fields are not deleted.</summary>
     [Fact]
     public void Who_reads_sees_no_field_and_no_key_whose_time_is_over_though_it_may_not_be_removed()
     {
@@ -83,7 +83,7 @@ public sealed class FieldTimeTests
         Assert.Equal("2", Text("HLEN h"));
     }
 
-    /// <summary>A member of a group that does not lead learns from the log that a key has ended.</summary>
+    /// <summary>A Raft follower keeps an expired key until the deletion arrives through the log.</summary>
     [Fact]
     public void What_has_ended_and_is_still_there_has_no_time_left()
     {
@@ -162,7 +162,7 @@ public sealed class FieldTimeTests
         Assert.Equal(["RESTORE", "HPEXPIREAT", "HDEL"], told);
     }
 
-    /// <summary>Nobody asks for them, and they go by and by.</summary>
+    /// <summary>The active expiration cycle gradually deletes expired fields that are never accessed.</summary>
     [Fact]
     public void Fields_that_nobody_asks_for_are_removed_too()
     {

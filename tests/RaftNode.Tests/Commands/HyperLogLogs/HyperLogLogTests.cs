@@ -40,7 +40,7 @@ public sealed class HyperLogLogTests
     [Fact]
     public void One_whose_runs_are_as_long_as_can_be_becomes_dense()
     {
-        // Neighbours differ, so that each register is a run of its own: of the values 1 and 2.
+        // Registers alternate between the values 1 and 2, so each register needs its own run.
         var runs = Enumerable.Range(0, 1 << 14).Select(register => (byte)(register % 2 == 0 ? 0x80 : 0x84));
         _runner.Run("SET"u8.ToArray(), "h"u8.ToArray(), [.. "HYLL\x01\0\0\0\0\0\0\0\0\0\0"u8, 0x80, .. runs]);
         var count = _runner.Run("PFCOUNT h").AsInt64();

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Tests.Commands.Streams;
 
-/// <summary>A Raft group that may have an older node rejects the Redis 8 stream writes.</summary>
+/// <summary>Tests that Redis 8 stream writes are rejected while a Raft group may contain a node that runs an older version.</summary>
 public sealed class GroupVersionTests : IGroupVersion
 {
     private readonly CommandRunner _runner = new();

@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Commands.Streams;
 
-/// <summary>Counts of streams that clients have set as high as can be.</summary>
+/// <summary>Tests streams whose counters a client has set to the maximum value.</summary>
 public sealed class StreamCountTests
 {
     private const string Highest = "9223372036854775807";

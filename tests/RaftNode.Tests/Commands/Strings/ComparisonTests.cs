@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Commands.Strings;
 
-/// <summary>The commands of Redis 8.4 that look at a string before they change it, as its own tests have them.</summary>
+/// <summary>Tests the compare-and-set and compare-and-delete commands of Redis 8.4. The cases follow the Redis test suite.</summary>
 public sealed class ComparisonTests
 {
     private readonly CommandRunner _runner = new();

@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Commands.Strings;
 
-/// <summary>INCREX of Redis 8.8, as its own tests have it.</summary>
+/// <summary>Tests the INCREX command of Redis 8.8. The cases follow the Redis test suite.</summary>
 public sealed class IncrexTests
 {
     private readonly CommandRunner _runner = new();

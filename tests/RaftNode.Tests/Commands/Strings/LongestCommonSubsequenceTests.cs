@@ -43,7 +43,7 @@ public sealed class LongestCommonSubsequenceTests
     private static string Text(Random random) =>
         string.Concat(Enumerable.Range(0, random.Next(30)).Select(_ => (char)('a' + random.Next(4))));
 
-    /// <summary>Returns the length by its definition.</summary>
+    /// <summary>Computes the LCS length with the textbook algorithm, as a reference.</summary>
     private static int LengthOf(string first, string second)
     {
         var lengths = new int[first.Length + 1, second.Length + 1];

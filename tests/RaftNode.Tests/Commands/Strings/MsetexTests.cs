@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Commands.Strings;
 
-/// <summary>MSETEX of Redis 8.4, as its own tests have it.</summary>
+/// <summary>Tests the MSETEX command of Redis 8.4. The cases follow the Redis test suite.</summary>
 public sealed class MsetexTests
 {
     private readonly CommandRunner _runner = new();

@@ -7,7 +7,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Persistence.Aof;
 
-/// <summary>The writes of the append-only log: when they are made, when they come to the disk, and what happens when the disk fails.</summary>
+/// <summary>Tests when the AOF is written and fsynced, and how disk failures are handled.</summary>
 public sealed class AofAppenderTests : IDisposable
 {
     private readonly CommandRunner _runner = new();
@@ -47,7 +47,7 @@ public sealed class AofAppenderTests : IDisposable
         Assert.Equal((1, 1, _file.Length), (_file.Appends, _file.Flushes, _file.FlushedLength));
     }
 
-    /// <summary>The data that waits stays small, and a large round needs no buffer of its size each time.</summary>
+    /// <summary>Writing in chunks keeps the pending data small, so a large batch doesn't need an equally large buffer.</summary>
     [Fact]
     public void A_round_that_changes_much_is_written_in_parts_and_brought_to_the_disk_once()
     {
@@ -327,14 +327,14 @@ public sealed class AofAppenderTests : IDisposable
         Assert.Equal(counts ? 2 : 1, _file.Flushes);
     }
 
-    /// <summary>Has nothing done in the background until it is told to.</summary>
+    /// <summary>Blocks the background worker until the test releases it.</summary>
     private void HoldWorker()
     {
         _mayWork.Reset();
         _worker.Post(_mayWork.Wait);
     }
 
-    /// <summary>Has the disk take its time for a first request.</summary>
+    /// <summary>Writes one command and starts a background fsync that blocks until the test releases it.</summary>
     private void BeBusy()
     {
         _settings.Sync = AofSync.EverySecond;

@@ -5,7 +5,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Persistence.Aof;
 
-/// <summary>The files of a log on a disk that may not take their names.</summary>
+/// <summary>Tests the AOF directory when the manifest can't be replaced or the directory fsync fails.</summary>
 public sealed class AofFolderTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -32,7 +32,7 @@ public sealed class AofFolderTests : IDisposable
         Assert.Equal("Input/output error", folder.Problem);
         Assert.Equal(2, folder.Manifest.Increments.Count);
 
-        // Whoever reads the files finds the log whole.
+        // Reopening the directory must show the complete AOF.
         var read = Open();
         Assert.Equal(folder.Manifest.Increments, read.Manifest.Increments);
         Assert.Equal(14, new FileInfo(read.PathOf(read.Manifest.Increments[1])).Length);

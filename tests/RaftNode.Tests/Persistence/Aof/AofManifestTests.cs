@@ -2,7 +2,7 @@ using RaftNode.Persistence.Aof;
 
 namespace RaftNode.Tests.Persistence.Aof;
 
-/// <summary>The list of files that make the log.</summary>
+/// <summary>Tests the manifest that lists the files of a multi-part AOF.</summary>
 public sealed class AofManifestTests
 {
     private const string Name = "appendonly.aof";
@@ -97,6 +97,6 @@ public sealed class AofManifestTests
         Assert.Equal("appendonly.aof.2.incr.aof", before.WithBase(before.NextBase(Name, isRdb: true), increments: 0).NextIncrement(Name).Name);
     }
 
-    /// <summary>A log of a base.</summary>
+    /// <summary>Creates a manifest that contains only a base file.</summary>
     private static AofManifest Empty(string name) => AofManifest.Empty.WithBase(AofManifest.Empty.NextBase(name, isRdb: true), increments: 0);
 }

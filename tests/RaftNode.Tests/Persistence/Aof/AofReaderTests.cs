@@ -3,7 +3,7 @@ using RaftNode.Persistence.Aof;
 
 namespace RaftNode.Tests.Persistence.Aof;
 
-/// <summary>Requests of a file of any length, wherever it ends.</summary>
+/// <summary>Tests reading requests from AOF files, including large, truncated and corrupt files.</summary>
 public sealed class AofReaderTests
 {
     [Fact]

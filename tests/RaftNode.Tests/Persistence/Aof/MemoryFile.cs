@@ -2,14 +2,14 @@ using RaftNode.Persistence.Files;
 
 namespace RaftNode.Tests.Persistence.Aof;
 
-/// <summary>A file in memory whose disk fails, or takes its time, when it is told to.</summary>
+/// <summary>An in-memory file that can simulate a failing or slow disk.</summary>
 internal sealed class MemoryFile : IAppendFile
 {
     private readonly MemoryStream _bytes = new();
 
     public long Length => _bytes.Length;
 
-    /// <summary>The length that survives a loss of power.</summary>
+    /// <summary>Gets the number of bytes that have been fsynced and would survive a power loss.</summary>
     public long FlushedLength { get; private set; }
 
     public int Flushes { get; private set; }
@@ -20,10 +20,10 @@ internal sealed class MemoryFile : IAppendFile
 
     public string? FlushProblem { get; set; }
 
-    /// <summary>The event that a flush waits for.</summary>
+    /// <summary>Gets the event that <see cref="Flush"/> waits on. Reset it to simulate a slow fsync.</summary>
     public ManualResetEventSlim MayFlush { get; } = new(initialState: true);
 
-    /// <summary>The action that runs while something is appended.</summary>
+    /// <summary>Gets or sets a callback that runs during each append.</summary>
     public Action Appending { get; set; } = () => { };
 
     public bool IsDisposed { get; private set; }

@@ -5,7 +5,7 @@ using RaftNode.Tests.Persistence.Rdb;
 
 namespace RaftNode.Tests.Persistence.Aof;
 
-/// <summary>Data as requests that people can read.</summary>
+/// <summary>Tests converting RDB data to an AOF base file of plain commands.</summary>
 public sealed class RequestBaseTests : IDisposable
 {
     private readonly TestDatabases _data = new();
@@ -105,7 +105,7 @@ public sealed class RequestBaseTests : IDisposable
         return requests;
     }
 
-    /// <summary>Knows the longest piece that was written at once.</summary>
+    /// <summary>A stream that records the size of its largest single write.</summary>
     private sealed class PieceStream : MemoryStream
     {
         public int MaxPiece { get; private set; }

@@ -3,7 +3,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Persistence.Files;
 
-/// <summary>An operation that the system does not allow fails as any other. Not even root is allowed to use a folder as a file.</summary>
+/// <summary>
+/// Tests that access-denied errors are reported as ordinary I/O errors. The tests use a directory as a file, which fails even for root.
+/// </summary>
 public sealed class DataFilesTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();

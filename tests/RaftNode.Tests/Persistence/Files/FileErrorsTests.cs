@@ -4,7 +4,7 @@ namespace RaftNode.Tests.Persistence.Files;
 
 public sealed class FileErrorsTests
 {
-    /// <summary>A device that takes no bytes and cannot be synced.</summary>
+    /// <summary>The path of a device on which every write and fsync fails.</summary>
     private const string Full = "/dev/full";
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class FolderSyncTests
     [Fact]
     public void A_file_system_that_knows_no_such_call_is_let_be()
     {
-        // The processes of Linux as folders: fsync answers EINVAL.
+        // On procfs, fsync fails with EINVAL.
         FolderSync.Flush("/proc/self");
     }
 }

@@ -69,7 +69,7 @@ public sealed class DamagedRdbTests : IDisposable
             }
         }
 
-        // About 320. A file is in another order in each process, so what the damage meets is another thing each time.
+        // About 320 files are rejected. The count varies because the key order in the file differs in each process.
         Assert.InRange(refused, 200, 1490);
     }
 
@@ -87,7 +87,7 @@ public sealed class DamagedRdbTests : IDisposable
             Assert.ThrowsAny<RdbException>(() => _target.Load(file[..random.Next(file.Length)]));
         }
 
-        // What others have left may be given back meanwhile.
+        // Usage can drop below the baseline if memory left by other tests is freed in the meantime.
         Assert.InRange(Heap.UsedBytes, 0, before);
     }
 
@@ -166,7 +166,7 @@ public sealed class DamagedRdbTests : IDisposable
     [Fact]
     public void What_no_compression_comes_to_is_refused_before_it_takes_memory()
     {
-        // Ten times the byte a: one as it is, nine that repeat it.
+        // The compressed form of ten 'a' bytes: one literal byte, then a nine-byte back-reference.
         var largest = TestDatabases.Bytes("\xc3\x05\x0a\0a\xe0\0\0");
         Assert.Equal("aaaaaaaaaa", TestDatabases.Text(new RdbReader(largest).ReadString()));
 

@@ -6,7 +6,7 @@ using RaftNode.Tests.Commands;
 
 namespace RaftNode.Tests.Persistence.Rdb;
 
-/// <summary>Values that are longer than a buffer, which is short here.</summary>
+/// <summary>Tests values that exceed a buffer's size. The tests use small limits so that the values can stay small.</summary>
 public sealed class LongValueTests : IDisposable
 {
     private const int ElementBytes = 10_000;
@@ -55,14 +55,14 @@ public sealed class LongValueTests : IDisposable
         var payload = DumpPayload.Create(entry, _runner.State.Objects, _runner.RdbSettings);
         _runner.RdbSettings.MaxPayloadBytes = 100;
 
-        // Type, version and checksum are not counted.
+        // The measured size excludes the type byte, the RDB version and the checksum.
         Assert.Equal(payload.Length - 11, DumpPayload.Measure(entry, _runner.State.Objects, _runner.RdbSettings));
     }
 
     [Fact]
     public void A_payload_whose_string_is_longer_than_can_be_held_is_no_value()
     {
-        // A byte as it is, and repetitions of 264.
+        // One literal byte, followed by back-references of 264 bytes each.
         const int Repetitions = (StoreSettings.MostBlockBytes / 264) + 1;
         byte[] compressed = [0, (byte)'a', .. Enumerable.Range(0, Repetitions).SelectMany(_ => (byte[])[0xe0, 0xff, 0])];
         byte[] payload = [0, 0xc3, 0x80, .. BigEndian(compressed.Length), 0x80, .. BigEndian(1 + (264 * Repetitions)), .. compressed, 10, 0];
@@ -95,7 +95,7 @@ public sealed class LongValueTests : IDisposable
         }
     }
 
-    /// <summary>Remembers of what is written only how long it was.</summary>
+    /// <summary>A stream that discards its data and records only the total size and the size of the largest write.</summary>
     private sealed class LongestWrite : MemoryStream
     {
         public long Bytes { get; private set; }

@@ -78,7 +78,7 @@ public sealed class LzfTests
         return text;
     }
 
-    /// <summary>Bytes of few kinds, and pieces of what came before.</summary>
+    /// <summary>Generates compressible data from a small alphabet and copies of earlier bytes.</summary>
     private static byte[] Repetitive(Random random, int length)
     {
         var bytes = new byte[length];

@@ -6,15 +6,15 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Tests.Persistence.Rdb;
 
-/// <summary>Files and payloads of servers that are newer than Redis 7.0, as far as their data can be held.</summary>
-/// <remarks>These bytes are made from the descriptions of the formats. RecordedServerTests has files that servers wrote.</remarks>
+/// <summary>Tests loading RDB files and DUMP payloads from servers newer than Redis 7.0.</summary>
+/// <remarks>The test data is handwritten from the format descriptions. RecordedServerTests uses files that real servers wrote.</remarks>
 [Collection(AloneCollection.Name)]
 public sealed class NewerRdbTests : IDisposable
 {
     private const string Time = "\x01\x02\x03\x04\x05\x06\0\0";
     private const string NoTimeOfValkey = "\xff\xff\xff\xff\xff\xff\xff\xff";
 
-    /// <summary>Template 5, with the fields m and n.</summary>
+    /// <summary>The RDB encoding of hash template 5, which has the fields <c>m</c> and <c>n</c>.</summary>
     private const string Template = "\xf2\x05\x02\x01m\x01n";
 
     private readonly TestDatabases _target = new();
@@ -32,7 +32,7 @@ public sealed class NewerRdbTests : IDisposable
     [InlineData("VALKEY083")]
     public void Plain_data_is_read_whatever_the_version(string head)
     {
-        // A slot of a cluster with its counts is passed over.
+        // The file includes a cluster slot-info record, which the loader skips.
         Load($"{head}\xfa\x01v\x01x\xfe\0\xfb\x02\0\xf4\x05\x01\0\0\x01k\x01v\x10\x01h{Packed("f", "v")}");
 
         Assert.Equal("String Embedded until 0: v", _target.Read(0)["k"]);
@@ -52,7 +52,8 @@ public sealed class NewerRdbTests : IDisposable
     [Fact]
     public void A_stream_of_Redis_7_2_is_read_without_the_times_of_deliveries()
     {
-        // No node; the length, three ids and the number of all entries; a group with its last id and count, nothing pending, and a consumer.
+        // The bytes encode no stream nodes, the length, three IDs and the entries-added count. They are followed by one group
+        // with its last ID, its entries-read count, no pending entries and one consumer.
         Load($"REDIS0011\x15\x01s\0\0\x05\0\0\0\0\0\x07\x01\x01g\x02\0\x03\0\x01\x01\x63{Time}{Time}\0");
 
         Assert.Equal(
@@ -76,7 +77,10 @@ public sealed class NewerRdbTests : IDisposable
         Assert.Equal("Hash Listpack until 0: m=x|n=7", _target.Read(0)["h"]);
     }
 
-    /// <summary>The length and the last id. In the newer type the first id, the last deleted one and the count of all follow.</summary>
+    /// <summary>
+    /// The second argument encodes the stream's length and last ID. The newer RDB type adds the first ID, the maximum deleted ID and the
+    /// entries-added count.
+    /// </summary>
     [Theory]
     [InlineData('\x0f', "\x02\0\x01")]
     [InlineData('\x0f', "\0\0\x01")]
@@ -139,7 +143,10 @@ public sealed class NewerRdbTests : IDisposable
         Assert.Equal("Hash Listpack until 0: a=x|b=y", _target.Read(0)["h"]);
     }
 
-    /// <summary>Field b ends at 2,000,000. Where times are relative, it is to the earliest and one more.</summary>
+    /// <summary>
+    /// Gets RDB files in which hash field <c>b</c> expires at time 2,000,000. The relative encoding stores the offset from the earliest
+    /// expiration time, plus one.
+    /// </summary>
     public static TheoryData<string> HashesWithTimes { get; } = new(
         $"REDIS0012\x18\x01h{Number(1_999_999)}\x02\0\x01\x61\x01x\x02\x01\x62\x01y",
         "REDIS0012\x16\x01h\x02\0\x01\x61\x01x\x80\0\x1e\x84\x80\x01\x62\x01y",
@@ -180,7 +187,7 @@ public sealed class NewerRdbTests : IDisposable
         Assert.InRange(Heap.UsedBytes, 0, before);
     }
 
-    /// <summary>The search of Redis Stack writes its number of indexes into every file, also where there are none.</summary>
+    /// <summary>The search module of Redis Stack writes its index count to every RDB file, even when the count is zero.</summary>
     [Fact]
     public void A_module_that_has_no_data_is_passed_over()
     {
@@ -211,7 +218,7 @@ public sealed class NewerRdbTests : IDisposable
         Assert.Throws<RdbException>(() => DumpPayload.Read(Payload($"\x16\x01\x01\x61\x01x{NoTimeOfValkey}", 12), _target[1], "h"u8, _target.State, _target.Settings));
     }
 
-    /// <summary>The number of <c>ft_index0</c>, as a length of 64 bits.</summary>
+    /// <summary>Gets the module ID of <c>ft_index0</c>, encoded as a 64-bit RDB length.</summary>
     private static string Module
     {
         get
@@ -230,7 +237,7 @@ public sealed class NewerRdbTests : IDisposable
         return (hash.EndOf("a"u8), hash.EndOf("b"u8));
     }
 
-    /// <summary>A number of 64 bits as a file has it.</summary>
+    /// <summary>Encodes a number as a little-endian 64-bit integer, as in an RDB file.</summary>
     private static string Number(long value)
     {
         var bytes = new byte[sizeof(long)];
@@ -245,7 +252,7 @@ public sealed class NewerRdbTests : IDisposable
         return payload;
     }
 
-    /// <summary>A listpack as the string of a file.</summary>
+    /// <summary>Encodes the elements as a listpack inside an RDB string.</summary>
     private static string Packed(params string[] elements)
     {
         var listpack = elements.Aggregate(Listpack.Create(), (packed, element) => packed.Append(TestDatabases.Bytes(element)));
@@ -254,10 +261,10 @@ public sealed class NewerRdbTests : IDisposable
         return (char)text.Length + text;
     }
 
-    /// <summary>Loads a stream with the one entry 0-1 and no group.</summary>
+    /// <summary>Loads a stream that has a single entry with ID 0-1 and no consumer groups.</summary>
     private void LoadStream(char type, string facts) =>
         Load($"REDIS0010{type}\x01s\x01\x10{new string('\0', 16)}{Packed("1", "0", "1", "f", "0", "2", "0", "1", "v", "4")}{facts}\0");
 
-    /// <summary>Loads a file that has no end yet, without a checksum.</summary>
+    /// <summary>Appends the EOF opcode and a zero checksum to the RDB data, and loads it.</summary>
     private void Load(string file) => _target.Load([.. TestDatabases.Bytes(file), 0xff, .. new byte[RdbFormat.ChecksumBytes]]);
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace RaftNode.Tests.Persistence.Rdb;
 
-/// <summary>Scripts and functions are in RDB files, where there are any.</summary>
+/// <summary>Tests that scripts and function libraries are saved in RDB files.</summary>
 public sealed class ProgramTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Persistence.Rdb;
 
-/// <summary>Files and payloads to and from the real server.</summary>
+/// <summary>Tests exchanging RDB files and DUMP payloads with a real Redis server.</summary>
 public sealed class RdbExchangeTests : IDisposable
 {
     private const string FileName = "dump.rdb";

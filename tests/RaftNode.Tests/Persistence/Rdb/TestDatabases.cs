@@ -10,7 +10,7 @@ using RedisLib;
 
 namespace RaftNode.Tests.Persistence.Rdb;
 
-/// <summary>Some databases, filled and compared.</summary>
+/// <summary>A set of in-memory databases, with helpers to populate, save, load and compare them.</summary>
 internal sealed class TestDatabases : IStoreObserver, IDisposable
 {
     public const int Count = 4;
@@ -31,7 +31,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
 
     public Keyspace this[int number] => All[number];
 
-    /// <summary>All of them as an RDB file.</summary>
+    /// <summary>Saves all databases as an RDB file and returns its bytes.</summary>
     public byte[] Save(params (string Name, string Value)[] auxiliary)
     {
         var stream = new MemoryStream();
@@ -77,7 +77,9 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         }
     }
 
-    /// <summary>Sets a stream with entries of two kinds, some removed ones, and a group that has read a part.</summary>
+    /// <summary>
+    /// Creates a stream with two different field layouts, some deleted entries, and a consumer group that has read part of the stream.
+    /// </summary>
     public void SetStream(string key, int entries)
     {
         var stream = new StreamValue();
@@ -109,7 +111,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         ZsetValue.Store(this[0], this[0].Locate(Bytes(key)), Bytes(key), set, Settings);
     }
 
-    /// <summary>Adds one key of each type and encoding that there is.</summary>
+    /// <summary>Adds keys that cover every data type and encoding.</summary>
     public void FillWithAll()
     {
         SetString(0, "text", "some text");
@@ -140,7 +142,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         SetSortedSet("infinities", Enumerable.Range(0, 200).Select(i => ($"m{i}", i % 2 == 0 ? double.NegativeInfinity : double.PositiveInfinity)));
     }
 
-    /// <summary>The commands that make the same of a server without keys.</summary>
+    /// <summary>Returns the commands that re-create this data on an empty server.</summary>
     public IEnumerable<RedisCommand> Commands()
     {
         foreach (var database in All)
@@ -163,7 +165,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         }
     }
 
-    /// <summary>All that is in a database, as text that says it by its meaning and its encoding.</summary>
+    /// <summary>Describes each key in a database as text that includes its type, encoding, expiration time and elements.</summary>
     public SortedDictionary<string, string> Read(int database)
     {
         var read = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -193,7 +195,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
 
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
-        // Nobody is told.
+        // These tests don't need expiration notifications.
     }
 
     public void Discarded(IStoredObject value) => value.Free();

@@ -12,7 +12,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Persistence.Recorded;
 
-/// <summary>Each server has written its own files and digests from requests.txt. record.sh adds a version.</summary>
+/// <summary>
+/// Tests loading files and digests that real Redis and Valkey servers produced from requests.txt. Run record.sh to add a server version.
+/// </summary>
 public sealed class RecordedServerTests : IDisposable
 {
     private const string Debugging = "enable-debug-command yes";
@@ -38,7 +40,7 @@ public sealed class RecordedServerTests : IDisposable
             using var server = new InProcessServer(log, [$"dir {PathOf(form)}", "appendonly yes", Debugging]);
             using var connection = server.Connect();
 
-            // The data also has to survive this server's own format.
+            // The data must also survive a save and reload in RaftNode's own format.
             Assert.Equal("OK", connection.Ask("DEBUG RELOAD").AsString());
 
             AssertFacts(connection);
@@ -59,7 +61,7 @@ public sealed class RecordedServerTests : IDisposable
         var keys = Directory.GetFiles(PathOf("payloads")).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).ToArray();
         foreach (var key in keys)
         {
-            // A digest tells whether a key expires.
+            // The digest depends on whether a key has a TTL, so restore these keys with one.
             var time = key is "expiring" or "one" or "two" or "counter" ? 1_000_000 : 0;
             byte[][] request = [.. Commands.CommandRunner.Words($"RESTORE {key} {time}"), File.ReadAllBytes(PathOf($"payloads/{key}"))];
             Assert.Equal("OK", connection.Ask(request).AsString());

@@ -4,10 +4,11 @@ using TestServers;
 
 namespace RaftNode.Tests.Persistence.Released;
 
-/// <summary>
-/// Data of the first release (0.1.0) opens whole in every later one. The files beside this one were written by it, with keys of all types, and with
-/// changes after the last snapshot; the digests are its own answers to DEBUG DIGEST.
-/// </summary>
+/// <summary>Tests that data written by the first release (0.1.0) still loads completely.</summary>
+/// <remarks>
+/// That release wrote the archives in this directory. They contain keys of all types and changes made after the last snapshot. The expected
+/// digests are its replies to DEBUG DIGEST.
+/// </remarks>
 public sealed class ReleasedDataTests
 {
     [Theory]
@@ -23,7 +24,7 @@ public sealed class ReleasedDataTests
         await using var server = await RaftNodeProcess.StartAsync(["--dir", folder.Path, .. settings, .. ports]);
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
-        // The only member of a group is its leader again after an election.
+        // Retry, because a single-node Raft group must first elect itself leader again.
         await Eventually.Is(async () => await client.AskAsync("DEBUG DIGEST") == $"+{digest}", what: digest);
         Assert.Equal(":-41", await client.AskAsync(name == "rdb" ? "INCR number" : "DECRBY number 0"));
     }

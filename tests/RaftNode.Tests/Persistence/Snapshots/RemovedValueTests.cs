@@ -5,7 +5,10 @@ using static RaftNode.Tests.Persistence.Snapshots.SnapshotSteps;
 
 namespace RaftNode.Tests.Persistence.Snapshots;
 
-/// <summary>Values that go while a snapshot has still to write them: it keeps them as long as it needs them, and no longer.</summary>
+/// <summary>
+/// Tests values that are deleted before a running snapshot has written them. The snapshot must keep each value until it is written, and
+/// then free it.
+/// </summary>
 [Collection(AloneCollection.Name)]
 [Trait("Duration", "Long")]
 public sealed class RemovedValueTests
@@ -40,7 +43,10 @@ public sealed class RemovedValueTests
         }
     }
 
-    /// <summary>Returns the memory that is in use and was not before, after a value has gone so many steps after a snapshot began.</summary>
+    /// <summary>
+    /// Advances a snapshot by the given number of steps, runs the requests, and then finishes or aborts the snapshot. Returns the number of
+    /// bytes leaked.
+    /// </summary>
     private static long LeftAfter(string key, string[] requests, int steps, bool isAborted, out bool wasWhole)
     {
         var runner = CreateRunner(0);

@@ -5,10 +5,10 @@ using RaftNode.Tests.Commands;
 
 namespace RaftNode.Tests.Persistence.Snapshots;
 
-/// <summary>Takes snapshots step by step, and loads them.</summary>
+/// <summary>Helpers that take a snapshot one step at a time and load the result.</summary>
 internal static class SnapshotSteps
 {
-    /// <summary>Limits so small that nearly every value is written little by little.</summary>
+    /// <summary>Snapshot limits so small that almost every value is written incrementally.</summary>
     public static readonly SnapshotLimits Tiny = new() { ElementsAtOnce = 3, NodesAtOnce = 1, StringBytesAtOnce = 60, PieceBytes = 50 };
 
     public static CommandRunner CreateRunner(int seed)

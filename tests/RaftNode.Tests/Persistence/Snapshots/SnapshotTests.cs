@@ -66,7 +66,7 @@ public sealed class SnapshotTests
             var snapshot = Begin(runner);
             var file = new MemoryStream();
             var output = new RdbOutput(file, hasChecksum: true);
-            // In turns it grows and shrinks to a part, so that its index is doubled and halved under the cursor.
+            // Alternate between growing and shrinking the value, so that its hash index is resized while the snapshot is scanning it.
             var isGrowing = false;
             for (var turn = 1; !snapshot.IsDone; turn++)
             {
@@ -93,7 +93,7 @@ public sealed class SnapshotTests
     [InlineData(4)]
     public void Pending_entries_come_change_and_go_while_they_are_written(int seed)
     {
-        // The number of a group, of a consumer and of an entry.
+        // The placeholders are a group number, a consumer number and an entry number.
         string[] changes =
         [
             "XACK stream group{0} 1-{2}", "XREADGROUP GROUP group{0} consumer{1} COUNT 9 STREAMS stream >",
@@ -120,7 +120,7 @@ public sealed class SnapshotTests
                     runner.Run($"XREADGROUP GROUP group{group} consumer{random.Next(5)} COUNT {random.Next(1, 9)} STREAMS stream >");
                 }
 
-                // The rounds take turns among the three RDB types of a stream.
+                // Cycle through the three RDB stream types, one per iteration.
                 runner.Run(round % 3 == 0 ? "XLEN stream" : $"XADD stream IDMP producer{group} 1 * field value");
                 runner.Run(round % 3 < 2 ? "XLEN stream" : $"XNACK stream group{group} FAIL IDS 3 1-9 1-{random.Next(90)} 1-2");
             }
@@ -133,7 +133,7 @@ public sealed class SnapshotTests
             {
                 for (var i = random.Next(3); i > 0; i--)
                 {
-                    // Groups and consumers go less often than entries.
+                    // Favor the start of the list, so that groups and consumers are deleted less often than entries.
                     var form = changes[Math.Min(random.Next(changes.Length), random.Next(changes.Length))];
                     runner.State.Now++;
                     runner.Run(string.Format(CultureInfo.InvariantCulture, form, random.Next(3), random.Next(6), random.Next(250)));
@@ -164,7 +164,7 @@ public sealed class SnapshotTests
 
         var snapshot = new Snapshot(runner.State, runner.Databases, new RdbSettings(), new SnapshotLimits(), [], () => new RdbBuffer());
 
-        // Who writes all at once needs memory for all.
+        // Track the largest allocation per step. Writing all entries in one step would allocate memory for all of them.
         var most = 0L;
         while (!snapshot.IsDone)
         {
@@ -173,7 +173,7 @@ public sealed class SnapshotTests
             most = Math.Max(most, GC.GetAllocatedBytesForCurrentThread() - before);
             while (snapshot.TryTake(out _))
             {
-                // Nobody wants it.
+                // Discard the output.
             }
         }
 
@@ -211,7 +211,7 @@ public sealed class SnapshotTests
             most = Math.Max(most, step);
         }
 
-        // A bucket of an index has seven elements, and some others may have found no place in theirs.
+        // One step writes a whole hash bucket, which holds seven elements plus any that overflowed from other buckets.
         Assert.InRange(pieces.Sum(), 15 * ElementBytes, 16 * ElementBytes);
         Assert.InRange(pieces.Max(), ElementBytes, limits.PieceBytes + (2 * ElementBytes));
         Assert.InRange(most, ElementBytes, 12 * ElementBytes);

@@ -6,12 +6,14 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Tests.Raft.Core;
 
-/// <summary>One member that a test talks to by hand; its id is 1 by default.</summary>
+/// <summary>A single Raft node that a test drives manually by delivering messages and advancing time. Its ID is 1 by default.</summary>
 internal sealed class TestMember
 {
     public const ulong Id = 1;
 
-    /// <summary>Campaigns as soon as others may help, and keeps nothing back for anybody.</summary>
+    /// <summary>
+    /// Settings that start an election as soon as leader stickiness allows, and that replicate to all voters without delay.
+    /// </summary>
     public static readonly RaftSettings Impatient = new()
     {
         ElectionTimeoutMinimum = TimeSpan.FromMilliseconds(300),
@@ -30,13 +32,13 @@ internal sealed class TestMember
 
     public TimeSpan Now { get; private set; } = TimeSpan.FromHours(1);
 
-    /// <summary>Whether what is to be written is on disk at once.</summary>
+    /// <summary>Gets or sets a value indicating whether writes are reported as persisted immediately.</summary>
     public bool HasFastDisk { get; set; } = true;
 
-    /// <summary>The latest write that is under way.</summary>
+    /// <summary>Gets the sequence number of the most recent disk write that the node requested.</summary>
     public long Written { get; private set; }
 
-    /// <summary>The messages that were sent and not taken yet.</summary>
+    /// <summary>Gets the messages that the node has sent and the test has not yet consumed.</summary>
     public List<RaftMessage> Sent { get; } = [];
 
     public List<ReadOutcome> Reads { get; } = [];
@@ -49,7 +51,7 @@ internal sealed class TestMember
 
     public List<TransferEnd> Transfers { get; } = [];
 
-    /// <summary>The hard state that was to be written last.</summary>
+    /// <summary>Gets the most recent hard state that the node asked to persist.</summary>
     public HardState HardState { get; private set; }
 
     public static MemberSet Voters(int count) =>
@@ -58,7 +60,7 @@ internal sealed class TestMember
     public static LogEntry Entry(long term, long index, string payload = "") =>
         new(new LogPosition(term, index), EntryKind.Data, Encoding.UTF8.GetBytes(payload));
 
-    /// <summary>A log that was recovered: the founding entry, then entries of these terms.</summary>
+    /// <summary>Creates a recovered state whose log has the bootstrap entry, followed by one entry for each of the given terms.</summary>
     public static RecoveredState Log(int voters, long term, params long[] terms)
     {
         var founding = RecoveredState.Founding(Voters(voters));
@@ -69,7 +71,7 @@ internal sealed class TestMember
         };
     }
 
-    /// <summary>A member that was elected by the second one.</summary>
+    /// <summary>Creates a node and elects it leader with votes from a majority.</summary>
     public static TestMember Leading(int voters = 3, RecoveredState? recovered = null, RaftSettings? settings = null)
     {
         var member = new TestMember(voters, recovered, settings);
@@ -83,7 +85,7 @@ internal sealed class TestMember
         return member;
     }
 
-    /// <summary>Becomes a candidate, with the consent of the others.</summary>
+    /// <summary>Waits for the election timeout and grants pre-votes until the node becomes a candidate.</summary>
     public void Campaign()
     {
         Wait(700);
@@ -106,7 +108,7 @@ internal sealed class TestMember
         Take();
     }
 
-    /// <summary>The only answer to a message.</summary>
+    /// <summary>Delivers a message and returns the reply, asserting that the node sent exactly one.</summary>
     public T Ask<T>(RaftMessage message)
         where T : RaftMessage
     {
@@ -129,14 +131,14 @@ internal sealed class TestMember
         Take();
     }
 
-    /// <summary>All that was to be written is on disk.</summary>
+    /// <summary>Reports that all requested writes have been persisted.</summary>
     public void Persist()
     {
         Raft.Persisted(Written);
         Take();
     }
 
-    /// <summary>Another member has everything.</summary>
+    /// <summary>Delivers an append reply in which a follower acknowledges the log up to the given index.</summary>
     public void Acknowledge(ulong from, long index) =>
         Receive(new AppendReply(from, Id, Raft.Term, IsAccepted: true, index, LogPosition.Origin, IsRepairing: false));
 
@@ -146,7 +148,7 @@ internal sealed class TestMember
         Receive(new HeartbeatReply(from, Id, Raft.Term, round));
     }
 
-    /// <summary>The messages of a kind that were sent, each once.</summary>
+    /// <summary>Removes and returns the sent messages of the given type.</summary>
     public T[] TakeSent<T>()
         where T : RaftMessage
     {

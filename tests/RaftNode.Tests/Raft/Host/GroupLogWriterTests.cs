@@ -5,7 +5,7 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Host;
 
-/// <summary>A member writes its log itself where that costs nobody time, and has it written elsewhere.</summary>
+/// <summary>Tests that the event loop writes the log inline when the disk is fast enough, and otherwise uses a background thread.</summary>
 public sealed class GroupLogWriterTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -71,7 +71,7 @@ public sealed class GroupLogWriterTests : IDisposable
 
         _time.Advance(TimeSpan.FromSeconds(1));
 
-        // The other thread tells of its last write a moment before it is done.
+        // Retry, because the background thread reports its last write slightly before it becomes idle.
         Assert.True(SpinWait.SpinUntil(() => Write(nameof(DiskNeed.Caller)), Patience));
     }
 
@@ -91,7 +91,7 @@ public sealed class GroupLogWriterTests : IDisposable
         _writer.Flush(DiskNeed.Caller);
         Assert.Equal(writes + 1, _disk.Writes);
 
-        // The file of the last entry ends before it: it was there, and the disk has lost it.
+        // Truncate the last segment to simulate a disk that lost an entry after it was fsynced.
         var segment = _disk.List().Last(name => name.StartsWith("log-", StringComparison.Ordinal));
         _disk.Kill();
         _disk.Overwrite(segment, _disk.Read(segment)[..^10]);
@@ -99,7 +99,7 @@ public sealed class GroupLogWriterTests : IDisposable
         Assert.NotNull(log.Damage);
     }
 
-    /// <summary>Writes an entry, and answers whether this thread did so.</summary>
+    /// <summary>Writes an entry and returns whether the fsync ran on the calling thread.</summary>
     private bool Write(string need)
     {
         _number++;

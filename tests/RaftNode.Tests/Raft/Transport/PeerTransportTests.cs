@@ -11,7 +11,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>Messages between nodes over real sockets.</summary>
+/// <summary>Tests messaging between nodes over real sockets.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class PeerTransportTests
 {
@@ -177,7 +177,7 @@ public sealed class PeerTransportTests
         one.SetMembers(rest);
         two.SetMembers(rest);
 
-        // What waited for it still arrives.
+        // Messages that were already queued for the removed node are still delivered.
         await Eventually.Is(() => three.Received.OfType<AppendRequest>().Any());
         await Eventually.Is(() => one.StatisticsOf(3) is null && two.StatisticsOf(3) is null);
         await Eventually.Is(() => three.Log.Has("RefusedByPeer", "node 3 was removed from the group"));

@@ -5,7 +5,7 @@ using RaftNode.Tests.Raft.Transport.Handshakes;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>Somebody who connects with a node by a socket that the test has in its hands.</summary>
+/// <summary>A fake peer that connects to a node through a socket that the test controls directly.</summary>
 internal sealed class RawPeer : IDisposable
 {
     private readonly ProtocolEnd _end;
@@ -22,7 +22,7 @@ internal sealed class RawPeer : IDisposable
 
     public ProtocolEnd End => _end;
 
-    /// <summary>Proves who it is.</summary>
+    /// <summary>Performs the authentication handshake.</summary>
     public RawPeer Prove()
     {
         _end.Protocol.Begin();
@@ -45,8 +45,8 @@ internal sealed class RawPeer : IDisposable
         }
     }
 
-    /// <summary>Receives what has come, or waits for it.</summary>
-    /// <returns>The number of bytes that came; 0 at the end.</returns>
+    /// <summary>Receives available data, blocking until some arrives.</summary>
+    /// <returns>The number of bytes received, or 0 if the connection was closed.</returns>
     public int Receive()
     {
         var buffer = new byte[64 * 1024];
@@ -55,7 +55,7 @@ internal sealed class RawPeer : IDisposable
         return count;
     }
 
-    /// <summary>Receives until the other end has closed the connection.</summary>
+    /// <summary>Receives data until the remote side closes the connection.</summary>
     public void ReceiveToTheEnd()
     {
         try
@@ -66,7 +66,7 @@ internal sealed class RawPeer : IDisposable
         }
         catch (SocketException problem) when (problem.SocketErrorCode == SocketError.ConnectionReset)
         {
-            // That is an end too.
+            // A reset also means that the connection is closed.
         }
     }
 

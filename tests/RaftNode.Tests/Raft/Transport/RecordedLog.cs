@@ -3,14 +3,14 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>Keeps the lines of a log.</summary>
+/// <summary>A logger that records log messages for assertions.</summary>
 internal sealed class RecordedLog : ILogger
 {
     private readonly ConcurrentQueue<(string Event, string Text)> _lines = new();
 
     public IReadOnlyCollection<(string Event, string Text)> Lines => _lines;
 
-    /// <summary>Whether there is a line of this event with these words in it.</summary>
+    /// <summary>Returns whether a message with the given event name and containing the given text was logged.</summary>
     public bool Has(string name, string words = "") =>
         _lines.Any(line => line.Event == name && line.Text.Contains(words, StringComparison.Ordinal));
 

@@ -12,7 +12,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>Peers that are not let in, and what comes over real sockets that no member sends.</summary>
+/// <summary>Tests how the transport rejects unauthorized peers and invalid data on real sockets.</summary>
 public sealed class RefusalTests
 {
     [Fact]

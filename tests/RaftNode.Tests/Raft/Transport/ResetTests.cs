@@ -5,16 +5,16 @@ using TestServers;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>Connections that break all the time.</summary>
+/// <summary>Tests the transport while its connections are constantly being reset.</summary>
 public sealed class ResetTests
 {
     private static readonly TimeSpan ResetInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan TestTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Of each kind so many come through at least.</summary>
+    /// <summary>The minimum number of messages of each kind, and of connections, expected between each pair of nodes.</summary>
     private const int Least = 10;
 
-    /// <summary>Resets go on for so long where a busy machine carries fewer messages between them.</summary>
+    /// <summary>The maximum time to keep resetting connections. A busy machine needs longer to deliver enough messages.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     [Fact]

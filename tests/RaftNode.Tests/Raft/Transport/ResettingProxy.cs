@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>Passes bytes on to a port of this machine, and resets all its connections when it is told to.</summary>
+/// <summary>A TCP proxy to a local port that can reset all of its connections on demand.</summary>
 internal sealed class ResettingProxy : IDisposable
 {
     private readonly ConcurrentDictionary<Socket, bool> _sockets = new();
@@ -53,11 +53,11 @@ internal sealed class ResettingProxy : IDisposable
         }
         catch (SocketException)
         {
-            // It was disposed.
+            // The listener was disposed while an accept was pending.
         }
         catch (ObjectDisposedException)
         {
-            // The same, at another moment.
+            // The listener was disposed before the next accept started.
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class ResettingProxy : IDisposable
         }
         catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
         {
-            // It was reset.
+            // The connection was reset.
         }
 
         Reset(near);
@@ -106,7 +106,7 @@ internal sealed class ResettingProxy : IDisposable
         }
         catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
         {
-            // It is over already.
+            // The socket is already closed.
         }
 
         socket.Dispose();

@@ -8,7 +8,7 @@ using RaftNode.Raft.Transport;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>A transport with a poller and a thread of its own, over real sockets of the loopback address.</summary>
+/// <summary>Runs a peer transport on its own thread and poller, using real loopback sockets.</summary>
 internal sealed class TransportNode : IPeerEvents, IDisposable
 {
     private const int MaxWaitMilliseconds = 1000;
@@ -46,15 +46,15 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
 
     public ConcurrentQueue<ulong> Gone { get; } = new();
 
-    /// <summary>Is called on the thread of the transport about every ten milliseconds.</summary>
+    /// <summary>Gets a callback that runs on the transport thread about every 10 milliseconds.</summary>
     public Action<PeerTransport>? Beat { get; init; }
 
-    /// <summary>Is called on the thread of the transport for each message.</summary>
+    /// <summary>Gets a callback that runs on the transport thread for each received message.</summary>
     public Action<PeerTransport, RaftMessage>? Answer { get; init; }
 
     private TimeSpan Now => TimeProvider.System.GetElapsedTime(_start);
 
-    /// <summary>Has something done on the thread of the transport.</summary>
+    /// <summary>Queues an action to run on the transport thread.</summary>
     public void Post(Action<PeerTransport> action)
     {
         _posted.Enqueue(action);
@@ -65,7 +65,7 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
 
     public void SetMembers(MemberSet members, bool areLatest = false) => Post(transport => transport.SetMembers(members, areLatest));
 
-    /// <summary>The transport's statistics of a member; null when it has none.</summary>
+    /// <summary>Returns the transport's statistics for a peer, or null if the peer is unknown.</summary>
     public PeerStatistics? StatisticsOf(ulong id)
     {
         PeerStatistics? statistics = null;
@@ -81,7 +81,7 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
 
     public bool IsConnectedWith(ulong id) => StatisticsOf(id)?.State == PeerState.Connected;
 
-    /// <summary>Stops the thread until the result is disposed.</summary>
+    /// <summary>Blocks the transport thread until the returned object is disposed.</summary>
     public Freeze Freeze()
     {
         var freeze = new Freeze();
@@ -153,7 +153,7 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
     }
 }
 
-/// <summary>Holds a thread until it is disposed.</summary>
+/// <summary>Blocks a thread until this object is disposed.</summary>
 internal sealed class Freeze : IDisposable
 {
     private readonly ManualResetEventSlim _isHeld = new();

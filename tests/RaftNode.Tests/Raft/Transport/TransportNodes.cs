@@ -3,17 +3,17 @@ using TestServers;
 
 namespace RaftNode.Tests.Raft.Transport;
 
-/// <summary>Nodes that know each other.</summary>
+/// <summary>Helpers that connect test nodes to each other.</summary>
 internal static class TransportNodes
 {
-    /// <summary>The nodes as members.</summary>
+    /// <summary>Creates a membership that contains the given nodes.</summary>
     public static MemberSet Members(params IEnumerable<TransportNode> nodes) => Members(nodes.Select(node => (node.Id, node.Port)));
 
-    /// <summary>Members at ports of this machine.</summary>
+    /// <summary>Creates a membership of voters that listen on the given loopback ports.</summary>
     public static MemberSet Members(IEnumerable<(ulong Id, int Port)> members, params ulong[] retired) => MemberSet.Of(
         members.Select(member => new Member(member.Id, new HostAndPort("127.0.0.1", member.Port), new HostAndPort("127.0.0.1", 1), MemberRole.Voter)), retired);
 
-    /// <summary>Tells all of all, and waits until each is connected with each other.</summary>
+    /// <summary>Gives every node the full membership and waits until all pairs are connected.</summary>
     public static async Task IntroduceAsync(params TransportNode[] nodes)
     {
         foreach (var node in nodes)

@@ -70,7 +70,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
 
         Assert.Equal(100, _writer.Statistics.Entries);
 
-        // The second batch, and a mark for each, of which nobody is told.
+        // Expect three more writes: the second batch, and one sync marker per batch. Markers don't raise a completion.
         _writer.Dispose();
         Assert.Equal(writes + 3, _disk.Writes);
     }
@@ -78,7 +78,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
     [Fact]
     public void A_vote_is_on_the_disk_when_it_is_told()
     {
-        // B9: whoever votes twice in a term makes two leaders.
+        // Scenario B9: a node that votes twice in one term can cause two leaders to be elected.
         _writer.Post(new LogWrite { Number = 1, HardState = new HardState(5, 3, LogPosition.Origin) });
         Assert.Equal(1, Next().Number);
 
@@ -100,7 +100,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
         Assert.False(problem.IsFull);
         Assert.Same(problem, _writer.Problem);
 
-        // The disk would say now that all is well.
+        // Later fsync calls would now succeed, but the writer must not try again.
         _disk.SyncsLeft = null;
         var syncs = _disk.Syncs.Count;
         Post(3, LogWrites.Entries(1, 3, 1));
@@ -112,7 +112,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
     [Fact]
     public void A_full_disk_is_told_as_such_and_the_log_goes_on_when_there_is_room_again()
     {
-        // B12
+        // Covers scenario B12 in docs/reference/scenarios.md.
         Post(1, LogWrites.Entries(1, 1, 1));
         Next();
         _disk.Room = 100;
@@ -133,7 +133,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
     [Fact]
     public void Entries_that_are_compacted_right_after_they_were_posted_are_told_all_the_same()
     {
-        // F9
+        // Covers scenario F9 in docs/reference/scenarios.md.
         Post(1, LogWrites.Entries(1, 1, 5));
         _writer.PostCompact(5);
         _writer.Post(new LogWrite { Number = 2, Reset = new LogPosition(1, 9), Entries = LogWrites.Entries(1, 10, 1) });

@@ -6,10 +6,15 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal;
 
-/// <summary>A life of a log, drawn by chance: it is written, cut, compacted and reset, ends at any moment, and is opened again.</summary>
+/// <summary>
+/// Runs a random sequence of appends, truncations, compactions and resets against a write-ahead log, crashing and reopening the log at
+/// random points.
+/// </summary>
 internal sealed class LogHistory(int seed)
 {
-    /// <summary>Limits so small that histories go over many segments, and what is prepared runs out often; every third has none.</summary>
+    /// <summary>
+    /// Small limits, so that a run spans many segments and often uses up its preallocated space. Every third seed disables preallocation.
+    /// </summary>
     private readonly LogLimits _limits = new()
     {
         SegmentBytes = seed % 2 == 0 ? 3000 : 1000,
@@ -26,25 +31,27 @@ internal sealed class LogHistory(int seed)
     private LogPosition _snapshot;
     private long _term = 1;
 
-    /// <summary>The number of times that the disk was found to have lost something.</summary>
+    /// <summary>Gets the number of times that recovery reported data loss.</summary>
     public int Damages { get; private set; }
 
-    /// <summary>The number of times that something lay behind the end of the log when it was opened.</summary>
+    /// <summary>Gets the number of times that recovery truncated extra bytes after the end of the log.</summary>
     public int Tails { get; private set; }
 
-    /// <summary>The number of times that a segment was not removed but kept for later, and that such a one was there at a start.</summary>
+    /// <summary>Gets how often a compacted segment was kept as a spare, and how often a spare existed when the log was opened.</summary>
     public (int Kept, int Found) Spares { get; private set; }
 
-    /// <summary>The number of times that the log was opened.</summary>
+    /// <summary>Gets the number of times that the log was opened.</summary>
     public int Starts { get; private set; }
 
-    /// <summary>Lives through honest faults: what was acknowledged is always there.</summary>
+    /// <summary>
+    /// Runs random steps with crashes, fsync failures and full disks, but no corruption. Every acknowledged write must survive.
+    /// </summary>
     public void Run(int steps)
     {
         Start();
         for (var i = 0; i < steps; i++)
         {
-            // Now and then the end comes in the middle of something.
+            // Occasionally inject a fault in the middle of an operation.
             _disk.ChangesLeft = _random.Next(6) == 0 ? _random.Next(12) : null;
             _disk.SyncsLeft = _random.Next(15) == 0 ? _random.Next(4) : null;
             _disk.Room = _random.Next(25) == 0 ? _random.Next(2000) : null;
@@ -68,8 +75,8 @@ internal sealed class LogHistory(int seed)
         }
     }
 
-    /// <summary>Lives for a while, and then finds a disk on which something has changed.</summary>
-    /// <returns>Whether that was told.</returns>
+    /// <summary>Runs random steps, corrupts a file on the disk, and then reopens the log.</summary>
+    /// <returns>Whether recovery reported the corruption.</returns>
     public bool RunIntoDecay(int steps, bool afterPowerLoss)
     {
         Run(steps);
@@ -108,7 +115,7 @@ internal sealed class LogHistory(int seed)
         return wasTold;
     }
 
-    /// <summary>After damage a log is one like any other.</summary>
+    /// <summary>Checks that the log keeps working normally after it has recovered from corruption.</summary>
     private void GoOn(LogModel found)
     {
         _acknowledged = found;
@@ -157,7 +164,7 @@ internal sealed class LogHistory(int seed)
 
             if (write.Reset is { } position)
             {
-                // What was there before may come to the disk alone.
+                // The writes before a reset may reach the disk without the rest of the batch.
                 _possible.Add(model);
                 _possible.Add(model with { Base = position, Entries = [] });
                 _snapshot = position;
@@ -255,7 +262,7 @@ internal sealed class LogHistory(int seed)
         }
     }
 
-    /// <summary>All that may be found now.</summary>
+    /// <summary>Returns every state that recovery may validly produce at this point.</summary>
     private LogModel[] Candidates() =>
     [
         .. _possible.Prepend(_acknowledged).SelectMany(log => new[] { log, log with { HardState = _acknowledged.HardState } })
@@ -267,7 +274,7 @@ internal sealed class LogHistory(int seed)
     {
         while (true)
         {
-            // The power may go while it is opened, too.
+            // The node may also crash during recovery.
             _disk.ChangesLeft = _random.Next(4) == 0 ? _random.Next(20) : null;
             try
             {

@@ -1,6 +1,9 @@
 namespace RaftNode.Tests.Raft.Wal;
 
-/// <summary>E4, E5, E7, J13, J17, J18, K1, K2: whatever happens to the disk, a log has what was promised, or says that it has not.</summary>
+/// <summary>
+/// Tests that after any disk fault, the log either contains every acknowledged write or reports the loss (scenarios E4, E5, E7, J13, J17,
+/// J18, K1 and K2).
+/// </summary>
 [Trait("Duration", "Long")]
 public sealed class LogHistoryTests
 {
@@ -40,7 +43,7 @@ public sealed class LogHistoryTests
     public void A_disk_that_decays_while_the_power_is_lost_never_gives_what_was_not_written() =>
         Try(Histories, seed => new LogHistory(seed).RunIntoDecay(steps: 20, afterPowerLoss: true));
 
-    /// <summary>Runs histories and names the one that fails, so that whoever sees it can try again.</summary>
+    /// <summary>Runs the test once per seed. A failure includes its seed so that it can be reproduced.</summary>
     private static void Try(int count, Action<int> history)
     {
         for (var seed = 0; seed < count; seed++)

@@ -3,7 +3,7 @@ using RaftNode.Raft.Wal;
 
 namespace RaftNode.Tests.Raft.Wal;
 
-/// <summary>The model of a log: a list. It never changes.</summary>
+/// <summary>An immutable, list-based reference model of the write-ahead log.</summary>
 internal sealed record LogModel(LogPosition Base, IReadOnlyList<LogEntry> Entries, HardState HardState)
 {
     public static LogModel Empty { get; } = new(LogPosition.Origin, [], default);
@@ -22,7 +22,7 @@ internal sealed record LogModel(LogPosition Base, IReadOnlyList<LogEntry> Entrie
 
     public LogModel After(IEnumerable<LogWrite> writes) => writes.Aggregate(this, (log, write) => log.After(write));
 
-    /// <summary>Beside a snapshot.</summary>
+    /// <summary>Returns the state that recovery should produce when this log is opened with the given snapshot.</summary>
     public LogModel From(LogPosition snapshot)
     {
         var entries = PositionOf(snapshot.Index) == snapshot ? Entries.Where(entry => entry.Index > snapshot.Index) : [];

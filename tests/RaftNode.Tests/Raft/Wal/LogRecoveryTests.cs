@@ -8,7 +8,7 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal;
 
-/// <summary>The recovery of a member's log when the member starts.</summary>
+/// <summary>Tests recovery of the write-ahead log at node startup.</summary>
 public sealed class LogRecoveryTests
 {
     private static readonly LogLimits SmallSegments = new() { SegmentBytes = 500 };
@@ -16,7 +16,7 @@ public sealed class LogRecoveryTests
     [Fact]
     public void A_folder_without_an_identity_is_that_of_a_new_node()
     {
-        // K3: whoever lost all of it lost what it had voted, and does not speak for its old self.
+        // Scenario K3: a node that lost its whole directory has also lost its vote, so it must not resume its old identity.
         var disk = new FaultyDisk();
         Assert.Null(IdentityFile.Read(disk));
 
@@ -30,7 +30,9 @@ public sealed class LogRecoveryTests
         Assert.Equal(LogWrites.Identity, IdentityFile.Read(disk));
     }
 
-    /// <summary>Else it would be a member that waits for ever to be told of the others, and cannot be made another one.</summary>
+    /// <summary>
+    /// A node with an identity but no bootstrap entry would wait forever for its membership and couldn't be initialized again.
+    /// </summary>
     [Fact]
     public void A_founding_that_is_broken_off_leaves_no_member_or_one_that_has_the_founding_entry()
     {
@@ -47,7 +49,7 @@ public sealed class LogRecoveryTests
                 }
                 catch (DiskException)
                 {
-                    // So it ends.
+                    // This is the injected crash.
                 }
 
                 end(disk);
@@ -140,7 +142,7 @@ public sealed class LogRecoveryTests
             }
             catch (LogException)
             {
-                // The file of the term has nothing left.
+                // The term file is corrupt beyond recovery.
             }
         }
     }
@@ -158,7 +160,7 @@ public sealed class LogRecoveryTests
             }
             catch (DiskException)
             {
-                // So it ends.
+                // This is the injected crash.
             }
 
             disk.CutPower(random, random.Next(3) / 2.0);
@@ -182,13 +184,13 @@ public sealed class LogRecoveryTests
                 }
                 catch (DiskException)
                 {
-                    // So it ends.
+                    // This is the injected crash.
                 }
 
                 disk.Kill();
                 using (var log = LogWrites.Open(disk))
                 {
-                    // A file is made, and its name is not synced.
+                    // Crash after a segment file is created but before its directory entry is fsynced.
                     disk.ChangesLeft = 2;
                     Assert.Throws<DiskException>(() => log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 2))));
                 }
@@ -214,7 +216,7 @@ public sealed class LogRecoveryTests
     [Fact]
     public void A_tail_that_was_replaced_stays_replaced_and_what_is_below_it_stays()
     {
-        // J18
+        // Covers scenario J18 in docs/reference/scenarios.md.
         var disk = new FaultyDisk();
         using (var log = LogWrites.Open(disk))
         {
@@ -232,7 +234,7 @@ public sealed class LogRecoveryTests
     [Fact]
     public void Term_and_vote_survive_compaction_and_a_log_that_begins_anew()
     {
-        // J17
+        // Covers scenario J17 in docs/reference/scenarios.md.
         var disk = new FaultyDisk();
         var state = new HardState(5, 3, LogPosition.Origin);
         using (var log = LogWrites.Open(disk, limits: SmallSegments))
@@ -258,7 +260,7 @@ public sealed class LogRecoveryTests
     [Fact]
     public void A_log_that_does_not_have_what_the_snapshot_ends_with_begins_anew()
     {
-        // F1: the snapshot came to the disk, and the power went before the log was dropped.
+        // Scenario F1: the snapshot was persisted, but power was lost before the old log was discarded.
         foreach (var snapshot in new[] { new LogPosition(2, 5), new LogPosition(2, 50) })
         {
             var disk = new FaultyDisk();
@@ -289,7 +291,7 @@ public sealed class LogRecoveryTests
             {
                 log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 10)));
 
-                // Two changes make the file and write to it, and it is not synced.
+                // Allow two disk operations, so that the file is created and written but not fsynced.
                 disk.ChangesLeft = 2;
                 Assert.Throws<DiskException>(() => log.Write(new LogWrite { Number = 1, Reset = new LogPosition(2, 50) }));
             }
@@ -302,7 +304,7 @@ public sealed class LogRecoveryTests
             }
             catch (DiskException)
             {
-                // So it ends.
+                // This is the injected crash.
             }
 
             disk.CutPower(new Random(step), 0);
@@ -359,7 +361,7 @@ public sealed class LogRecoveryTests
                 }
                 catch (DiskException)
                 {
-                    // So it ends.
+                    // This is the injected crash.
                 }
             }
 

@@ -6,12 +6,12 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Tests.Raft.Wal;
 
-/// <summary>Short words for what tests of the log do.</summary>
+/// <summary>Helper methods for the write-ahead log tests.</summary>
 internal static class LogWrites
 {
     public static LogIdentity Identity { get; } = new(new UInt128(0x0123456789abcdef, 0xfedcba9876543210), 7);
 
-    /// <summary>Files end where the log does.</summary>
+    /// <summary>Gets limits that disable preallocation, so that each segment file ends where its data ends.</summary>
     public static LogLimits Unprepared { get; } = new() { PreparedBytes = 0 };
 
     public static RecoveredLog Open(
@@ -29,13 +29,13 @@ internal static class LogWrites
 
     public static LogWrite Vote(long term, ulong vote) => new() { Number = 0, HardState = new HardState(term, vote, LogPosition.Origin) };
 
-    /// <summary>Writes, and marks it as is done where nothing follows for a while.</summary>
+    /// <summary>Writes a batch and then a sync marker, as the log does when it becomes idle.</summary>
     public static void Write(this RecoveredLog log, params LogWrite[] writes)
     {
         log.Log.Write(writes);
         log.Log.Mark();
     }
 
-    /// <summary>Returns the recovered log as a list.</summary>
+    /// <summary>Returns the recovered state as a <see cref="LogModel"/>.</summary>
     public static LogModel Model(this RecoveredLog log) => new(log.State.Start, log.State.Entries, log.State.HardState);
 }

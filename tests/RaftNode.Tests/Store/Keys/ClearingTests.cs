@@ -4,7 +4,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Tests.Store.Keys;
 
-/// <summary>A database that is cleared leaves its memory to whoever gives it back, another thread for example.</summary>
+/// <summary>Tests that clearing a database defers freeing its memory, so that another thread can do it.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class ClearingTests : IStoreObserver
 {
@@ -76,7 +76,7 @@ public sealed class ClearingTests : IStoreObserver
 
     void IStoreObserver.Discarded(IStoredObject value) => _discarded.Add(value);
 
-    /// <summary>Sets that are large, each with a number of its own in it.</summary>
+    /// <summary>Creates sets in the hash table encoding, each containing its own number.</summary>
     private void Fill(int count)
     {
         for (var number = 0; number < count; number++)

@@ -7,7 +7,7 @@ public sealed class EvictorTests
 {
     private const int Seed = 7;
 
-    /// <summary>Some time later than 1970, so that keys can have been idle before.</summary>
+    /// <summary>The start time in Unix milliseconds. It is well after the epoch so that keys can have earlier access times.</summary>
     private const long Start = 1_000_000_000;
 
     private readonly EvictionSettings _settings = new();
@@ -23,10 +23,13 @@ public sealed class EvictorTests
     }
 
     /// <summary>
-    /// Keys are used one after the other, and half as many new ones take the place of others, as https://redis.io/docs/latest/develop/reference/eviction/ has it. The
-    /// half that was used first would go if all was known. With exactly 5 samples 85 % are of that half, and 92.5 % with 10; where keys lie is another
-    /// chance in each run, which moves it by less than a hundredth.
+    /// Reproduces the LRU experiment at https://redis.io/docs/latest/develop/reference/eviction/. Keys are accessed in order, and then 50%
+    /// more keys are added.
     /// </summary>
+    /// <remarks>
+    /// Exact LRU would evict the oldest half. With 5 samples, 85% of the evicted keys are from that half, and with 10 samples, 92.5%. Key
+    /// placement differs between runs, which changes the result by less than one percentage point.
+    /// </remarks>
     [Theory]
     [InlineData(5, 0.84)]
     [InlineData(10, 0.915)]
@@ -166,7 +169,7 @@ public sealed class EvictorTests
         Assert.True(_evictor.TryEvict());
         Assert.False(Has(_databases[0], "a"));
 
-        // Both of the others were looked at, and would have been as good.
+        // Both remaining keys were already sampled, with the same idle time.
         _databases[0].Find("b"u8);
         Assert.True(_evictor.TryEvict());
 

@@ -6,7 +6,7 @@ public sealed class KeyUsesTests
 {
     private const long Minute = 60_000;
 
-    /// <summary>The beginning of a minute of 2026, in milliseconds of Unix time.</summary>
+    /// <summary>The start of a minute in 2026, in Unix milliseconds.</summary>
     private const long Now = 1_798_000_020_000;
 
     private readonly EvictionSettings _settings = new() { Policy = EvictionPolicy.AllKeysLfu };
@@ -14,7 +14,9 @@ public sealed class KeyUsesTests
 
     public KeyUsesTests() => _uses = new KeyUses(_settings, new Random(1));
 
-    /// <summary>The table of https://redis.io/docs/latest/develop/reference/eviction/ about lfu-log-factor.</summary>
+    /// <summary>
+    /// The expected values come from the lfu-log-factor table at https://redis.io/docs/latest/develop/reference/eviction/.
+    /// </summary>
     [Theory]
     [InlineData(0, 100, 104)]
     [InlineData(1, 100, 18)]

@@ -5,7 +5,7 @@ namespace RaftNode.Tests.Store.Numbers;
 
 public sealed class ExtendedFloatTests
 {
-    // As redis-server on x64 answers INCRBYFLOAT.
+    // The expected values are the INCRBYFLOAT replies of redis-server on x64.
     [Theory]
     [InlineData("0.1", "0.2", "0.3")]
     [InlineData("3", "1.1", "4.1")]

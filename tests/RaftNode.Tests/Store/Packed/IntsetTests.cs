@@ -15,7 +15,7 @@ public sealed class IntsetTests
         var intset = Intset.Create();
         for (var i = 0; i < 3_000; i++)
         {
-            // Narrow at first, so that it has to widen on the way.
+            // Start with small values, so that the intset must upgrade to a wider encoding later.
             var border = i < 200 ? 100 : widest;
             var number = random.NextInt64(-border, border);
             Assert.Equal(model.Contains(number), intset.Contains(number));

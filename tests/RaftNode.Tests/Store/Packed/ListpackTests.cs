@@ -47,7 +47,7 @@ public sealed class ListpackTests : IDisposable
         }
     }
 
-    // As redis-server 7.0.15 writes them, by DUMP.
+    // The expected bytes come from DUMP on redis-server 7.0.15.
     [Theory]
     [InlineData("0", "00 01")]
     [InlineData("127", "7f 01")]
@@ -137,7 +137,7 @@ public sealed class ListpackTests : IDisposable
             Assert.False(Listpack.IsValid(whole.AsSpan(0, length)), $"cut to {length}");
         }
 
-        // Whatever a byte is changed into, what is called valid can be walked through without leaving it.
+        // After any single-byte change, a listpack that passes validation must be safe to traverse.
         for (var at = 0; at < whole.Length; at++)
         {
             for (var value = 0; value < 256; value++)

@@ -11,7 +11,8 @@ public sealed class StreamNodeCheckTests
     [InlineData("F1020003", null)]
     public void Flags_that_are_not_one_byte_are_damage_since_an_entry_is_deleted_by_a_bit_of_it(string flags, long? expected)
     {
-        // One entry, none deleted, one field: a. Then the flags, no difference of the id, the value x, and 4 elements so far.
+        // The master entry says: one entry, none deleted, one field named "a". Then come the flags, a zero ID delta,
+        // the value "x" and an element count of 4.
         byte[] elements = [.. Convert.FromHexString("0101" + "0001" + "0101" + "816102" + "0001" + flags + "0001" + "0001" + "817802" + "0401" + "FF")];
         byte[] bytes = [(byte)(Listpack.HeaderBytes + elements.Length), 0, 0, 0, 10, 0, .. elements];
         Assert.True(Listpack.IsValid(bytes));

@@ -168,7 +168,7 @@ public sealed class HashIndexTests : IDisposable
         var random = new Random(2);
         var counts = Enumerable.Range(0, Picks).Select(_ => _index.Pick(random.Next)).CountBy(block => block).ToDictionary();
 
-        // A thousand each, and five standard deviations.
+        // Expect 1,000 picks per block, with a tolerance of five standard deviations.
         Assert.Equal(Blocks, counts.Count);
         Assert.All(counts.Values, count => Assert.InRange(count, (Picks / Blocks) - 160, (Picks / Blocks) + 160));
     }

@@ -7,7 +7,8 @@ public sealed class SipHashTests
     private const ulong Key0 = 0x0706050403020100;
     private const ulong Key1 = 0x0f0e0d0c0b0a0908;
 
-    // Of the messages (nothing), 00, 00 01, ... by the paper's pseudocode in another language, which gives the paper's value for SipHash-2-4.
+    // The messages are the byte sequences (empty), 00, 00 01, and so on. The expected hashes come from an independent implementation
+    // of the paper's pseudocode, which was checked against the paper's SipHash-2-4 test vector.
     [Theory]
     [InlineData(0, 0xabac0158050fc4dc)]
     [InlineData(1, 0xc9f49bf37d57ca93)]

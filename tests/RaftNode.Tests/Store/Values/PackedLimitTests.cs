@@ -2,7 +2,9 @@ using RaftNode.Tests.Commands;
 
 namespace RaftNode.Tests.Store.Values;
 
-/// <summary>Small values become large ones before a file would not take them, where settings let them grow without end.</summary>
+/// <summary>
+/// Tests that compact encodings are converted before they grow too large for an RDB file, even if the configured limits would allow it.
+/// </summary>
 public sealed class PackedLimitTests : IDisposable
 {
     private readonly CommandRunner _runner = new();

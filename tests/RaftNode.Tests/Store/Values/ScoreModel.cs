@@ -1,13 +1,13 @@
 namespace RaftNode.Tests.Store.Values;
 
-/// <summary>The model of a sorted set: the slowest way to the right answer.</summary>
+/// <summary>A simple, unoptimized reference model of a sorted set.</summary>
 internal sealed class ScoreModel
 {
     private readonly Dictionary<string, double> _scores = [];
 
     public int Count => _scores.Count;
 
-    /// <summary>Members and scores, in order.</summary>
+    /// <summary>Gets the members and their scores, sorted by score and then by member.</summary>
     public IReadOnlyList<(string Member, double Score)> Ordered =>
         [.. _scores.OrderBy(pair => pair.Value).ThenBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => (pair.Key, pair.Value))];
 

@@ -34,7 +34,7 @@ public sealed class ZsetValueTests : IDisposable
         var random = new Random(10);
         for (var i = 0; i < 4_000; i++)
         {
-            // Numbers are held as such in a listpack.
+            // Include numeric members, because a listpack stores them as integers.
             var member = random.Next(2) == 0 ? $"{random.Next(30)}" : $"member {random.Next(30)}";
             if (random.Next(8) == 0)
             {

@@ -7,7 +7,7 @@ namespace RaftNode.Tests.Telemetry.Logging;
 
 public sealed class LogWriterTests
 {
-    /// <summary>The queue keeps 4,096 lines, and the batch of a writer that keeps pace 13,108 more.</summary>
+    /// <summary>A line count that exceeds what the writer can buffer: 4,096 lines in the queue, plus 13,108 in the current batch.</summary>
     private const int MoreThanAreKept = 20_000;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
@@ -27,7 +27,7 @@ public sealed class LogWriterTests
         var lost = writer.LostLines;
         target.Release();
 
-        // Told at once, or in two parts when the writer took its first lines after some were lost.
+        // The dropped lines may be reported in two messages if the writer took its first batch after some were already dropped.
         await Eventually.Is(() => Task.FromResult(ToldLost(target.Text) == lost), Deadline);
         writer.Dispose();
         Assert.InRange(lost, 1, MoreThanAreKept);
@@ -68,7 +68,7 @@ public sealed class LogWriterTests
     private static long ToldLost(string text) =>
         text.Split('\n').Where(line => line.StartsWith("lost ", StringComparison.Ordinal)).Sum(line => long.Parse(line["lost ".Length..], CultureInfo.InvariantCulture));
 
-    /// <summary>Takes nothing until it is released.</summary>
+    /// <summary>A log target that blocks all writes until it is released.</summary>
     private sealed class HeldTarget : ILogTarget
     {
         private readonly ManualResetEventSlim _isReleased = new();

@@ -5,7 +5,7 @@ namespace RaftNode.Tests.Raft.Core.Log;
 
 public sealed class RaftLogTests
 {
-    /// <summary>The log does what a plain list of all entries does, whatever is appended, truncated, compacted and released.</summary>
+    /// <summary>Compares the log with a plain list of entries across random append, truncate, compact and release operations.</summary>
     [Fact]
     public void It_is_a_list_of_which_the_beginning_is_gone()
     {
@@ -50,7 +50,7 @@ public sealed class RaftLogTests
         Assert.Throws<InvariantException>(() => log.PositionOf(9));
     }
 
-    /// <summary>All entries that were ever appended and not truncated; it also serves as the disk.</summary>
+    /// <summary>A reference model that keeps every entry that was appended and not truncated. It also acts as the log's disk.</summary>
     private sealed class Model : ILogReader
     {
         private readonly Random _random;

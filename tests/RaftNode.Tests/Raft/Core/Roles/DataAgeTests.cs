@@ -2,7 +2,7 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Tests.Raft.Core.Roles;
 
-/// <summary>The age of old data, as the member that answers it can tell.</summary>
+/// <summary>Tests how a follower determines the age of its data for stale reads.</summary>
 public sealed class DataAgeTests
 {
     private readonly TestMember _member = new();

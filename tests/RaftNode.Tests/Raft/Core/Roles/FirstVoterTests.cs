@@ -3,7 +3,9 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Tests.Raft.Core.Roles;
 
-/// <summary>As many voters as a majority needs are sent everything at once, and the others a moment later.</summary>
+/// <summary>
+/// Tests that the leader replicates immediately to just enough voters for a quorum, and to the remaining voters after a short delay.
+/// </summary>
 public sealed class FirstVoterTests
 {
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(5);
@@ -194,7 +196,7 @@ public sealed class FirstVoterTests
         Assert.Equal(target, Assert.Single(leader.TakeSent<AppendRequest>()).To);
     }
 
-    /// <summary>Has an entry agreed upon without one of two followers, and answers which.</summary>
+    /// <summary>Commits an entry with only one of the two followers, and returns the ID of the follower that didn't receive it.</summary>
     private static ulong WriteWithout(TestMember leader)
     {
         var entry = leader.Propose("one");
@@ -204,7 +206,7 @@ public sealed class FirstVoterTests
         return first == 2UL ? 3UL : 2UL;
     }
 
-    /// <summary>A leader whose first entry all have, and that has waited for nobody.</summary>
+    /// <summary>Creates a leader whose first entry every follower has acknowledged with no delay.</summary>
     private static TestMember Leading(int voters = 3, RaftSettings? settings = null)
     {
         var leader = TestMember.Leading(voters, settings: settings ?? Settings);

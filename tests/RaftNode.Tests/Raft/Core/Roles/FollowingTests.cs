@@ -76,7 +76,7 @@ public sealed class FollowingTests
         Assert.Equal(4, member.Raft.Last.Index);
     }
 
-    /// <summary>F5: what follows may be another leader's.</summary>
+    /// <summary>Scenario F5: entries after the ones in the request may come from a different leader.</summary>
     [Fact]
     public void F5_only_what_was_sent_is_acknowledged_and_committed()
     {
@@ -87,7 +87,7 @@ public sealed class FollowingTests
         Assert.Equal(2, member.Raft.Commit);
     }
 
-    /// <summary>B7: an append from before the snapshot comes late.</summary>
+    /// <summary>Scenario B7: an append request that was sent before the snapshot arrives late.</summary>
     [Fact]
     public void B7_a_late_append_at_the_beginning_of_the_log_does_nothing_to_a_compacted_follower()
     {
@@ -119,7 +119,9 @@ public sealed class FollowingTests
         Assert.Equal(0UL, member.Raft.Leader);
     }
 
-    /// <summary>E10: the sender may have been elected in the later term when the answer comes, and begun to count anew.</summary>
+    /// <summary>
+    /// Scenario E10: by the time the reply arrives, the sender may be leader of the later term and have restarted its round numbers.
+    /// </summary>
     [Fact]
     public void E10_a_round_of_an_earlier_term_is_not_answered_with_its_number()
     {
@@ -198,7 +200,9 @@ public sealed class FollowingTests
         Assert.Equal((true, 0UL, 3), (member.Raft.HasDiverged, member.Raft.Leader, member.Raft.Last.Index));
     }
 
-    /// <summary>The node wrote entry 3 while it led alone in term 3. The group has a different entry with that index and term.</summary>
+    /// <summary>
+    /// The node wrote entry 3 while it was the only voter in term 3. The Raft group has a different entry with the same index and term.
+    /// </summary>
     [Fact]
     public void A_restarted_sole_voter_does_not_mistake_its_own_entries_for_those_of_an_unknown_leader()
     {

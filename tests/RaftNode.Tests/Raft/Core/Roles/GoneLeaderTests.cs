@@ -3,7 +3,10 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Tests.Raft.Core.Roles;
 
-/// <summary>Silence proves little on a busy machine; that nobody listens where the leader did proves much.</summary>
+/// <summary>
+/// Tests elections after the leader's process exits. Missed heartbeats are weak evidence on a busy machine, but a refused connection shows
+/// that the leader is down.
+/// </summary>
 public sealed class GoneLeaderTests
 {
     private readonly TestMember _member = new(settings: new RaftSettings());
@@ -79,7 +82,7 @@ public sealed class GoneLeaderTests
         Assert.Equal(RaftRole.Leader, ahead.Raft.Role);
     }
 
-    /// <summary>A follower of member 1, whose process has just ended.</summary>
+    /// <summary>Creates a follower of node 1 that has just learned that node 1's process exited.</summary>
     private static TestMember Survivor(ulong id, int entries)
     {
         var log = TestMember.Log(voters: 3, term: 5, [.. Enumerable.Repeat(5L, entries)]);
@@ -89,7 +92,7 @@ public sealed class GoneLeaderTests
         return member;
     }
 
-    /// <summary>Delivers messages so that those of both directions cross on the way. No time passes.</summary>
+    /// <summary>Delivers messages in batches, so that messages in opposite directions cross in flight. The clocks don't advance.</summary>
     private static void Exchange(params TestMember[] members)
     {
         while (members.SelectMany(member => member.TakeSent<RaftMessage>()).ToList() is { Count: > 0 } messages)

@@ -57,7 +57,7 @@ public sealed class LeadershipTests
         Assert.Equal(position.Index, member.Raft.Commit);
     }
 
-    /// <summary>Raft paper, figure 8.</summary>
+    /// <summary>See Figure 8 in the Raft paper.</summary>
     [Fact]
     public void Entries_of_earlier_terms_are_committed_only_with_one_of_the_leaders_own()
     {
@@ -181,7 +181,7 @@ public sealed class LeadershipTests
         Assert.Equal(4, Assert.Single(member.Raft.Progress, progress => progress.Id == 2).Match);
     }
 
-    /// <summary>F4: the match is what commits are counted by.</summary>
+    /// <summary>Scenario F4: the match index must not decrease, because the commit index is computed from it.</summary>
     [Fact]
     public void F4_a_late_acknowledgement_does_not_take_back_a_later_one()
     {
@@ -193,7 +193,9 @@ public sealed class LeadershipTests
         Assert.Equal((4, 5), (progress.Match, progress.Next));
     }
 
-    /// <summary>The entries that the damage uncovered, and another leader had superseded, may reach as far as those that were lost, or further.</summary>
+    /// <summary>
+    /// Log corruption can expose old entries that a later leader had overwritten. The log may then be as long as it was before, or longer.
+    /// </summary>
     [Theory]
     [InlineData(2)]
     [InlineData(4)]
@@ -208,7 +210,7 @@ public sealed class LeadershipTests
         Assert.Equal(new LogPosition(2, 2), Assert.Single(member.TakeSent<AppendRequest>()).Previous);
     }
 
-    /// <summary>Its disk has lied, or somebody has put an older copy of its folder in place.</summary>
+    /// <summary>This can happen if the follower's disk lost fsynced data, or if its directory was replaced with an older copy.</summary>
     [Fact]
     public void A_member_that_lost_what_it_acknowledged_and_does_not_know_that_is_sent_it_again()
     {
@@ -221,7 +223,7 @@ public sealed class LeadershipTests
         Assert.Equal(new LogPosition(2, 2), Assert.Single(member.TakeSent<AppendRequest>()).Previous);
     }
 
-    /// <summary>The broken member is another one, and must not end this one.</summary>
+    /// <summary>An invalid reply from a faulty follower must not crash the leader.</summary>
     [Fact]
     public void Who_answers_for_more_than_it_was_sent_is_not_believed()
     {
@@ -262,7 +264,7 @@ public sealed class LeadershipTests
         Assert.Equal((RaftRole.Follower, 9), (member.Raft.Role, member.Raft.Term));
     }
 
-    /// <summary>B21: a lost quorum must not fill the memory.</summary>
+    /// <summary>Scenario B21: a leader that has lost its quorum must not accumulate entries until it runs out of memory.</summary>
     [Fact]
     public void B21_a_leader_takes_only_so_much_that_is_not_committed()
     {

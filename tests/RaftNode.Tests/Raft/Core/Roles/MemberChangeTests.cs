@@ -8,7 +8,7 @@ namespace RaftNode.Tests.Raft.Core.Roles;
 
 public sealed class MemberChangeTests
 {
-    /// <summary>B1: the bug of the first description of single changes.</summary>
+    /// <summary>Scenario B1: the bug in the originally published algorithm for single-server membership changes.</summary>
     [Fact]
     public void B1_no_change_before_an_entry_of_the_term_is_committed()
     {

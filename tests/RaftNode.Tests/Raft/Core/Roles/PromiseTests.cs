@@ -3,7 +3,9 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Tests.Raft.Core.Roles;
 
-/// <summary>A leader's promise that no other member leads, on which the leases of near caches rest.</summary>
+/// <summary>
+/// Tests the leader's guarantee that no other node can become leader for a period of time. Near cache leases depend on this guarantee.
+/// </summary>
 public sealed class PromiseTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

@@ -45,7 +45,7 @@ public sealed class ReadTests
         Assert.Empty(member.Reads);
     }
 
-    /// <summary>J4: until the new leader's first entry is applied, it does not know what was committed before.</summary>
+    /// <summary>Scenario J4: a new leader doesn't know which entries are committed until the first entry of its term is applied.</summary>
     [Fact]
     public void J4_a_read_of_a_new_leader_waits_for_the_first_entry_of_its_term()
     {
@@ -57,7 +57,7 @@ public sealed class ReadTests
         Assert.Equal(0, member.Raft.Commit);
     }
 
-    /// <summary>E10: rounds that were answered to an earlier leadership say nothing about this one.</summary>
+    /// <summary>Scenario E10: heartbeat replies from an earlier term don't confirm leadership in the current term.</summary>
     [Fact]
     public void E10_reads_end_with_the_leadership_and_late_answers_confirm_nothing()
     {
@@ -111,7 +111,9 @@ public sealed class ReadTests
         Assert.False(member.Raft.HasLease);
     }
 
-    /// <summary>B5: a lease counts from when the heartbeats left; when they were answered, a follower's time may have begun long before.</summary>
+    /// <summary>
+    /// Scenario B5: a lease starts when the heartbeats are sent, because a follower's timer may start long before its reply arrives.
+    /// </summary>
     [Fact]
     public void B5_a_lease_counts_from_when_the_round_was_sent()
     {
@@ -126,7 +128,9 @@ public sealed class ReadTests
         Assert.False(member.Raft.HasLease);
     }
 
-    /// <summary>B5: who was asked to take over is elected although others hear of the leader.</summary>
+    /// <summary>
+    /// Scenario B5: the target of a leadership transfer can be elected even while other nodes still receive the leader's heartbeats.
+    /// </summary>
     [Fact]
     public void B5_no_lease_holds_while_handing_over_nor_after_it_was_tried()
     {
@@ -199,7 +203,7 @@ public sealed class ReadTests
         Assert.All(member.Reads, read => Assert.False(read.IsConfirmed));
     }
 
-    /// <summary>A late answer to a question of an earlier run would say how far the state had to be then.</summary>
+    /// <summary>If request numbers were reused after a restart, a late reply to an old request could supply a stale read index.</summary>
     [Fact]
     public void Questions_of_two_runs_of_a_follower_have_different_numbers()
     {

@@ -23,7 +23,7 @@ public sealed class SnapshotTests
         Assert.Equal([false, false, true], member.Parts.Select(part => part.IsLast));
     }
 
-    /// <summary>B6: lost, doubled and overtaken parts.</summary>
+    /// <summary>Scenario B6: snapshot chunks are lost, duplicated and reordered.</summary>
     [Fact]
     public void B6_parts_that_are_not_the_next_change_nothing()
     {
@@ -38,7 +38,7 @@ public sealed class SnapshotTests
         Assert.Equal([0, 4], member.Parts.Select(part => part.Offset));
     }
 
-    /// <summary>B6: two leaders write the same snapshot in different bytes.</summary>
+    /// <summary>Scenario B6: two leaders may serialize the same snapshot to different bytes.</summary>
     [Fact]
     public void B6_parts_of_two_leaders_are_not_put_together()
     {
@@ -49,7 +49,7 @@ public sealed class SnapshotTests
         Assert.Equal([0, 0], member.Parts.Select(part => part.Offset));
     }
 
-    /// <summary>B6, B12: the failure of a part is that of the snapshot that is current.</summary>
+    /// <summary>Scenarios B6 and B12: a failure to store a chunk is attributed to the current snapshot transfer.</summary>
     [Fact]
     public void B6_of_the_first_parts_of_two_leaders_only_the_later_one_is_kept_or_fails()
     {
@@ -79,7 +79,7 @@ public sealed class SnapshotTests
         Assert.Equal((Position, Position, 5, 5), (member.Raft.Last, member.Raft.LogStart, member.Raft.Commit, member.Raft.Applied));
     }
 
-    /// <summary>F1: entries that another leader superseded would be refused for ever.</summary>
+    /// <summary>Scenario F1: if the conflicting entries were kept, the follower would reject every later append.</summary>
     [Fact]
     public void F1_a_snapshot_over_a_log_that_parts_from_it_drops_the_log()
     {
@@ -103,7 +103,7 @@ public sealed class SnapshotTests
         Assert.Equal((Position, new LogPosition(2, 7)), (member.Raft.LogStart, member.Raft.Last));
     }
 
-    /// <summary>F3: members of entries that are superseded would make majorities that do not overlap.</summary>
+    /// <summary>Scenario F3: using the membership from overwritten entries could create quorums that don't overlap.</summary>
     [Fact]
     public void F3_the_members_are_those_of_the_snapshot_and_not_of_the_log_that_it_replaces()
     {
@@ -118,7 +118,7 @@ public sealed class SnapshotTests
         Assert.Equal(new SnapshotContent(Position, TestMember.Voters(5)), member.Raft.Snapshot);
     }
 
-    /// <summary>B6: the state is being replaced.</summary>
+    /// <summary>Scenario B6: the log must not change while a snapshot is replacing the state machine.</summary>
     [Fact]
     public void B6_nothing_is_taken_or_committed_while_a_snapshot_is_loaded()
     {
@@ -146,7 +146,7 @@ public sealed class SnapshotTests
         Assert.Equal(4, member.Ask<SnapshotReply>(Part(0, "abcd")).Offset);
     }
 
-    /// <summary>B12: the disk may be full before all of a snapshot has come.</summary>
+    /// <summary>Scenario B12: the disk may fill up before the whole snapshot has arrived.</summary>
     [Fact]
     public void B12_a_snapshot_whose_part_cannot_be_kept_is_begun_again()
     {

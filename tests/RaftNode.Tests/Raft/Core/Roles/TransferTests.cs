@@ -44,7 +44,7 @@ public sealed class TransferTests
         Assert.Single(member.TakeSent<TransferRequest>());
     }
 
-    /// <summary>B18: the target is dead or behind.</summary>
+    /// <summary>Scenario B18: the transfer target is down or lagging.</summary>
     [Fact]
     public void B18_a_transfer_that_takes_longer_than_an_election_is_given_up()
     {
@@ -85,7 +85,7 @@ public sealed class TransferTests
         Assert.Equal(doOthersWrite, member.TakeSent<TransferRequest>().Length > 0);
     }
 
-    /// <summary>F2: deposed in the middle of a transfer, and elected again.</summary>
+    /// <summary>Scenario F2: the leader is deposed during a leadership transfer and is then reelected.</summary>
     [Fact]
     public void F2_a_transfer_ends_with_the_leadership()
     {
@@ -100,7 +100,7 @@ public sealed class TransferTests
         Assert.True(member.Raft.Propose(default).IsAccepted);
     }
 
-    /// <summary>F8: heartbeats that are under way would end a campaign that first asks.</summary>
+    /// <summary>Scenario F8: the target skips the pre-vote, because heartbeats that are still in flight would cancel it.</summary>
     [Fact]
     public void F8_the_target_campaigns_without_asking_first()
     {

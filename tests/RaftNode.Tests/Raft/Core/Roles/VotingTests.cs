@@ -34,7 +34,7 @@ public sealed class VotingTests
         Assert.Equal(isGranted, member.Ask<VoteReply>(new VoteRequest(2, 1, 5, last, IsTransfer: false)).IsGranted);
     }
 
-    /// <summary>B9: a voter that forgets its vote could vote again.</summary>
+    /// <summary>Scenario B9: a voter that loses its vote in a crash could vote twice in the same term.</summary>
     [Fact]
     public void B9_a_vote_leaves_only_once_it_is_on_disk()
     {
@@ -73,7 +73,7 @@ public sealed class VotingTests
         Assert.Equal(RaftRole.Leader, member.Raft.Role);
     }
 
-    /// <summary>B2: whoever was cut off must not depose a leader that others follow.</summary>
+    /// <summary>Scenario B2: a node that was partitioned must not depose a leader that the other nodes still follow.</summary>
     [Fact]
     public void B2_who_hears_of_a_leader_does_not_even_take_the_term_of_a_candidate()
     {
@@ -98,7 +98,7 @@ public sealed class VotingTests
         Assert.False(member.Ask<PreVoteReply>(new PreVoteRequest(3, 1, 900, FarAhead)).IsGranted);
     }
 
-    /// <summary>F4: a leader has voted for itself.</summary>
+    /// <summary>Scenario F4: a leader has already voted for itself in its term.</summary>
     [Fact]
     public void F4_a_leader_votes_for_nobody_in_its_term()
     {
@@ -117,7 +117,7 @@ public sealed class VotingTests
         Assert.True(member.Ask<VoteReply>(new VoteRequest(3, 1, 6, FarAhead, IsTransfer: true)).IsGranted);
     }
 
-    /// <summary>F6: the leader that asks does not lead any more.</summary>
+    /// <summary>Scenario F6: a vote request from the current leader shows that it has stepped down.</summary>
     [Fact]
     public void F6_the_former_leader_may_be_elected_again_at_once()
     {
@@ -151,7 +151,7 @@ public sealed class VotingTests
     [Fact]
     public void A_member_that_was_just_started_helps_nobody_to_be_elected()
     {
-        // It may have answered a leader before, which counts on that for its lease.
+        // Before it restarted, the node may have acknowledged a heartbeat that a leader's lease still relies on.
         var member = new TestMember();
         Assert.False(member.Ask<PreVoteReply>(new PreVoteRequest(2, 1, 5, FarAhead)).IsGranted);
         member.Sent.Clear();
@@ -200,7 +200,7 @@ public sealed class VotingTests
         Assert.True(member.Ask<PreVoteReply>(new PreVoteRequest(2, 1, 7, FarAhead)).IsGranted);
     }
 
-    /// <summary>The entries that the damage took had superseded another one, which is there again.</summary>
+    /// <summary>The entries lost to corruption had overwritten an older entry, which is now visible again.</summary>
     [Fact]
     public void A_member_that_lost_what_it_acknowledged_commits_nothing_before_it_is_sent_again()
     {
@@ -213,7 +213,10 @@ public sealed class VotingTests
         Assert.Equal([1, 3, 3, 3], member.Committed.Select(entry => entry.Position.Term));
     }
 
-    /// <summary>Others have an entry that gives it a vote, and its log is ahead of theirs: without it they elect nobody.</summary>
+    /// <summary>
+    /// The voters may have an entry that promotes the learner. If the learner's log is more up to date than theirs, no other node can win
+    /// an election.
+    /// </summary>
     [Fact]
     public void A_learner_campaigns_when_the_voters_have_long_elected_nobody_and_hands_over_what_they_lacked()
     {
@@ -224,7 +227,7 @@ public sealed class VotingTests
         member.Wait(4000);
         Assert.Equal([2, 3, 4], member.TakeSent<PreVoteRequest>().Select(request => request.To));
 
-        // Its own vote does not count.
+        // The learner's own vote doesn't count.
         member.Receive(new PreVoteReply(2, 1, 2, IsGranted: true));
         Assert.Equal(RaftRole.PreCandidate, member.Raft.Role);
         member.Receive(new PreVoteReply(3, 1, 2, IsGranted: true));
@@ -240,7 +243,7 @@ public sealed class VotingTests
         Assert.Contains(Assert.Single(member.TakeSent<TransferRequest>()).To, new ulong[] { 2, 3 });
     }
 
-    /// <summary>J11: who listens at the address of another one takes nothing that was meant for it.</summary>
+    /// <summary>Scenario J11: a node that takes over another node's address ignores messages addressed to that node.</summary>
     [Fact]
     public void J11_a_message_for_another_member_is_not_taken()
     {
@@ -253,7 +256,7 @@ public sealed class VotingTests
         Assert.Equal(2, member.Raft.MisdirectedMessages);
     }
 
-    /// <summary>The term would be on the disk for good, and there were no further term to elect anybody in.</summary>
+    /// <summary>The node would persist the term permanently, which could leave no higher term for future elections.</summary>
     [Fact]
     public void A_term_that_no_group_can_have_reached_is_not_taken()
     {
@@ -269,7 +272,7 @@ public sealed class VotingTests
         Assert.Equal(Plausibility.MaxTermsAhead + 1, member.Raft.Term);
     }
 
-    /// <summary>A member that has not heard of a leader for a while and has not campaigned yet.</summary>
+    /// <summary>Creates a follower whose leader stickiness has expired but that has not yet started an election.</summary>
     private static TestMember Patient(RecoveredState? recovered = null)
     {
         var member = new TestMember(recovered: recovered);

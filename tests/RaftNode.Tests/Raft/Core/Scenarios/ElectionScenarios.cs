@@ -6,7 +6,9 @@ using RaftNode.Tests.Raft.Core.Simulation;
 
 namespace RaftNode.Tests.Raft.Core.Scenarios;
 
-/// <summary>Scripts of what went wrong elsewhere, with the ids of the list of scenarios.</summary>
+/// <summary>
+/// Reproduces election bugs found in other Raft implementations. The prefix of a test name is its ID in docs/reference/scenarios.md.
+/// </summary>
 public sealed class ElectionScenarios
 {
     private const double LongestElection = 600;
@@ -164,7 +166,7 @@ public sealed class ElectionScenarios
     [Fact]
     public void B9_a_crash_between_vote_and_disk_gives_no_term_two_leaders()
     {
-        // Every voter crashes as soon as it was asked, with its vote on the way to the disk or just there.
+        // Crash and restart each voter right after it sends its vote reply. The vote must already be on disk.
         for (var seed = 0; seed < 50; seed++)
         {
             var group = new RaftGroup(voters: 3, seed);
@@ -215,7 +217,7 @@ public sealed class ElectionScenarios
             group.Run(seconds * 1000);
             var answered = old.ReadsAnswered;
 
-            // Requests of clients were waiting in its sockets.
+            // Simulate client reads that were queued in the old leader's sockets while it was paused.
             old.Resume();
             old.Read(mayUseLease: true);
             old.Read(mayUseLease: false);

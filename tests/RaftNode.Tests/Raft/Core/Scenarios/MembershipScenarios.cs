@@ -5,7 +5,7 @@ namespace RaftNode.Tests.Raft.Core.Scenarios;
 
 public sealed class MembershipScenarios
 {
-    /// <summary>B1: each of two leaders changes the members, the first without having heard of the second.</summary>
+    /// <summary>Scenario B1: two leaders each change the membership, and the first is unaware of the second.</summary>
     [Theory]
     [InlineData("add", "remove")]
     [InlineData("add", "add")]
@@ -35,7 +35,7 @@ public sealed class MembershipScenarios
         static MembersChange Change(string kind, ulong id) => kind == "add" ? new AddMember(RaftGroup.Member(id)) : new RemoveMember(id - 4);
     }
 
-    /// <summary>J3: an isolated leader is asked to change members, and the majority's leader too.</summary>
+    /// <summary>Scenario J3: an isolated leader accepts a membership change while the majority elects a new leader.</summary>
     [Fact]
     public void J3_what_an_isolated_leader_was_told_to_change_is_gone_after_it_comes_back()
     {

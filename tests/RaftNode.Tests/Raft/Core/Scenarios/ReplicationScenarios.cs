@@ -51,7 +51,7 @@ public sealed class ReplicationScenarios
 
         group.RunUntil(() => group.Leader is { } leader && leader != old && leader.Raft!.IsEstablishedLeader);
 
-        // A further election makes the first probe land within the divergent tail.
+        // Force another election, so that the leader's first probe falls inside the divergent tail.
         var second = group.Elect();
         second.Crash();
         second.Start();
@@ -129,7 +129,7 @@ public sealed class ReplicationScenarios
             leader.Propose(group.NextPayload());
         }
 
-        // The member applies each committed entry by itself and fails when one is missing; the snapshot is taken in between.
+        // The node applies each committed entry and fails if one is missing. Take a snapshot after every simulation step.
         group.RunUntil(() =>
         {
             leader.TakeSnapshot(kept: 0);

@@ -96,7 +96,9 @@ public sealed class SnapshotScenarios
         Assert.Equal(1, group.Leaders.Elections);
     }
 
-    /// <summary>F1: with the tail kept, the next append would be refused, and another snapshot sent, for ever.</summary>
+    /// <summary>
+    /// Scenario F1: if the follower kept its divergent tail, it would reject the next append and receive snapshots forever.
+    /// </summary>
     [Fact]
     public void F1_a_follower_with_a_divergent_tail_converges_with_one_snapshot()
     {
@@ -140,7 +142,7 @@ public sealed class SnapshotScenarios
         group.Settle();
         Assert.Equal(leader.Raft!.Members, lagging.Raft!.Members);
 
-        // J14: also of a snapshot that was made from a snapshot, and after a restart from it.
+        // Scenario J14: the membership must also survive taking a snapshot of the installed state and restarting from it.
         group.Write();
         group.Settle();
         lagging.TakeSnapshot(kept: 0);
@@ -163,7 +165,7 @@ public sealed class SnapshotScenarios
         }
     }
 
-    /// <summary>A group with a member that is down and lacks what the others have no more.</summary>
+    /// <summary>Creates a Raft group with one node that is down and is missing entries that the leader has already compacted.</summary>
     private static (RaftGroup Group, SimulatedMember Lagging) Lagging(int seed = 1, int voters = 3)
     {
         var group = new RaftGroup(voters, seed, SmallParts);

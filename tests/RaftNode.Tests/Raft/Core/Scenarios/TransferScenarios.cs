@@ -56,7 +56,7 @@ public sealed class TransferScenarios
         group.Settle();
     }
 
-    /// <summary>F2: the leader loses its majority in the middle of a transfer and is elected again.</summary>
+    /// <summary>Scenario F2: the leader loses its quorum during a leadership transfer and is later reelected.</summary>
     [Fact]
     public void F2_writes_go_on_after_a_transfer_that_a_lost_majority_ended()
     {
@@ -78,7 +78,10 @@ public sealed class TransferScenarios
         Assert.Equal(0UL, leader.Raft!.TransferTarget);
     }
 
-    /// <summary>B5: the request to campaign comes long after the transfer was given up, and others still hear of the leader.</summary>
+    /// <summary>
+    /// Scenario B5: the transfer request arrives long after the transfer was aborted, while the followers still receive the leader's
+    /// heartbeats.
+    /// </summary>
     [Fact]
     public void B5_a_late_transfer_makes_no_lease_read_stale()
     {

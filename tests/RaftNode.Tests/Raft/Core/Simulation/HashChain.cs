@@ -3,9 +3,9 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Tests.Raft.Core.Simulation;
 
-/// <summary>A state machine whose state is all that was ever applied to it, in eight bytes.</summary>
-/// <param name="Index">The last entry that was applied.</param>
-/// <param name="Hash">Depends on all of them and on their order.</param>
+/// <summary>A state machine whose state is a 64-bit hash of every entry applied to it.</summary>
+/// <param name="Index">The index of the last applied entry.</param>
+/// <param name="Hash">A hash that depends on all applied entries and their order.</param>
 internal readonly record struct HashChain(long Index, ulong Hash)
 {
     private const int HeaderBytes = sizeof(long) + sizeof(ulong) + sizeof(ulong);
@@ -21,7 +21,9 @@ internal readonly record struct HashChain(long Index, ulong Hash)
         return new HashChain(entry.Index, hash);
     }
 
-    /// <summary>The state as bytes. Who writes it makes a difference, so that parts of two writers do not fit together.</summary>
+    /// <summary>
+    /// Serializes the state. The bytes depend on the writer's ID, so that mixing chunks from two writers can be detected.
+    /// </summary>
     public byte[] ToBytes(ulong writer)
     {
         var bytes = new byte[HeaderBytes + 40];
@@ -32,8 +34,8 @@ internal readonly record struct HashChain(long Index, ulong Hash)
         return bytes;
     }
 
-    /// <summary>Reads the bytes again.</summary>
-    /// <exception cref="FormatException">They are not what one member wrote.</exception>
+    /// <summary>Deserializes a state that <see cref="ToBytes"/> produced.</summary>
+    /// <exception cref="FormatException">The bytes were not all written by the same node.</exception>
     public static HashChain FromBytes(ReadOnlySpan<byte> bytes)
     {
         var chain = new HashChain(BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]));

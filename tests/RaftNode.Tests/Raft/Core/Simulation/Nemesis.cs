@@ -5,7 +5,7 @@ using Simulation.World;
 
 namespace RaftNode.Tests.Raft.Core.Simulation;
 
-/// <summary>Uses a group and makes its life hard, at random; everything follows from the group's seed.</summary>
+/// <summary>Runs a random workload against a simulated Raft group and injects faults. The group's seed determines every action.</summary>
 internal sealed class Nemesis
 {
     private const int MostMembers = 6;
@@ -48,7 +48,7 @@ internal sealed class Nemesis
 
     private Random Random => _group.Random;
 
-    /// <summary>Small limits, so that they are met.</summary>
+    /// <summary>Returns random settings with limits small enough for a simulation run to reach them.</summary>
     public static RaftSettings RandomSettings(int seed)
     {
         var random = new Random(seed);
@@ -65,7 +65,7 @@ internal sealed class Nemesis
         };
     }
 
-    /// <summary>Does one thing after the other.</summary>
+    /// <summary>Performs the given number of random actions, advancing the simulation after each one.</summary>
     public void Act(int times)
     {
         foreach (var member in _group.Members)
@@ -90,7 +90,7 @@ internal sealed class Nemesis
         }
     }
 
-    /// <summary>Ends all trouble.</summary>
+    /// <summary>Clears all injected faults, and restarts or resumes every stopped node.</summary>
     public void Rest()
     {
         _group.Network.Heal();
@@ -115,12 +115,12 @@ internal sealed class Nemesis
 
     private void Begin(SimulatedMember member)
     {
-        // As far as the margin of leases allows: the fastest and the slowest part by less than a fifth.
+        // Keep clock drift within the lease margin: the fastest and slowest clocks differ by less than 20%.
         member.ClockRate = member.ClockRate == 1 ? 0.95 + (Random.NextDouble() * 0.1) : member.ClockRate;
         member.SlowestWrite = TimeSpan.FromMilliseconds(2);
     }
 
-    /// <summary>Some crash just after they have promised something, and are soon back.</summary>
+    /// <summary>Occasionally crashes a node right after it sends a vote or append reply, and restarts it shortly afterward.</summary>
     private bool Watch(RaftMessage message)
     {
         if ((message is VoteReply && Chance(10)) || (message is AppendReply && Random.Next(1000) < 3))
@@ -155,7 +155,7 @@ internal sealed class Nemesis
 
     private SimulatedMember Some() => _group.Members.ElementAt(Random.Next(_group.Members.Count));
 
-    /// <summary>Does something to a member like that, if there is one.</summary>
+    /// <summary>Runs the action on a random node that matches the predicate, if there is one.</summary>
     private void With(Func<SimulatedMember, bool> which, Action<SimulatedMember> action)
     {
         var members = _group.Members.Where(which).ToArray();
@@ -165,7 +165,7 @@ internal sealed class Nemesis
         }
     }
 
-    /// <summary>Also to members that only believe that they lead.</summary>
+    /// <summary>Proposes entries on the leader, or sometimes on another node, which may be a deposed leader.</summary>
     private void Propose() => With(member => member.IsUp && (Chance(20) || member == _group.Leader), member =>
     {
         for (var count = Random.Next(1, 4); count > 0; count--)

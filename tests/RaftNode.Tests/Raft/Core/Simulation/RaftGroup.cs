@@ -7,7 +7,10 @@ using Simulation.World;
 
 namespace RaftNode.Tests.Raft.Core.Simulation;
 
-/// <summary>A Raft group in one process: members, disks, clocks and a network, all from one seed, so that a failure can be had again.</summary>
+/// <summary>
+/// Simulates a Raft group, including its nodes, disks, clocks and network. All randomness comes from one seed, so failures are
+/// reproducible.
+/// </summary>
 internal sealed class RaftGroup
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(10);
@@ -54,13 +57,13 @@ internal sealed class RaftGroup
 
     public SimulatedMember this[ulong id] => _members[id];
 
-    /// <summary>The leader of the latest term that is up, or null.</summary>
+    /// <summary>Gets the running leader with the highest term, or null if there is none.</summary>
     public SimulatedMember? Leader => Members.Where(member => member.IsUp && member.Raft!.Role == RaftRole.Leader).MaxBy(member => member.Raft!.Term);
 
     public static Member Member(ulong id, MemberRole role = MemberRole.Learner) =>
         new(id, new HostAndPort($"node{id}", 7000), new HostAndPort($"node{id}", 6000), role);
 
-    /// <summary>Starts another member, which knows nobody.</summary>
+    /// <summary>Starts a new node with an empty log and no membership.</summary>
     public SimulatedMember Add(ulong id) => Add(id, RecoveredState.Empty);
 
     public void Run(double milliseconds)
@@ -71,8 +74,8 @@ internal sealed class RaftGroup
         }
     }
 
-    /// <summary>Runs until it holds.</summary>
-    /// <exception cref="ViolationException">It does not for too long.</exception>
+    /// <summary>Runs the simulation until the condition is true.</summary>
+    /// <exception cref="ViolationException">The condition is still false after the timeout.</exception>
     public void RunUntil(Func<bool> holds, double milliseconds = 5000, [CallerArgumentExpression(nameof(holds))] string what = "")
     {
         var until = Agenda.Now + TimeSpan.FromMilliseconds(milliseconds);
@@ -85,17 +88,17 @@ internal sealed class RaftGroup
         }
     }
 
-    /// <summary>Runs until there is a leader that has committed an entry of its term, and takes proposals.</summary>
+    /// <summary>Runs the simulation until a leader has committed an entry in its term and accepts proposals.</summary>
     public SimulatedMember Elect(double milliseconds = 5000)
     {
         RunUntil(() => Leader?.Raft is { IsEstablishedLeader: true, TransferTarget: 0 }, milliseconds, "a leader");
         return Leader!;
     }
 
-    /// <summary>A payload that no other one is equal to.</summary>
+    /// <summary>Returns a unique payload.</summary>
     public byte[] NextPayload(int length = 0) => Encoding.UTF8.GetBytes($"{_proposed++}".PadRight(length, '.'));
 
-    /// <summary>Proposes on the leader and runs until it is committed there.</summary>
+    /// <summary>Proposes an entry on the leader and runs the simulation until the leader has committed it.</summary>
     public long Write(int length = 0)
     {
         var leader = Elect();
@@ -105,14 +108,14 @@ internal sealed class RaftGroup
         return proposal.Position.Index;
     }
 
-    /// <summary>Runs until all members that are up and belong to the group have applied all that is committed.</summary>
+    /// <summary>Runs the simulation until every running node in the group has applied all of the leader's entries.</summary>
     public void Settle(double milliseconds = 10_000) => RunUntil(
         () => Leader?.Raft is { IsEstablishedLeader: true } leader && leader.Commit == leader.Last.Index
             && Members.Where(member => member.IsUp && leader.Members.Contains(member.Id)).All(member => member.State.Index == leader.Commit),
         milliseconds,
         "all members equally far");
 
-    /// <summary>Cuts a member off from all others.</summary>
+    /// <summary>Disconnects a node from all other nodes.</summary>
     public void Isolate(ulong id)
     {
         foreach (var other in _members.Keys.Where(other => other != id))
@@ -121,7 +124,7 @@ internal sealed class RaftGroup
         }
     }
 
-    /// <summary>Cuts the group in two.</summary>
+    /// <summary>Partitions the network between the given nodes and the rest of the group.</summary>
     public void Split(params ulong[] side)
     {
         foreach (var id in side)

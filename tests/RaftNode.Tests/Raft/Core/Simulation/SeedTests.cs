@@ -1,6 +1,9 @@
 namespace RaftNode.Tests.Raft.Core.Simulation;
 
-/// <summary>Many random lives of a group; what must hold is checked after every step, by the same checkers as the lives of whole servers.</summary>
+/// <summary>
+/// Runs many randomized simulations of a Raft group. Invariants are checked after every step, with the same checkers as in the full server
+/// simulation.
+/// </summary>
 public sealed class SeedTests
 {
     private const int SeedsATest = 100;
@@ -18,7 +21,9 @@ public sealed class SeedTests
         }
     }
 
-    /// <summary>Whoever changes the simulation sees here whether it still reaches what it is for.</summary>
+    /// <summary>
+    /// Guards against changes that would stop the simulation from exercising elections, reads, snapshots and leadership transfers.
+    /// </summary>
     [Fact]
     public void Lives_are_eventful()
     {

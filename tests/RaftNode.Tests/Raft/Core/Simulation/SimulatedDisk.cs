@@ -4,8 +4,8 @@ using RaftNode.Raft.Core.Log;
 namespace RaftNode.Tests.Raft.Core.Simulation;
 
 /// <summary>
-/// The disk of a member: writes take effect in order, and later than they were posted. A crash loses those that have not, the first of
-/// them perhaps not as a whole.
+/// Simulates a node's disk. Writes are persisted in order, after a delay. A crash loses pending writes and may leave one of them partially
+/// written.
 /// </summary>
 internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
 {
@@ -15,10 +15,10 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
     private LogPosition _start = first.Start;
     private List<LogEntry> _entries = [.. first.Entries];
 
-    /// <summary>The latest snapshot; it is replaced as a whole.</summary>
+    /// <summary>Gets the latest snapshot, which is replaced atomically.</summary>
     public (SnapshotContent Content, byte[] Data) Snapshot { get; private set; } = (first.Snapshot, []);
 
-    /// <summary>The number of writes that wait.</summary>
+    /// <summary>Gets the number of writes that are not yet persisted.</summary>
     public int Waiting => _posted.Count;
 
     public void Post(RaftEffects effects)
@@ -29,8 +29,8 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
         }
     }
 
-    /// <summary>Brings writes to the disk.</summary>
-    /// <returns>The number of the last one.</returns>
+    /// <summary>Persists up to <paramref name="count"/> pending writes.</summary>
+    /// <returns>The sequence number of the last write persisted.</returns>
     public long Synchronize(int count)
     {
         var last = 0L;
@@ -44,7 +44,9 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
         return last;
     }
 
-    /// <summary>The power fails: of the writes that wait, some reached the disk, and of the next one the first entries.</summary>
+    /// <summary>
+    /// Simulates a power loss. A random number of pending writes are persisted, the next one may be torn, and the rest are lost.
+    /// </summary>
     public void LosePower(Random random)
     {
         Synchronize(random.Next(_posted.Count + 1));
@@ -56,7 +58,7 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
         _posted.Clear();
     }
 
-    /// <summary>Entries from this index on cannot be read any more.</summary>
+    /// <summary>Simulates corruption that destroys all entries from the given index onward.</summary>
     public void Damage(long index)
     {
         var last = _entries[^1].Position;
@@ -70,10 +72,10 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
         _snapshots[content.Position] = data;
     }
 
-    /// <summary>The bytes of a snapshot, unless it is not kept any more.</summary>
+    /// <summary>Returns the data of a snapshot, or null if the snapshot has been deleted.</summary>
     public byte[]? Read(LogPosition snapshot) => _snapshots.GetValueOrDefault(snapshot);
 
-    /// <summary>Deletes all snapshots but the latest.</summary>
+    /// <summary>Deletes all snapshots except the latest.</summary>
     public void DeleteOldSnapshots()
     {
         foreach (var position in _snapshots.Keys.Where(position => position != Snapshot.Content.Position).ToArray())
@@ -91,7 +93,10 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
         }
     }
 
-    /// <summary>Returns the state that a restart finds. A log that does not contain the snapshot's last entry is older than it, or was superseded.</summary>
+    /// <summary>
+    /// Returns the state that a node recovers on restart. A log that doesn't contain the snapshot's last entry is outdated and is
+    /// discarded.
+    /// </summary>
     public RecoveredState Recover()
     {
         var position = Snapshot.Content.Position;

@@ -6,7 +6,7 @@ using Simulation.Checkers;
 
 namespace RaftNode.Tests.Raft.Core.Simulation;
 
-/// <summary>A member with its disk, its clock and its state machine: what the shell is in a server.</summary>
+/// <summary>Hosts the Raft core with a simulated disk, clock and state machine, in place of the real server.</summary>
 internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState first)
 {
     private readonly SimulatedDisk _disk = new(first);
@@ -21,36 +21,36 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
 
     public ulong Id => id;
 
-    /// <summary>Null while it is down.</summary>
+    /// <summary>Gets the Raft core, or null while the node is down.</summary>
     public RaftMember? Raft { get; private set; }
 
     public bool IsPaused { get; private set; }
 
     public bool IsUp => Raft is not null && !IsPaused;
 
-    /// <summary>The rate at which its clock runs.</summary>
+    /// <summary>Gets or sets the speed of the node's clock relative to simulation time.</summary>
     public double ClockRate { get; set; } = 1;
 
-    /// <summary>The longest time that a write takes.</summary>
+    /// <summary>Gets or sets the maximum latency of a disk write.</summary>
     public TimeSpan SlowestWrite { get; set; } = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>Whether it loads no snapshot to its end.</summary>
+    /// <summary>Gets or sets a value indicating whether loading a received snapshot fails.</summary>
     public bool FailsToLoad { get; set; }
 
-    /// <summary>Whether it never finishes to load a snapshot.</summary>
+    /// <summary>Gets or sets a value indicating whether loading a received snapshot hangs forever.</summary>
     public bool LoadsForever { get; set; }
 
-    /// <summary>Whether its writes reach the disk at all.</summary>
+    /// <summary>Gets or sets a value indicating whether the disk has stopped completing writes.</summary>
     public bool IsDiskStuck { get; set; }
 
-    /// <summary>Bytes of a snapshot that came.</summary>
+    /// <summary>Gets the number of snapshot chunks that the node has received.</summary>
     public long SnapshotPartsReceived { get; private set; }
 
     public long SnapshotsInstalled { get; private set; }
 
     public List<TransferEnd> Transfers { get; } = [];
 
-    /// <summary>Reads that were answered, and those that were refused.</summary>
+    /// <summary>Gets the number of reads that completed successfully.</summary>
     public int ReadsAnswered { get; private set; }
 
     public int ReadsRefused { get; private set; }
@@ -155,8 +155,8 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
         Work();
     }
 
-    /// <summary>Takes a snapshot of the state, and drops entries that it has.</summary>
-    /// <param name="kept">The number of these entries that stay in the log.</param>
+    /// <summary>Takes a snapshot of the state machine and compacts the log.</summary>
+    /// <param name="kept">The number of entries covered by the snapshot to keep in the log.</param>
     public void TakeSnapshot(long kept)
     {
         if (_state.Index > Raft!.Snapshot.Position.Index && !Raft.IsLoading)
@@ -168,7 +168,7 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
         }
     }
 
-    /// <summary>Carries out what its member wants done.</summary>
+    /// <summary>Executes the Raft core's pending effects, such as disk writes, outgoing messages and committed entries.</summary>
     private void Work()
     {
         while (Raft is { } raft && !IsPaused)
@@ -326,7 +326,9 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
         Work();
     }
 
-    /// <summary>Does something after a while unless it crashes before; while it is paused, it waits.</summary>
+    /// <summary>
+    /// Schedules an action after a random delay. The action is dropped if the node crashes, and postponed while the node is paused.
+    /// </summary>
     private void Later(Action action)
     {
         var run = _run;

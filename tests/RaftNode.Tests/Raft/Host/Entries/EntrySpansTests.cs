@@ -6,7 +6,10 @@ using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Tests.Raft.Host.Entries;
 
-/// <summary>Alone, since other servers of the process would be heard too.</summary>
+/// <summary>
+/// Tests the tracing spans of log entries. These tests run in isolation because the listener would also receive spans from other in-process
+/// servers.
+/// </summary>
 [Collection(AloneCollection.Name)]
 public sealed class EntrySpansTests : IDisposable
 {
@@ -33,7 +36,7 @@ public sealed class EntrySpansTests : IDisposable
         Assert.Empty(EntrySpans.Begin("append", EntryOf(null), _time));
     }
 
-    /// <summary>Else the trace would be as long as a member was away.</summary>
+    /// <summary>A span for a late entry would stretch the trace over the whole time that the node was offline.</summary>
     [Fact]
     public void An_entry_that_comes_late_has_none()
     {
@@ -43,7 +46,7 @@ public sealed class EntrySpansTests : IDisposable
         Assert.Empty(EntrySpans.Begin("append", entry, _time));
     }
 
-    /// <summary>An entry comes from another member, whose bytes may say anything.</summary>
+    /// <summary>Entries come from other nodes, so their timestamps can't be assumed to be valid.</summary>
     [Fact]
     public void An_entry_whose_time_is_none_does_no_harm()
     {

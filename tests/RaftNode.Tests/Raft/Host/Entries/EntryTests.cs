@@ -6,7 +6,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Raft.Host.Entries;
 
-/// <summary>The changes of commands come out of log entries as they went in.</summary>
+/// <summary>Tests that the effects of commands round-trip through Raft log entries.</summary>
 public sealed class EntryTests
 {
     private const long Time = 1_700_000_000_123;
@@ -84,7 +84,7 @@ public sealed class EntryTests
         }
     }
 
-    /// <summary>Log and wire have them, and members of another version read them: they stay as they are.</summary>
+    /// <summary>The entry format must not change, because it is stored in the log and read by nodes that run other versions.</summary>
     [Fact]
     public void An_entry_has_its_bytes_for_good()
     {
@@ -95,7 +95,9 @@ public sealed class EntryTests
         Assert.Equal("01" + "7B68E5CF8B010000" + DelOfTwo, Convert.ToHexString(writer.Seal(Time)[0].Span));
     }
 
-    /// <summary>A server that knew the first version alone says of the second one that it is too old, and guesses nothing.</summary>
+    /// <summary>
+    /// Traced entries use format version 2, so a server that supports only version 1 reports an error instead of misreading them.
+    /// </summary>
     [Fact]
     public void An_entry_with_traces_has_a_version_and_bytes_of_its_own_for_good()
     {
@@ -127,7 +129,7 @@ public sealed class EntryTests
         Assert.False(EntryTraces.AreIn(plain.Span));
     }
 
-    /// <summary>A run of two requests for the fourth database.</summary>
+    /// <summary>Gets the hex encoding of two DEL requests for database 3.</summary>
     private static string DelOfTwo { get; } =
         "03000000" + "28000000" + Convert.ToHexString("*2\r\n$3\r\nDEL\r\n$1\r\nb\r\n*2\r\n$3\r\nDEL\r\n$1\r\nc\r\n"u8);
 

@@ -6,7 +6,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Raft.Host.Entries;
 
-/// <summary>The chunks that were sent ahead, and the entry that names them, are the same requests as an entry that has them all.</summary>
+/// <summary>
+/// Tests that chunks sent in advance, plus the entry that references them, decode to the same requests as a single complete entry.
+/// </summary>
 public sealed class LongRequestEntriesTests
 {
     private const long Time = 1_700_000_000_123;
@@ -59,7 +61,9 @@ public sealed class LongRequestEntriesTests
         Assert.Throws<EntryException>(() => Read(reader, entry));
     }
 
-    /// <summary>Members that SPOP removes were not sent. To search all requests that are left for each of them takes minutes here.</summary>
+    /// <summary>
+    /// The members that SPOP removes aren't in any request. Searching all remaining requests for each member would take minutes.
+    /// </summary>
     [Fact]
     public void What_was_not_sent_is_not_looked_for_for_long()
     {
@@ -76,7 +80,7 @@ public sealed class LongRequestEntriesTests
         Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 10);
     }
 
-    /// <summary>A snapshot of the leader may come while a follower copies a long string of the log.</summary>
+    /// <summary>A snapshot from the leader may arrive while a follower is still copying a long string from the log.</summary>
     [Fact]
     public void An_entry_that_was_left_in_the_middle_leaves_nothing_in_the_next_request()
     {
@@ -95,7 +99,7 @@ public sealed class LongRequestEntriesTests
         }
     }
 
-    /// <summary>Log and wire have them, and members of another version read them: they stay as they are.</summary>
+    /// <summary>The chunk format must not change, because it is stored in the log and read by nodes that run other versions.</summary>
     [Fact]
     public void A_chunk_and_an_entry_that_names_it_have_their_bytes_for_good()
     {
@@ -110,7 +114,10 @@ public sealed class LongRequestEntriesTests
         Assert.Equal("03" + "7B68E5CF8B010000" + "00000000" + "00000000", Convert.ToHexString(EntryChunk.End(Time).Span));
     }
 
-    /// <summary>Returns the payload of requests as commands propagate what they change: some as they are, others in other words around the same strings.</summary>
+    /// <summary>
+    /// Builds an entry payload the way command propagation does. Some requests are also propagated as a different command with the same
+    /// arguments.
+    /// </summary>
     private static ReadOnlyMemory<byte> PayloadOf(RespRequest[] requests, ISentAhead? sentAhead, Random random)
     {
         var follower = new Follower();

@@ -6,7 +6,7 @@ namespace RaftNode.Tests.Raft.Host.Joining;
 
 public sealed class GroupRequestTests
 {
-    /// <summary>After all members have moved, the second JOIN may be redirected to the leader's former address.</summary>
+    /// <summary>After all nodes have changed addresses, the second JOIN may be redirected to the leader's old address.</summary>
     [Fact]
     public async Task An_abandoned_address_gets_a_short_timeout_that_doubles()
     {

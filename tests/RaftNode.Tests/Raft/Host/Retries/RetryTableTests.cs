@@ -3,7 +3,7 @@ using RaftNode.Raft.Host.Retries;
 
 namespace RaftNode.Tests.Raft.Host.Retries;
 
-/// <summary>B13: the recorded replies to numbered requests, and their limits.</summary>
+/// <summary>Tests the table of replies that deduplicates retried requests, and its limits (scenario B13).</summary>
 public sealed class RetryTableTests
 {
     private const string Alice = "alice";

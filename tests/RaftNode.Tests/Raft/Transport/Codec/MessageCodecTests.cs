@@ -69,7 +69,7 @@ public sealed class MessageCodecTests
         Assert.True(MemoryMarshal.TryGetArray(request.Entries[0].Payload, out var original));
         original[^1] = 7;
 
-        // A copy would lack the change that came after encoding.
+        // The payload was modified after encoding, so the change is visible only if the encoder didn't copy it.
         var arrived = SomeMessages.BytesOf(outgoing);
         Assert.Equal(7, arrived[^1]);
         var decoded = (AppendRequest)MessageCodec.Decode(arrived);
@@ -94,7 +94,7 @@ public sealed class MessageCodecTests
         var bytes = SomeMessages.BytesOf(MessageCodec.Encode(SomeMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
         for (var length = 0; length < bytes.Length; length++)
         {
-            // The data of a snapshot is what is left, so a part that is cut off is a shorter part.
+            // Snapshot data extends to the end of the message, so truncating it just produces a valid, shorter chunk.
             if (kind != nameof(SnapshotRequest) || length < bytes.Length - 4)
             {
                 Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(bytes.AsMemory(0, length)));
@@ -153,7 +153,7 @@ public sealed class MessageCodecTests
         Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(request))));
     }
 
-    /// <summary>The members count as soon as the entry is in a log, where nobody could refuse them any more.</summary>
+    /// <summary>A membership entry takes effect as soon as it is appended to the log, so it must be validated during decoding.</summary>
     [Fact]
     public void F10_an_entry_whose_members_cannot_be_read_is_refused()
     {
@@ -185,7 +185,7 @@ public sealed class MessageCodecTests
         }
         catch (PeerProtocolException)
         {
-            // The named one, and no other.
+            // This is the only exception type that invalid input may cause.
         }
     }
 }

@@ -5,7 +5,7 @@ using RaftNode.Raft.Transport.Sending;
 
 namespace RaftNode.Tests.Raft.Transport.Codec;
 
-/// <summary>Messages of all kinds.</summary>
+/// <summary>Provides sample Raft messages of every kind.</summary>
 internal static class SomeMessages
 {
     public static IReadOnlyList<RaftMessage> OfEachKind { get; } =

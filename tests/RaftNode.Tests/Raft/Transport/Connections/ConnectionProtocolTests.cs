@@ -142,7 +142,7 @@ public sealed class ConnectionProtocolTests
             }
             catch (PeerProtocolException)
             {
-                // The named one, and no other.
+                // This is the only exception type that invalid input may cause.
             }
 
             Assert.All(pair.Acceptor.Messages, message => Assert.Contains(MessageCodec.Decode(message), sent));

@@ -159,7 +159,7 @@ public sealed class FrameDecoderTests
         }
         catch (PeerProtocolException)
         {
-            // The named one, and no other.
+            // This is the only exception type that invalid input may cause.
         }
     }
 

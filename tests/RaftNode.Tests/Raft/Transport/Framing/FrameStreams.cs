@@ -4,7 +4,7 @@ using RaftNode.Raft.Transport.Sending;
 
 namespace RaftNode.Tests.Raft.Transport.Framing;
 
-/// <summary>Streams of frames, as bytes.</summary>
+/// <summary>Builds encoded frames for tests.</summary>
 internal static class FrameStreams
 {
     public static byte[] Frame(FrameKind kind, params ReadOnlySpan<byte> payload)

@@ -2,7 +2,7 @@ using RaftNode.Raft.Transport.Framing;
 
 namespace RaftNode.Tests.Raft.Transport.Framing;
 
-/// <summary>A decoder and the frames that it has returned.</summary>
+/// <summary>Wraps a frame decoder and records the frames that it returns.</summary>
 internal sealed class RecordedFrames(int maxMessageBytes, bool allowsMessages = true)
 {
     private readonly FrameDecoder _decoder = new(maxMessageBytes) { AllowsMessages = allowsMessages };

@@ -6,7 +6,7 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace RaftNode.Tests.Raft.Transport.Handshakes;
 
-/// <summary>Both ends of a connection without a network between them.</summary>
+/// <summary>Connects the two ends of a peer connection in memory, without a network.</summary>
 internal sealed class HandshakePair
 {
     public const string Cluster = "one cluster";
@@ -28,7 +28,7 @@ internal sealed class HandshakePair
     public static TransportSettings Self(ulong id, string cluster = Cluster, string secret = "a secret") =>
         new() { Cluster = cluster, Id = id, Instance = new Guid((int)id, 0, 0, new byte[8]), Secret = Encoding.UTF8.GetBytes(secret) };
 
-    /// <summary>Lets both talk until neither has anything to say.</summary>
+    /// <summary>Exchanges data between the two ends until neither has anything left to send.</summary>
     public HandshakePair Talk(int pieceBytes = int.MaxValue)
     {
         while (Dialer.Pass(Acceptor, pieceBytes) | Acceptor.Pass(Dialer, pieceBytes))
@@ -39,7 +39,7 @@ internal sealed class HandshakePair
     }
 }
 
-/// <summary>One end of a connection, and what has come out at it.</summary>
+/// <summary>Represents one end of a peer connection and records the messages that it receives.</summary>
 internal sealed class ProtocolEnd(Handshake handshake)
 {
     public ConnectionProtocol Protocol { get; } = new(handshake, maxMessageBytes: 100_000_000);
@@ -48,7 +48,7 @@ internal sealed class ProtocolEnd(Handshake handshake)
 
     public int EstablishedCount { get; private set; }
 
-    /// <summary>An end that admits every peer that knows the secret.</summary>
+    /// <summary>Creates a connection end that accepts any peer that knows the shared secret.</summary>
     public static ProtocolEnd Of(TransportSettings self, ulong? target, byte[] nonce) =>
         new(new Handshake(self, target, nonce, (_, _) => null));
 
@@ -67,7 +67,7 @@ internal sealed class ProtocolEnd(Handshake handshake)
         }
     }
 
-    /// <summary>Takes from what is to be sent.</summary>
+    /// <summary>Removes and returns up to <paramref name="maxBytes"/> bytes of pending output.</summary>
     public byte[] Take(int maxBytes)
     {
         var unsent = Protocol.Unsent;
@@ -76,8 +76,8 @@ internal sealed class ProtocolEnd(Handshake handshake)
         return taken;
     }
 
-    /// <summary>Passes on what is to be sent.</summary>
-    /// <returns>Whether there was something.</returns>
+    /// <summary>Delivers pending output to the other end.</summary>
+    /// <returns>Whether any bytes were delivered.</returns>
     public bool Pass(ProtocolEnd other, int maxBytes)
     {
         var taken = Take(maxBytes);

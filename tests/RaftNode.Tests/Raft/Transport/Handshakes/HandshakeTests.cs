@@ -67,7 +67,7 @@ public sealed class HandshakeTests
     [Fact]
     public void F10_whoever_listens_and_does_not_know_the_secret_is_refused_too()
     {
-        // It takes any proof, and has none itself.
+        // Simulate an acceptor that accepts any proof but can't produce a valid proof of its own.
         var pair = new HandshakePair();
         var hello = pair.Dialer.Take(int.MaxValue);
         pair.Acceptor.Feed(hello);
@@ -202,7 +202,7 @@ public sealed class HandshakeTests
             }
             catch (PeerProtocolException)
             {
-                // The named one, and no other.
+                // This is the only exception type that invalid input may cause.
             }
 
             Assert.False(end.Protocol.IsEstablished);

@@ -8,7 +8,7 @@ using RaftNode.Tests.Raft.Transport.Framing;
 
 namespace RaftNode.Tests.Raft.Transport.Handshakes;
 
-/// <summary>The control frames as released versions send and expect them.</summary>
+/// <summary>Tests that control frames stay compatible with released versions.</summary>
 public sealed class WireFormatTests
 {
     private const string DialerNonce = "000102030405060708090A0B0C0D0E0F101112131415161718191A1B1C1D1E1F";

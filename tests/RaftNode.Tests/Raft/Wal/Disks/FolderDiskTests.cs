@@ -5,7 +5,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Raft.Wal.Disks;
 
-/// <summary>The log in real files.</summary>
+/// <summary>Tests the write-ahead log on a real file system.</summary>
 public sealed class FolderDiskTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
@@ -25,7 +25,7 @@ public sealed class FolderDiskTests : IDisposable
             Assert.True(model.IsSame(log.Model()));
             for (var i = 0; i < 20; i++)
             {
-                // The longest are written without being copied.
+                // Include some large entries, which are written without being copied.
                 var entries = Enumerable.Range(1, random.Next(5)).Select(_ => random.Next(20) == 0 ? random.Next(300_000) : random.Next(300))
                     .Select((length, at) => new LogEntry(new LogPosition(start + 1, model.Last.Index + at + 1), EntryKind.Data, Bytes(random, length)));
                 var write = new LogWrite { Number = i, Entries = [.. entries], HardState = new HardState(start + 1, (ulong)i, LogPosition.Origin) };

@@ -5,7 +5,7 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal.Format;
 
-/// <summary>B20: what is on the disk stays readable, and what cannot be read is refused with the reason.</summary>
+/// <summary>Tests that the on-disk format stays readable, and that unsupported files are rejected with a reason (scenario B20).</summary>
 public sealed class SegmentFormatTests
 {
     private const string First = "log-00000000000000000001";

@@ -5,7 +5,10 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal.Recovery;
 
-/// <summary>B10, K1: zeros, and what a file had as another segment, are never taken for a part of the log, nor for its damage.</summary>
+/// <summary>
+/// Tests that recovery never mistakes preallocated zeros or old data in a reused segment for log entries or for corruption (scenarios B10
+/// and K1).
+/// </summary>
 public sealed class PreparedTailTests
 {
     private const string First = "log-00000000000000000001";
@@ -171,7 +174,9 @@ public sealed class PreparedTailTests
         return (batches, records);
     }
 
-    /// <summary>A log of two batches, the term file after the first, and where they end.</summary>
+    /// <summary>
+    /// Writes a log with two batches. Returns the disk, the term file as it was after the first batch, and the end offset of each batch.
+    /// </summary>
     private static (FaultyDisk Disk, byte[] Term, int Before, int End) Written()
     {
         var disk = new FaultyDisk();
@@ -185,7 +190,10 @@ public sealed class PreparedTailTests
         return (disk, term, before, (int)log.Log.Statistics().Bytes);
     }
 
-    /// <summary>Zeros, or a segment with another number that has batches of the same numbers and entries at the same places.</summary>
+    /// <summary>
+    /// Returns the previous contents of a segment file: either zeros, or data from another segment that has similar batches at the same
+    /// offsets.
+    /// </summary>
     private static byte[] Tail(bool hasOldBytes, int length)
     {
         var bytes = new byte[length];
@@ -201,7 +209,10 @@ public sealed class PreparedTailTests
         return bytes;
     }
 
-    /// <summary>A file whose last batch is there up to a place, from a place on, but for some bytes, or in nothing but them.</summary>
+    /// <summary>
+    /// Generates torn versions of a file. In each, only a prefix, a suffix, all but 24 bytes, or just 24 bytes of the last batch were
+    /// written.
+    /// </summary>
     private static IEnumerable<byte[]> Torn(byte[] whole, byte[] tail, int before, int end)
     {
         for (var place = before; place <= end; place++)

@@ -5,7 +5,9 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal.Recovery;
 
-/// <summary>B10, K1: what a loss of power tears is cut off, and what decays is told.</summary>
+/// <summary>
+/// Tests that recovery truncates writes torn by a power loss, and reports corruption of acknowledged data (scenarios B10 and K1).
+/// </summary>
 public sealed class TornLogTests
 {
     private const string First = "log-00000000000000000001";
@@ -28,7 +30,7 @@ public sealed class TornLogTests
         var whole = disk.Read(First);
         for (var length = before; length <= whole.Length; length++)
         {
-            // Of what was not synced neither the end is there nor the mark that it was.
+            // A batch that was never fsynced is incomplete and has no sync marker in the term file.
             var torn = disk.Copy();
             torn.Overwrite(First, whole[..(int)length]);
             torn.Overwrite("term", length < whole.Length ? term : disk.Read("term"));
@@ -71,7 +73,7 @@ public sealed class TornLogTests
         var disk = Written();
         foreach (var name in Segments(disk))
         {
-            // Behind its end a segment may have zeros, which nobody misses.
+            // A segment may end with zeros. Losing those isn't data loss.
             var whole = disk.Read(name);
             for (var length = 0; length < whole.AsSpan().TrimEnd((byte)0).Length; length++)
             {
@@ -173,7 +175,7 @@ public sealed class TornLogTests
     [Fact]
     public void What_a_sync_failed_to_bring_to_the_disk_is_brought_there_by_the_next_start()
     {
-        // B11: the system takes it for written after that, and reads it from its memory.
+        // Scenario B11: after a failed fsync, the OS marks the pages as clean but still serves them from the page cache.
         var disk = new FaultyDisk();
         using (var log = LogWrites.Open(disk))
         {
@@ -208,7 +210,7 @@ public sealed class TornLogTests
         }
     }
 
-    /// <summary>A log of several segments, of which all was acknowledged.</summary>
+    /// <summary>Creates a disk with a multi-segment log in which every write was acknowledged.</summary>
     private static FaultyDisk Written()
     {
         var disk = new FaultyDisk();

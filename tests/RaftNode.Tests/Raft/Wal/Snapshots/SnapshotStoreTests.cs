@@ -9,7 +9,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Raft.Wal.Snapshots;
 
-/// <summary>J13, J22, K1: there is always a whole snapshot, and never half of one.</summary>
+/// <summary>Tests that a complete snapshot is always available and that a partial one is never used (scenarios J13, J22 and K1).</summary>
 public sealed class SnapshotStoreTests
 {
     private static readonly MemberSet Members = MemberSet.Of(
@@ -135,7 +135,7 @@ public sealed class SnapshotStoreTests
     [Fact]
     public void A_log_beside_an_older_snapshot_goes_on_from_there_or_says_what_is_missing()
     {
-        // The snapshot at 40 decayed. What follows the one at 20 is there only if the log was not compacted beyond it.
+        // The snapshot at index 40 is corrupt. The entries after the snapshot at index 20 exist only if the log wasn't compacted past it.
         foreach (var compacted in new[] { 20, 40 })
         {
             var disk = new FaultyDisk();
@@ -166,7 +166,7 @@ public sealed class SnapshotStoreTests
     [Fact]
     public void The_power_can_go_at_any_step_of_a_snapshot_and_the_compaction_and_reset_that_follow()
     {
-        // J13
+        // Covers scenario J13 in docs/reference/scenarios.md.
         for (var seed = 0; seed < 1000; seed++)
         {
             var random = new Random(seed);

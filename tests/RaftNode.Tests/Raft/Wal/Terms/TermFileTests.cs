@@ -6,7 +6,7 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal.Terms;
 
-/// <summary>B9: a vote is never forgotten, and never taken back by half a write.</summary>
+/// <summary>Tests that a persisted vote is never lost or reverted by a torn write (scenario B9).</summary>
 public sealed class TermFileTests
 {
     [Fact]
@@ -83,7 +83,7 @@ public sealed class TermFileTests
             file.Write(new HardState(7, 3, LogPosition.Origin));
         }
 
-        // Both pages of the hard state are as they were, and the marks know better.
+        // Revert both hard state pages. The sync marker pages still show that a newer state was written.
         disk.Overwrite(TermFile.Name, [.. before[..8192], .. disk.Read(TermFile.Name)[8192..]]);
 
         var problem = Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity));
@@ -105,7 +105,7 @@ public sealed class TermFileTests
     [Fact]
     public void A_file_of_a_later_version_is_refused()
     {
-        // B20
+        // Covers scenario B20 in docs/reference/scenarios.md.
         var disk = Created();
         var bytes = disk.Read(TermFile.Name);
         new TermPage(2, 1, 0, 0, 0, 0).Write(bytes, LogWrites.Identity.Seed(0));

@@ -4,7 +4,7 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal.Writing;
 
-/// <summary>Space that is prepared makes the log fast and nothing else.</summary>
+/// <summary>Tests that preallocating segment space doesn't change the log's behavior.</summary>
 public sealed class PreallocatedSpaceTests
 {
     private const string First = "log-00000000000000000001";
@@ -24,7 +24,7 @@ public sealed class PreallocatedSpaceTests
             Assert.InRange(length - log.Log.Statistics().Bytes, 0, 1000);
         }
 
-        // Of 88 bytes each.
+        // Each of the 100 batches is 88 bytes, and the file grows by about 1,000 bytes at a time.
         Assert.InRange(growths, 8, 10);
         Assert.Equal(new byte[length - log.Log.Statistics().Bytes], disk.Read(First)[(int)log.Log.Statistics().Bytes..]);
     }

@@ -6,7 +6,7 @@ using Simulation.Disks;
 
 namespace RaftNode.Tests.Raft.Wal.Writing;
 
-/// <summary>A segment that is not needed any more is another one later, and what it had is gone.</summary>
+/// <summary>Tests that a compacted segment file is reused as a new segment, and that its old contents are never read.</summary>
 public sealed class SpareSegmentTests
 {
     private static readonly LogLimits Limits = new() { SegmentBytes = 500 };
@@ -111,7 +111,7 @@ public sealed class SpareSegmentTests
                     log.Log.Compact(12);
                     disk.ChangesLeft = next;
 
-                    // Others than those which may have been lost.
+                    // Use a new term, so that these entries can be distinguished from any that were lost.
                     var entries = LogWrites.Entries(2, acknowledged + 1, 6, payloadBytes: 60);
                     Try(() => log.Write(LogWrites.Append(entries)));
                 }
