@@ -38,7 +38,7 @@ internal static class InProcess
 
     private sealed class ThreadRun(EmbeddedServer server) : IServerRun
     {
-        public int ProcessId => throw new NotSupportedException("This server is a thread: start it by RaftNodeProcess.StartAsync.");
+        public int ProcessId => throw new NotSupportedException("An in-process server has no process ID. Use RaftNodeProcess.StartAsync.");
 
         public bool IsRunning => !server.Ended.IsCompleted;
 
@@ -71,7 +71,7 @@ internal static class InProcess
         public void Dispose()
         {
             Assert.True(server.Opened.IsFaulted || ExitCode == 0, Errors);
-            Assert.True(server.LeakedBytes == 0, $"The server has left {server.LeakedBytes} bytes of native memory.");
+            Assert.True(server.LeakedBytes == 0, $"The server leaked {server.LeakedBytes} bytes of native memory.");
         }
     }
 }

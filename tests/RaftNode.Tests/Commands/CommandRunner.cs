@@ -127,7 +127,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
     }
 
     public void Block(IClient client, Keyspace keyspace, BlockedRequest request) =>
-        throw new InvalidOperationException("Nobody is there to wait.");
+        throw new InvalidOperationException("The command runner does not support blocking.");
 
     public bool MayReadAllKeys(Command command, in RespRequest request) => true;
 
@@ -155,13 +155,13 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
             written += count;
         }
 
-        return reader.TryRead(out var request) ? request : throw new FormatException("This is no request.");
+        return reader.TryRead(out var request) ? request : throw new FormatException("The request is not valid RESP.");
     }
 
     private void Call(RespRequest request)
     {
-        var command = _table.Find(request) ?? throw new FormatException($"There is no command {Encoding.UTF8.GetString(request[0])}.");
-        Assert.True(command.Accepts(request.Count), $"{command.Name} does not take {request.Count} words");
+        var command = _table.Find(request) ?? throw new FormatException($"Unknown command {Encoding.UTF8.GetString(request[0])}.");
+        Assert.True(command.Accepts(request.Count), $"{command.Name} does not accept {request.Count} arguments");
         _context.Begin(command, request, this, _reply, mayBlock: false);
         _context.Run();
     }

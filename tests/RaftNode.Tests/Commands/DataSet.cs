@@ -50,7 +50,7 @@ internal static class DataSet
             "hash" => Sorted(Ask(ask, "HGETALL", key).AsArray().Chunk(2).Select(pair => $"{Text(pair[0])}={Text(pair[1])}{EndOf(ask, key, pair[0].AsBytes())}")),
             "zset" => Text(Ask(ask, "ZRANGE", key, "0", "-1", "WITHSCORES")),
             "stream" => StreamSet.Describe(ask, key),
-            _ => throw new FormatException($"Nobody knows the type {type}."),
+            _ => throw new FormatException($"Unknown data type {type}."),
         };
         return $"{Text(RespValue.BulkString(key))} {Text(Ask(ask, "PEXPIRETIME", key))} {type} {value}";
     }

@@ -258,7 +258,7 @@ public sealed class PropagationTests
         public static IReadOnlyList<byte[]> WordsOf(ReadOnlySpan<byte> request) =>
             new RedisLib.Resp.RespReader().TryRead(ref request, out var value)
                 ? [.. value.AsArray().Select(word => word.AsBytes())]
-                : throw new FormatException("This is no request.");
+                : throw new FormatException("The request is not valid RESP.");
 
         public void Take(Effects effects)
         {

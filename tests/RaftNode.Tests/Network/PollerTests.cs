@@ -264,6 +264,8 @@ public sealed class PollerTests
         using var listener = network.Accepting(socket, path: null);
         var far = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         far.Connect(socket.LocalEndPoint!);
-        return listener.TryAccept(out var near) == AcceptOutcome.Accepted ? (near!, far) : throw new InvalidOperationException("Nobody came.");
+        return listener.TryAccept(out var near) == AcceptOutcome.Accepted
+            ? (near!, far)
+            : throw new InvalidOperationException("No connection was accepted.");
     }
 }

@@ -1,5 +1,5 @@
--- Returns the facts that DEBUG DIGEST leaves out: the times of fields, and the groups of streams.
--- It also removes the times, since Redis and Valkey count them differently in a digest.
+-- Returns the state that DEBUG DIGEST omits: hash field expiration times and stream consumer groups.
+-- The script also removes the field TTLs, because they affect the digest differently in Redis and Valkey.
 local lines, keys = {}, redis.call('keys', '*')
 local function note(...) lines[#lines + 1] = table.concat({...}, ' ') end
 local function find(pairs, name)

@@ -75,7 +75,7 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
             statistics = transport.Statistics.SingleOrDefault(peer => peer.Id == id);
             isTaken.Set();
         });
-        Assert.True(isTaken.Wait(TimeSpan.FromSeconds(30)), $"The thread of node {Id} does not answer: {_problem}");
+        Assert.True(isTaken.Wait(TimeSpan.FromSeconds(30)), $"The transport thread of node {Id} is not responding: {_problem}");
         return statistics;
     }
 

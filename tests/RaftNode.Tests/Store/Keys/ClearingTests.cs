@@ -72,7 +72,8 @@ public sealed class ClearingTests : IStoreObserver
         GiveBack();
     }
 
-    void IStoreObserver.Expired(Keyspace keyspace, ReadOnlySpan<byte> key) => throw new InvalidOperationException("Nothing expires here.");
+    void IStoreObserver.Expired(Keyspace keyspace, ReadOnlySpan<byte> key) =>
+        throw new InvalidOperationException("No key should expire in these tests.");
 
     void IStoreObserver.Discarded(IStoredObject value) => _discarded.Add(value);
 

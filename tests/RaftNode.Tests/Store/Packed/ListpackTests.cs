@@ -134,7 +134,7 @@ public sealed class ListpackTests : IDisposable
         var whole = _listpack.Bytes.ToArray();
         for (var length = 0; length < whole.Length; length++)
         {
-            Assert.False(Listpack.IsValid(whole.AsSpan(0, length)), $"cut to {length}");
+            Assert.False(Listpack.IsValid(whole.AsSpan(0, length)), $"A listpack truncated to {length} bytes was accepted.");
         }
 
         // After any single-byte change, a listpack that passes validation must be safe to traverse.

@@ -222,7 +222,7 @@ public sealed class ElectionScenarios
             old.Read(mayUseLease: true);
             old.Read(mayUseLease: false);
             group.Settle();
-            Assert.True(old.ReadsAnswered >= answered, "what it answered was checked");
+            Assert.True(old.ReadsAnswered >= answered, "The number of completed reads must not decrease.");
         }
     }
 

@@ -40,6 +40,8 @@ internal readonly record struct HashChain(long Index, ulong Hash)
     {
         var chain = new HashChain(BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]));
         var writer = BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]);
-        return bytes.SequenceEqual(chain.ToBytes(writer)) ? chain : throw new FormatException("the snapshot is put together from parts of several");
+        return bytes.SequenceEqual(chain.ToBytes(writer))
+            ? chain
+            : throw new FormatException("The snapshot mixes chunks from different writers.");
     }
 }

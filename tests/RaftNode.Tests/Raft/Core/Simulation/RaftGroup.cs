@@ -83,7 +83,7 @@ internal sealed class RaftGroup
         {
             if (!Agenda.Step(until))
             {
-                throw new ViolationException("I7", $"seed {Seed}: after {milliseconds} ms there is still not: {what}\n{this}");
+                throw new ViolationException("I7", $"seed {Seed}: timed out after {milliseconds} ms waiting for: {what}\n{this}");
             }
         }
     }
@@ -113,7 +113,7 @@ internal sealed class RaftGroup
         () => Leader?.Raft is { IsEstablishedLeader: true } leader && leader.Commit == leader.Last.Index
             && Members.Where(member => member.IsUp && leader.Members.Contains(member.Id)).All(member => member.State.Index == leader.Commit),
         milliseconds,
-        "all members equally far");
+        "all nodes to catch up");
 
     /// <summary>Disconnects a node from all other nodes.</summary>
     public void Isolate(ulong id)

@@ -144,7 +144,7 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
         foreach (var entry in write.Entries.Take(entries))
         {
             var last = _entries.Count > 0 ? _entries[^1].Position : _start;
-            Assert.True(entry.Index == last.Index + 1, $"entry {entry.Position} is written after {last}");
+            Assert.True(entry.Index == last.Index + 1, $"Entry {entry.Position} was written out of order, after {last}.");
             _entries.Add(entry);
         }
     }

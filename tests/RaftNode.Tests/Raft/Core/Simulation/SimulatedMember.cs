@@ -214,7 +214,7 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
     {
         foreach (var entry in committed)
         {
-            Assert.True(entry.Index == _state.Index + 1, $"{id} is to apply {entry.Position} after {_state.Index}");
+            Assert.True(entry.Index == _state.Index + 1, $"Node {id} applied {entry.Position} out of order, after {_state.Index}.");
             group.Logs.Commits(id, raft.Term, entry.Position);
             _state = _state.Apply(entry);
             group.States.Has(id, entry.Position, $"{_state}");
@@ -228,7 +228,7 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
     {
         foreach (var read in reads)
         {
-            Assert.True(_reads.Remove(read.Token, out var floor), "a read is decided once");
+            Assert.True(_reads.Remove(read.Token, out var floor), "A read must complete only once.");
             if (read.IsConfirmed)
             {
                 _confirmed.Add((floor, read.Index));
@@ -250,7 +250,9 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
         }
 
         ViolationException.Require(
-            _state.Index >= read.Floor, "I2", $"a read of {id} sees {_state.Index} entries, but {read.Floor} were committed before it began");
+            _state.Index >= read.Floor,
+            "I2",
+            $"a read on node {id} sees {_state.Index} entries, but {read.Floor} were committed before it began");
         return true;
     });
 
@@ -297,7 +299,7 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
             _received.Clear();
         }
 
-        Assert.True(_received.Count == part.Offset, "parts of a snapshot come without gaps");
+        Assert.True(_received.Count == part.Offset, "Snapshot chunks must arrive without gaps.");
         _received.AddRange(part.Data.ToArray());
         if (part.IsLast && !LoadsForever)
         {

@@ -176,7 +176,7 @@ public sealed class HandshakeTests
                 {
                 }
 
-                Assert.Fail($"Bit {bit} was flipped, and nobody noticed.");
+                Assert.Fail($"Flipping bit {bit} was not detected.");
             }
             catch (PeerProtocolException)
             {

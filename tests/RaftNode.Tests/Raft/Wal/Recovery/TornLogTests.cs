@@ -80,7 +80,7 @@ public sealed class TornLogTests
                 var torn = disk.Copy();
                 torn.Overwrite(name, whole[..length]);
 
-                AssertTold(torn, $"{name} cut at {length}");
+                AssertTold(torn, $"{name} truncated at {length}");
             }
         }
     }
@@ -100,7 +100,7 @@ public sealed class TornLogTests
             }
         }
 
-        Assert.True(told > Segments(disk).Sum(name => disk.Read(name).Length) * 0.9, $"{told} were told");
+        Assert.True(told > Segments(disk).Sum(name => disk.Read(name).Length) * 0.9, $"Only {told} corruptions were reported.");
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class PreallocatedSpaceTests
             var (_, plain) = WriteUntilFull(LogWrites.Unprepared, room);
             var (disk, prepared) = WriteUntilFull(Limits, room);
 
-            Assert.True(prepared >= plain, $"{prepared} batches and not {plain} in {room} bytes");
+            Assert.True(prepared >= plain, $"Only {prepared} of {plain} batches fit in {room} bytes.");
             disk.Kill();
             using var log = LogWrites.Open(disk, limits: Limits);
             Assert.Null(log.Damage);
