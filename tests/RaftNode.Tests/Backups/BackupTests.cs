@@ -169,7 +169,7 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task A_wrong_request_is_refused_with_its_cause()
     {
-        Assert.Contains("has no backup", Refusal());
+        Assert.Contains("No backup was found", Refusal());
         await FillAsync();
 
         Assert.Contains("to 2001-01-01T00:00:00.000Z: it covers 20", Refusal("--until=2001-01-01T01:00+01:00"));
@@ -177,7 +177,7 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("with a time zone", Refusal("--until", "2026-12-21T10:00:00"));
         Assert.Contains("with a time zone", Refusal("--until", ""));
         Assert.Contains("--untill", Refusal("--untill", "2026-12-21T10:00:00Z"));
-        Assert.Contains("has the data of a server", Refusal("--dir", await ReleasedAsync("rdb")));
+        Assert.Contains("contains existing server data", Refusal("--dir", await ReleasedAsync("rdb")));
         Directory.Move(Path.Combine(Store, Id, "v1"), Path.Combine(Store, Id, "v2"));
         Assert.Contains("uses layout v2", Refusal());
     }

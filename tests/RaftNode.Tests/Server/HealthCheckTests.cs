@@ -57,7 +57,7 @@ public sealed class HealthCheckTests
         var (code, output) = Check(new ServerSettings { Port = FreePorts.Next() });
 
         Assert.Equal(1, code);
-        Assert.StartsWith("The server does not answer: ", output);
+        Assert.StartsWith("The server is not responding: ", output);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class HealthCheckTests
             client.GetStream().ReadByte();
         });
 
-        Assert.Equal((1, "The server answers PING with: -LOADING Redis is loading the dataset in memory\n"), Check(new ServerSettings { Port = port }));
+        Assert.Equal((1, "Unexpected reply to PING: -LOADING Redis is loading the dataset in memory\n"), Check(new ServerSettings { Port = port }));
         await answering.WaitAsync(TimeSpan.FromSeconds(20));
     }
 

@@ -15,7 +15,7 @@ public sealed class StartErrorTests
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeProcess.StartAsync("--port", $"{port}"));
 
-        Assert.Contains($"The server cannot listen on port {port} of 127.0.0.1", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"The server cannot listen on port {port} at 127.0.0.1", refused.Message, StringComparison.Ordinal);
         Assert.Contains("--port", refused.Message, StringComparison.Ordinal);
     }
 
@@ -24,7 +24,7 @@ public sealed class StartErrorTests
     {
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeProcess.StartAsync("/nowhere/redis.conf"));
 
-        Assert.Contains("The settings cannot be read", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Failed to read the configuration", refused.Message, StringComparison.Ordinal);
         Assert.Contains("/nowhere/redis.conf", refused.Message, StringComparison.Ordinal);
     }
 }

@@ -63,7 +63,7 @@ internal static class UnknownSettings
         var isOff = values is [var value] && Off.Contains(value, StringComparer.OrdinalIgnoreCase);
         return Guarding.Concat(isOff ? [] : Keeping).Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase))
             ? throw new SettingException(
-                "this setting is unknown and might affect security or data safety. Remove it to start the server")
+                "this unknown setting might affect security or data safety. Remove the setting to start the server")
             : "this setting is unknown. It might be misspelled or belong to another version or product";
     }
 

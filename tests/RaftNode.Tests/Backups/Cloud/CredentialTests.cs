@@ -93,7 +93,7 @@ public sealed class CredentialTests : IAsyncLifetime
     {
         _cloud.SetKeys();
 
-        Assert.Contains("has no backup", await _cloud.RestoreAsync(scheme, "--list"));
+        Assert.Contains("No backup was found", await _cloud.RestoreAsync(scheme, "--list"));
         Assert.Equal(0, _cloud.Identity.Requests);
     }
 

@@ -107,7 +107,7 @@ public sealed class CommandLineTests
 
     [Fact]
     public void A_shell_as_the_command_is_refused_with_a_hint() => Assert.Contains(
-        "Leave the shell out",
+        "not a shell command",
         Assert.Throws<ConfigurationException>(() => Read("/bin/sh", "-c", "redis-server --save 60 1")).Message,
         StringComparison.Ordinal);
 

@@ -58,8 +58,8 @@ public sealed class ConfigSetTests
     }
 
     [Theory]
-    [InlineData("hz 20", "'hz') - the clock ticks ten times a second")]
-    [InlineData("RDMA-port 6390", "'RDMA-port') - there is no RDMA, and clients could not connect")]
+    [InlineData("hz 20", "'hz') - background tasks always run ten times per second")]
+    [InlineData("RDMA-port 6390", "'RDMA-port') - RDMA is not supported, so clients could not connect")]
     [InlineData("nosuch 1", "ERR Unknown option or number of arguments for CONFIG SET - 'nosuch'")]
     public void A_setting_of_redis_that_is_not_here_is_refused_with_the_reason(string setting, string problem)
     {

@@ -67,14 +67,14 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("aof-mirror /mnt", "security or data")]
     [InlineData("raft.witness no", "security or data")]
     [InlineData("sentinel monitor main 127.0.0.1 6379 2", "security or data")]
-    [InlineData("preload-file rdb:/backup.rdb", "copy the file")]
+    [InlineData("preload-file rdb:/backup.rdb", "Copy the RDB file")]
     [InlineData("anything=5ecret 1", "Bad directive")]
     public void A_typo_or_a_promise_stops_the_start(string line, string hint)
     {
         var message = Assert.Throws<ConfigurationException>(() => Read(line)).Message;
 
         Assert.Contains(hint, message, StringComparison.Ordinal);
-        Assert.Contains("leave it out", message, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("remove the setting", message, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain("5ecret", message, StringComparison.Ordinal);
     }
 

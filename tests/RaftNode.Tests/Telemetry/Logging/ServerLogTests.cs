@@ -22,7 +22,7 @@ public sealed class ServerLogTests
         Assert.Equal(server.Endpoint.Port, (int)starting["data"]!["port"]!);
         Assert.Equal("standalone", (string)starting["data"]!["mode"]!);
         Assert.Equal(server.Folder, (string)starting["data"]!["folder"]!);
-        Assert.Equal("append-only log, appendfsync everysec", (string)starting["data"]!["persistence"]!);
+        Assert.Equal("append-only file, appendfsync everysec", (string)starting["data"]!["persistence"]!);
         Assert.Contains("Ready", lines.Select(line => (string)line["event"]!));
         Assert.Equal("SIGTERM", (string)Assert.Single(lines, line => (string)line["event"]! == "SignalReceived")["data"]!["signal"]!);
         Assert.Equal("Bye", (string)lines[^1]["event"]!);

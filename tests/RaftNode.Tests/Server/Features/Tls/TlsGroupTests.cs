@@ -91,7 +91,7 @@ public sealed class TlsGroupTests : IAsyncLifetime
         await _group.AddServerAsync("--tls-cluster", "yes", "--tls-replication", "yes", "--logfile", "log");
 
         Assert.StartsWith("OK", await AskClearAsync(0, "RAFT.CLUSTER INIT"));
-        await LogsAsync(0, "it needs tls-port, so this member uses clear text");
+        await LogsAsync(0, "tls-port is not set, so this node uses plaintext");
         Assert.Contains("need tls-port", await AskClearAsync(0, "CONFIG SET tls-cluster yes"));
     }
 

@@ -34,8 +34,8 @@ public sealed class TlsHandshakesTests
         Assert.All(accepted, socket => Assert.True(socket.SafeHandle.IsClosed));
         Assert.Collection(
             logs.Entries,
-            line => Assert.EndsWith("more handshakes are under way than maxclients", line.Text),
-            line => Assert.EndsWith("its handshake was not complete after 10 seconds", line.Text));
+            line => Assert.EndsWith("the number of pending handshakes exceeds maxclients", line.Text),
+            line => Assert.EndsWith("the handshake timed out after 10 seconds", line.Text));
         clients.ForEach(client => client.Dispose());
     }
 }

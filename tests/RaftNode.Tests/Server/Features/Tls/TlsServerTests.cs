@@ -121,7 +121,7 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
         Assert.Null(await clear.AskAsync("PING"));
         await LogsAsync("the peer is not using TLS");
         Assert.Null(await TlsClient.ProbeAsync(server.Process.Endpoint.Port));
-        await LogsAsync("it speaks TLS");
+        await LogsAsync("TLS clients must connect to tls-port");
     }
 
     [Fact]
