@@ -73,7 +73,9 @@ public sealed class HealthCheckTests
             client.GetStream().ReadByte();
         });
 
-        Assert.Equal((1, "Unexpected reply to PING: -LOADING Redis is loading the dataset in memory\n"), Check(new ServerSettings { Port = port }));
+        Assert.Equal(
+            (1, "Unexpected reply to PING: -LOADING Redis is loading the dataset in memory\n"),
+            Check(new ServerSettings { Port = port }));
         await answering.WaitAsync(TimeSpan.FromSeconds(20));
     }
 
