@@ -5,7 +5,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Acl;
 
-/// <summary>The subcommands of ACL that change users or their file.</summary>
+/// <summary>Implements the ACL subcommands that modify users or write the ACL file: SETUSER, DELUSER, LOAD and SAVE.</summary>
 internal sealed class AclChanges(ServerContext server, ConfiguredUsers configured, AffectedClients clients)
 {
     private const string NoFile =
@@ -101,7 +101,8 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
 
     private User? FindLatest(string name) => server.Users.Resolve(name, LatestChanges);
 
-    /// <summary>Redis does so after ACL LOAD. In a group the load is a number of single changes, on all members alike.</summary>
+    /// <summary>Disconnects all clients that aren't authenticated as the default user, as Redis does after ACL LOAD.</summary>
+    /// <remarks>This step is skipped in a Raft group, where every node applies the load as a series of individual user changes.</remarks>
     private void DisconnectNamedUsers()
     {
         if (server.Services.UserLog is null)

@@ -7,10 +7,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Acl;
 
-/// <summary>The subcommands of ACL that change no user.</summary>
+/// <summary>Implements the read-only ACL subcommands, such as LIST, GETUSER and DRYRUN.</summary>
 internal sealed class AclQueries(ServerContext server)
 {
-    // These numbers are Redis's.
+    // These defaults and limits match Redis.
     private const long UsualPasswordBits = 256;
     private const long MaxPasswordBits = 4096;
     private const long UsualLogEntries = 10;
@@ -138,13 +138,19 @@ internal sealed class AclQueries(ServerContext server)
 
     private User? NamedUser(CommandContext context) => server.Users.Resolve(AclText.Decode(context[2]), VisibleChanges(context));
 
-    /// <summary>A transaction sees its own changes, since its reply waits for their commit. Other requests see committed ones.</summary>
+    /// <summary>
+    /// Returns the user changes that are visible to the calling client. A transaction sees its own uncommitted changes because its reply is
+    /// held until they commit. All other requests see only committed changes.
+    /// </summary>
     private UserChanges VisibleChanges(CommandContext context) =>
         server.Services.UserLog is { } log && log.HasPendingChange((Session)context.Client) ? log.Latest : server.Users.OfGroup;
 
     private static int FieldCountOf(Selector selector) => selector.Databases is null ? 3 : 4;
 
-    /// <summary>Redis has no <c>databases</c> field, so it appears only where Valkey's rules limit them.</summary>
+    /// <summary>
+    /// Writes the fields of a selector for ACL GETUSER. The <c>databases</c> field is a Valkey extension, so it is included only if the
+    /// selector restricts database access.
+    /// </summary>
     private static void WriteFields(RespWriter reply, Selector selector)
     {
         Write(reply, "commands", selector.Commands.ToString(), "keys", selector.KeyRules, "channels", selector.ChannelRules);

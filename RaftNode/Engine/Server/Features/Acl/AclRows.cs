@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Acl;
 
-/// <summary>The rows of ACL for the command table. https://redis.io/docs/latest/commands/acl/</summary>
+/// <summary>Provides the command definitions for ACL and its subcommands. See https://redis.io/docs/latest/commands/acl/</summary>
 internal sealed class AclRows(AclQueries queries, AclChanges changes, bool isOfGroup)
 {
     private const CommandFlags Plain = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
@@ -55,7 +55,7 @@ internal sealed class AclRows(AclQueries queries, AclChanges changes, bool isOfG
     private static Command Row(string name, int arity, CommandFlags flags, CommandMethod method, string summary, string cost = "O(1)") =>
         new($"acl|{name}", arity, flags, KeySpecification.None, method) { Summary = summary, Since = "6.0.0", Complexity = cost };
 
-    /// <summary>Makes the row of a subcommand with one optional argument.</summary>
+    /// <summary>Creates the definition of a subcommand that takes one optional argument.</summary>
     private static Command Optional(string name, CommandFlags flags, CommandMethod method, string summary, string argument)
     {
         return Row(name, -2, flags, Run, summary) with { Arguments = argument };

@@ -3,7 +3,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Acl;
 
-/// <summary>Applies changes of users to the connected clients.</summary>
+/// <summary>Applies ACL user changes to the connected clients that are authenticated as those users.</summary>
 internal sealed class AffectedClients(ServerContext server)
 {
     public void Update(IEnumerable<string> names)
@@ -31,10 +31,11 @@ internal sealed class AffectedClients(ServerContext server)
         }
     }
 
-    /// <summary>
-    /// Closes a client. It first gets the reply to the running command, or the replies that wait for a commit, and has no permissions
-    /// meanwhile. A client that could still receive other data doesn't wait for a commit.
-    /// </summary>
+    /// <summary>Revokes all permissions of a client and closes its connection.</summary>
+    /// <remarks>
+    /// The client first receives the reply to its running command, or the replies that are waiting for a Raft commit. Blocked, subscribed
+    /// and monitoring clients could still receive other data, so they are closed without waiting for a commit.
+    /// </remarks>
     public void Disconnect(Session session)
     {
         session.SetUser(session.User with { Selectors = [new()] }, isAuthenticated: true);

@@ -4,14 +4,17 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Acl;
 
-/// <summary>The users of <c>requirepass</c>, of <c>user</c> lines and of <c>aclfile</c>.</summary>
+/// <summary>Manages the ACL users defined by <c>requirepass</c>, by <c>user</c> directives and by the <c>aclfile</c>.</summary>
 internal sealed class ConfiguredUsers(ServerContext server)
 {
     private readonly UserSettings _settings = server.Configuration.Users;
 
     public RuleReader Reader => new(server.Services.Commands.Whole, _settings.GrantsChannels == true);
 
-    /// <summary>The path of <c>aclfile</c>, or null. A relative one counts from the <c>dir</c> of the start.</summary>
+    /// <summary>
+    /// Gets the path of the ACL file, or null if none is configured. A relative path is resolved against the value of <c>dir</c> at
+    /// startup.
+    /// </summary>
     public string? FilePath { get; } =
         server.Configuration.Users.File is { Length: > 0 } file ? Path.Combine(server.Configuration.Snapshots.Folder, file) : null;
 
@@ -19,8 +22,8 @@ internal sealed class ConfiguredUsers(ServerContext server)
 
     private User PlainDefault => User.Open with { Passwords = Passwords.Required(Password) };
 
-    /// <summary>Gives the server its first users.</summary>
-    /// <exception cref="ConfigurationException">The users cannot be read.</exception>
+    /// <summary>Loads the configured users at startup.</summary>
+    /// <exception cref="ConfigurationException">The user configuration is invalid or can't be read.</exception>
     public void Open()
     {
         if (FilePath is not null && _settings.Lines.Count > 0)
@@ -43,8 +46,8 @@ internal sealed class ConfiguredUsers(ServerContext server)
         }
     }
 
-    /// <summary>Reads the users, the default one included.</summary>
-    /// <exception cref="RuleException">The message names the lines at fault.</exception>
+    /// <summary>Reads all configured users, including the default user.</summary>
+    /// <exception cref="RuleException">The users are invalid or can't be read. The message identifies the invalid lines.</exception>
     public List<UserChange> Read()
     {
         var users = FilePath is null
@@ -54,7 +57,10 @@ internal sealed class ConfiguredUsers(ServerContext server)
         return [.. users.Values.Select(user => new UserChange(user.Name, user))];
     }
 
-    /// <summary>Changes this server's own users. An outdated <c>requirepass</c> goes, so that CONFIG REWRITE does not keep it.</summary>
+    /// <summary>
+    /// Applies changes to this server's local users. If no ACL file is configured and the default user no longer has the <c>requirepass</c>
+    /// password, the setting is cleared so that CONFIG REWRITE doesn't save it.
+    /// </summary>
     public void Change(IReadOnlyList<UserChange> changes)
     {
         server.Users.ChangeOwn(changes);
@@ -64,8 +70,10 @@ internal sealed class ConfiguredUsers(ServerContext server)
         }
     }
 
-    /// <summary>Makes a new <c>requirepass</c> the only password of the default user.</summary>
-    /// <exception cref="SettingException">The group has other passwords for that user.</exception>
+    /// <summary>Replaces the default user's passwords with a new <c>requirepass</c> value.</summary>
+    /// <exception cref="SettingException">
+    /// The Raft group manages the default user's passwords, and they don't include the new password.
+    /// </exception>
     public void Require(string password)
     {
         var (users, bytes) = (server.Users, ByteText.Encode(password));
@@ -78,17 +86,25 @@ internal sealed class ConfiguredUsers(ServerContext server)
         users.ChangeOwn([new UserChange(User.DefaultName, users.Own[User.DefaultName] with { Passwords = Passwords.Required(bytes) })]);
     }
 
-    /// <summary>Returns the lines for redis.conf. The default user needs none while <c>requirepass</c> says all about it.</summary>
+    /// <summary>
+    /// Returns the <c>user</c> directives that CONFIG REWRITE writes to redis.conf. The default user is omitted if <c>requirepass</c> fully
+    /// describes it.
+    /// </summary>
     public IEnumerable<string> LinesToRewrite() => FilePath is not null ? [] :
         from line in server.Users.Own.Values.Select(LineOf).Order(StringComparer.Ordinal)
         where line != PlainDefault.Line
         select string.Join(' ', AclText.WordsOf(line).Select(word => ConfigurationLine.Quoted(ByteText.Decode(AclText.Encode(word)))));
 
-    /// <summary>A locked default user says so, since <see cref="Completed"/> would open it at the next start.</summary>
+    /// <summary>
+    /// Formats a user as a <c>user</c> directive. If the default user has neither a password nor <c>nopass</c>, appends <c>resetpass</c> so
+    /// that <see cref="Completed"/> doesn't make it passwordless on the next startup.
+    /// </summary>
     private static string LineOf(User user) =>
         user.Name == User.DefaultName && user.Passwords.AreSameAs(Passwords.None) ? $"{user.Line} resetpass" : user.Line;
 
-    /// <summary>Adds the rules that a <see cref="PlainUserLine"/> implies if there is no other user.</summary>
+    /// <summary>
+    /// Adds the channel and <c>nopass</c> rules that are implied when the only <c>user</c> directive is a <see cref="PlainUserLine"/>.
+    /// </summary>
     private User Completed(User user)
     {
         if (_settings.Lines.Count != 1 || !PlainUserLine.Matches(_settings.Lines.First()))
@@ -102,7 +118,7 @@ internal sealed class ConfiguredUsers(ServerContext server)
             user = Reader.Apply(user, ["&*"]);
         }
 
-        // With TLS, a user without a password may be meant for certificates.
+        // With TLS, a user without a password may be intended for client certificate authentication.
         var usesCertificates = server.Settings.Tls.Port != 0 && _settings.CertificateUser != CertificateUser.Off;
         if (user.Passwords.AreSameAs(Passwords.None) && !usesCertificates)
         {
@@ -125,7 +141,10 @@ internal sealed class ConfiguredUsers(ServerContext server)
         }
     }
 
-    /// <summary><c>requirepass</c> overrides <c>nopass</c>, so that a leftover line never opens a server.</summary>
+    /// <summary>
+    /// Applies <c>requirepass</c> to the declared default user. The setting overrides <c>nopass</c>, so a leftover <c>user</c> directive
+    /// can't disable authentication.
+    /// </summary>
     private User WithPassword(User user)
     {
         if (user.Passwords.Hashes.Contains(Passwords.HashOf(Password)) || (Password.Length == 0 && !_settings.HasSetPassword))

@@ -3,14 +3,16 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Acl;
 
-/// <summary>The <c>aclfile</c>: a line <c>user name rules</c> for each user. Quotes have no meaning there.</summary>
+/// <summary>
+/// Reads and writes the ACL file (<c>aclfile</c>), which has one <c>user name rules</c> line per user. The format doesn't support quoting.
+/// </summary>
 internal static class UserFile
 {
-    /// <summary>A file with more invalid lines than this is probably another file.</summary>
+    /// <summary>The maximum number of invalid lines to report. A file with more errors is probably not an ACL file.</summary>
     private const int MaxProblems = 10;
 
-    /// <summary>Reads all users, by their names.</summary>
-    /// <exception cref="RuleException">The file cannot be read, or has invalid lines.</exception>
+    /// <summary>Reads all users from an ACL file and returns them keyed by name.</summary>
+    /// <exception cref="RuleException">The file can't be read or contains invalid lines.</exception>
     public static Dictionary<string, User> Read(string path, RuleReader reader)
     {
         var users = new Dictionary<string, User>(StringComparer.Ordinal);

@@ -3,10 +3,10 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Acl;
 
-/// <summary>Has the ACL users of the settings, and the commands that show and change users.</summary>
+/// <summary>Loads the ACL users from the configuration and provides the ACL command and its settings.</summary>
 internal sealed class UsersFeature : Feature
 {
-    /// <summary>Null while the start reads the settings.</summary>
+    /// <summary>The users defined in the configuration, or null while the settings are being loaded at startup.</summary>
     private ConfiguredUsers? _configured;
 
     private enum ChannelDefault
@@ -51,7 +51,7 @@ internal sealed class UsersFeature : Feature
 
     private void SetPassword(ServerSettings server, string password)
     {
-        // Setting an empty value again must not remove the passwords that rules have given.
+        // Setting an empty requirepass to empty again must not remove passwords that were added by ACL rules.
         if (password.Length > 0 || server.Password.Length > 0)
         {
             _configured?.Require(password);

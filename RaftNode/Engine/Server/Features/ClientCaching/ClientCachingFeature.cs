@@ -4,10 +4,12 @@ using RaftNode.Server.Tracking;
 
 namespace RaftNode.Server.Features.ClientCaching;
 
-/// <summary>Lets clients cache what they read: the commands, the setting and the figures of <see cref="KeyTracking"/>.</summary>
+/// <summary>
+/// Provides the commands, setting and INFO statistics for client-side caching, which <see cref="KeyTracking"/> implements.
+/// </summary>
 internal sealed class ClientCachingFeature : Feature
 {
-    /// <summary>Redis's default.</summary>
+    /// <summary>The maximum number of tracked keys (<c>tracking-table-max-keys</c>). The default matches Redis.</summary>
     private long _maxKeys = 1_000_000;
     private TrackingTable? _table;
 

@@ -4,7 +4,9 @@ using RaftNode.Server.Tracking;
 
 namespace RaftNode.Server.Features.ClientCaching;
 
-/// <summary>CLIENT TRACKING and its companions. https://redis.io/docs/latest/commands/client-tracking/</summary>
+/// <summary>
+/// Implements CLIENT TRACKING, CACHING, GETREDIR and TRACKINGINFO. See https://redis.io/docs/latest/commands/client-tracking/
+/// </summary>
 internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessions)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;

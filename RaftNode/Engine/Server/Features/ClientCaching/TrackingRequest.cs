@@ -4,16 +4,19 @@ using RaftNode.Server.Tracking;
 
 namespace RaftNode.Server.Features.ClientCaching;
 
-/// <summary>Reads and checks the options of CLIENT TRACKING. The errors are those of Redis.</summary>
+/// <summary>Parses and validates the options of CLIENT TRACKING, using the same error messages as Redis.</summary>
 internal static class TrackingRequest
 {
-    /// <summary>The prefixes of one client. Each is compared with the others once, and with every changed key.</summary>
+    /// <summary>
+    /// The maximum number of tracking prefixes per client. The limit bounds the cost of comparing each prefix with the other prefixes and
+    /// with every modified key.
+    /// </summary>
     public const int MaxPrefixes = 1024;
 
     private const int FirstOption = 3;
     private const string TurnOffFirst = "before disabling tracking for this client, and then re-enabling it with a different mode.";
 
-    /// <summary>Returns the options, or answers the error and returns null.</summary>
+    /// <summary>Parses the tracking options. If they are invalid, replies with an error and returns null.</summary>
     public static TrackingOptions? Read(CommandContext context, SessionTable sessions)
     {
         var prefixes = new List<byte[]>();
@@ -38,7 +41,9 @@ internal static class TrackingRequest
         return options;
     }
 
-    /// <summary>Returns the error of options that contradict each other or those that the client has, or null.</summary>
+    /// <summary>
+    /// Returns an error message if the options conflict with each other or with the client's current options, or null if they are valid.
+    /// </summary>
     public static string? ProblemOf(TrackingOptions options, TrackingClient? client) => (options, client?.Options) switch
     {
         ({ IsBroadcast: false, Prefixes.Count: > 0 }, _) => "ERR PREFIX option requires BCAST mode to be enabled",

@@ -4,9 +4,11 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>CLIENT: clients learn of each other, and act on each other. https://redis.io/docs/latest/commands/?group=connection</summary>
-/// <param name="server">Has them, and the replies that wait for them.</param>
-/// <param name="pause">Holds all of them up.</param>
+/// <summary>
+/// Implements the CLIENT subcommands that inspect and manage connections. See https://redis.io/docs/latest/commands/?group=connection
+/// </summary>
+/// <param name="server">The server that owns the client sessions and their pending replies.</param>
+/// <param name="pause">The guard that implements CLIENT PAUSE.</param>
 internal sealed class ClientCommands(ServerContext server, ClientPause pause)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
@@ -223,7 +225,8 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
             }
             else
             {
-                // This cannot wait for the end of the round: elements pushed until then would be served to the client and lost.
+                // Close the connection immediately. Otherwise, elements pushed later in this event loop iteration could be delivered to the
+                // killed client and lost.
                 server.Services.Sockets.Close(session);
             }
         }

@@ -9,21 +9,21 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>A client as CLIENT LIST shows it. https://redis.io/docs/latest/commands/client-list/</summary>
-/// <param name="server">The source of the client's subscriptions.</param>
+/// <summary>Formats a client's entry for CLIENT LIST and CLIENT INFO. See https://redis.io/docs/latest/commands/client-list/</summary>
+/// <param name="server">The server that owns the client's subscriptions and tracking state.</param>
 internal sealed class ClientDescription(ServerContext server)
 {
     private const int LineEnd = 2;
 
-    /// <summary>The line of a client.</summary>
-    /// <param name="session">The client.</param>
-    /// <param name="context">The command that asks, or null.</param>
+    /// <summary>Returns the CLIENT LIST line for a client.</summary>
+    /// <param name="session">The client to describe.</param>
+    /// <param name="context">The currently executing command, or null if there is none.</param>
     public string Of(Session session, CommandContext? context)
     {
         var now = server.State.Now;
         var input = session.Reader.BufferBytes;
 
-        // The request that asks is still in the buffer, and one that waits has been copied out of it.
+        // The running request is still in the input buffer, whereas a blocked request has been copied out of the buffer.
         var running = session == context?.Client ? context.Request.Bytes : 0;
         var waiting = session.Blocked?.Request.Bytes ?? 0;
         var unread = session.Reader.UnreadBytes + (session == context?.Client ? BytesOf(context.Request) : 0);
@@ -47,7 +47,7 @@ internal sealed class ClientDescription(ServerContext server)
             + $" lib-name={options.LibraryName} lib-ver={options.LibraryVersion} capa={options.Capabilities}";
     }
 
-    /// <summary>Returns the length of a request as clients send it.</summary>
+    /// <summary>Returns the size of a request in bytes when it is encoded as a RESP array.</summary>
     private static long BytesOf(in RespRequest request)
     {
         var headers = LengthOfHeader(request.Count);
@@ -59,7 +59,7 @@ internal sealed class ClientDescription(ServerContext server)
         return request.Bytes + headers;
     }
 
-    /// <summary>A letter, a number and a line end.</summary>
+    /// <summary>Returns the length of a RESP header, which consists of a type byte, a decimal number and CRLF.</summary>
     private static int LengthOfHeader(int number) => 1 + number.ToString(CultureInfo.InvariantCulture).Length + LineEnd;
 
     private static long Seconds(long milliseconds) => Math.Max(0, milliseconds) / 1000;

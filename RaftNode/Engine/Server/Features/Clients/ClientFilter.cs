@@ -7,17 +7,20 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>The filters of CLIENT KILL and CLIENT LIST. A client must match all of them. https://valkey.io/commands/client-kill/</summary>
+/// <summary>
+/// Parses and applies the filters of CLIENT KILL and CLIENT LIST. A client must match all filters. See
+/// https://valkey.io/commands/client-kill/
+/// </summary>
 /// <param name="sessions">The clients to filter.</param>
 /// <param name="users">The ACL users, for the USER filter.</param>
 /// <param name="tracking">The client tracking state, for the FLAGS filter.</param>
-/// <param name="context">The command that has the filters.</param>
+/// <param name="context">The command whose arguments contain the filters.</param>
 /// <param name="isKill">Whether the command is CLIENT KILL, which skips the caller by default.</param>
 internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTracking tracking, CommandContext context, bool isKill)
 {
     private const string Not = "NOT-";
 
-    /// <summary>The flags that Valkey's CLIENT LIST can show.</summary>
+    /// <summary>The client flags that the FLAGS filter accepts. These are the flags that Valkey's CLIENT LIST can show.</summary>
     private const string KnownFlags = "OSMPxbtRBdcuAUreTIiEN";
 
     private static readonly string[] Negatable =
@@ -25,12 +28,12 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
 
     private static readonly HashSet<string> Names = [.. Negatable, .. Negatable.Select(name => Not + name), "SKIPME", "MAXAGE", "IDLE"];
 
-    /// <summary>The tests by filter name. A repeated filter replaces the earlier one.</summary>
+    /// <summary>The predicates, keyed by filter name. If a filter is repeated, the last occurrence wins.</summary>
     private readonly Dictionary<string, Func<Session, bool>> _tests = [];
 
     private List<long>? _ids;
 
-    /// <summary>Returns the syntax of the filters for a command's definition.</summary>
+    /// <summary>Returns the argument syntax of the filters, for use in a command definition.</summary>
     public static string Syntax(string types, string separator) => string.Join(
         separator,
         [
@@ -58,7 +61,7 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
 
     private string NameAt(int at) => Errors.Repeated(context[at]).ToUpperInvariant();
 
-    /// <summary>Reads one filter and returns the position of the next.</summary>
+    /// <summary>Parses one filter and returns the argument index of the next filter.</summary>
     private int Read(int at)
     {
         var (name, next) = (NameAt(at), at + 2);
@@ -86,7 +89,7 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
         return next;
     }
 
-    /// <summary>Reads one or more IDs.</summary>
+    /// <summary>Parses one or more client IDs, starting at the argument index <paramref name="first"/>.</summary>
     private List<long> ReadIds(int first, out int next)
     {
         var ids = new List<long>();
@@ -104,10 +107,16 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
         return ids;
     }
 
-    /// <summary>As in Redis 7.0, an unknown word after an ID is a syntax error for CLIENT KILL and an invalid ID for CLIENT LIST.</summary>
+    /// <summary>
+    /// Returns whether the argument at the given index continues a list of client IDs. As in Redis 7.0, an unknown argument after an ID is
+    /// a syntax error for CLIENT KILL and an invalid ID for CLIENT LIST.
+    /// </summary>
     private bool IsFurtherId(int at) => isKill ? IntegerText.TryParse(context[at], out _) : !Names.Contains(NameAt(at));
 
-    /// <summary>Returns the test of a filter without its negation, or null after replying with an error.</summary>
+    /// <summary>
+    /// Creates the predicate for a filter, ignoring any <c>NOT-</c> prefix. If the filter's value is invalid, replies with an error and
+    /// returns null.
+    /// </summary>
     private Func<Session, bool>? TestOf(string name, bool isNegated, int at)
     {
         var value = Errors.Repeated(context[at]);

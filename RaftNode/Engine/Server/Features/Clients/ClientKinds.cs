@@ -4,7 +4,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>The types of clients that CLIENT LIST and CLIENT KILL tell apart.</summary>
+/// <summary>The client types that the TYPE filter of CLIENT LIST and CLIENT KILL accepts.</summary>
 internal enum ClientKind
 {
     Normal,
@@ -13,14 +13,14 @@ internal enum ClientKind
     PubSub,
 }
 
-/// <summary>Reads and finds the types of clients.</summary>
+/// <summary>Provides methods to parse a client type and to determine the type of a client.</summary>
 internal static class ClientKinds
 {
     public static ClientKind Of(Session session) =>
         session.IsMaster ? ClientKind.Master : session.IsReplica ? ClientKind.Replica
         : session.Class == ClientClass.PubSub ? ClientKind.PubSub : ClientKind.Normal;
 
-    /// <summary>Reads the name of a type, or answers the error.</summary>
+    /// <summary>Parses a client type name, or replies with an error if the name is unknown.</summary>
     public static bool TryRead(CommandContext context, int index, out ClientKind? kind)
     {
         var name = Errors.Repeated(context[index]);

@@ -1,14 +1,14 @@
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>The rules for the names that clients give themselves.</summary>
+/// <summary>Validates the connection names that clients set with CLIENT SETNAME or HELLO.</summary>
 internal static class ClientNames
 {
-    /// <summary>The difference from redis-server in the commands that give a name.</summary>
+    /// <summary>The note that documents how the commands that set a client name differ from Redis.</summary>
     public const string Difference = "a name has at most 1024 bytes";
 
     /// <summary>
-    /// Far longer than a host, a process and a task are together. CLIENT LIST is a text with all names, and a line of the log has one:
-    /// names as long as any string would make them more than memory holds.
+    /// The maximum length of a client name, in bytes. CLIENT LIST and log messages include client names, so unlimited names could exhaust
+    /// memory.
     /// </summary>
     public const int MaxBytes = 1024;
 
@@ -17,8 +17,8 @@ internal static class ClientNames
     private static ReadOnlySpan<byte> TooLong => "ERR Client names cannot be longer than 1024 bytes."u8;
 
     /// <summary>
-    /// The error of a name that a client may not have; empty for one that it may: printable ASCII without blanks, so that CLIENT LIST stays
-    /// readable; also nothing.
+    /// Returns the error reply for an invalid client name, or an empty span if the name is valid. A valid name can be empty and contains
+    /// only printable ASCII characters other than space, so that CLIENT LIST output can be parsed.
     /// </summary>
     public static ReadOnlySpan<byte> ProblemOf(ReadOnlySpan<byte> name) =>
         name.IndexOfAnyExceptInRange((byte)'!', (byte)'~') >= 0 ? Invalid : name.Length > MaxBytes ? TooLong : default;

@@ -4,7 +4,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>The subcommands of CLIENT that set an option of the caller's connection.</summary>
+/// <summary>Implements the CLIENT subcommands that set an option on the calling connection.</summary>
 internal static class ClientOptionCommands
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
@@ -53,7 +53,7 @@ internal static class ClientOptionCommands
         context.Reply.WriteOk();
     }
 
-    /// <summary>Unknown capabilities are ignored, as in Valkey.</summary>
+    /// <summary>Implements CLIENT CAPA. Unknown capabilities are ignored, as in Valkey.</summary>
     private static void SetCapabilities(CommandContext context)
     {
         if (Enumerable.Range(2, context.Count - 2).Any(i => context.Is(i, "redirect"u8)))

@@ -1,20 +1,22 @@
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>The options that a client sets with CLIENT and that no other feature reads.</summary>
+/// <summary>Holds the per-connection options that are set with CLIENT subcommands and aren't used by other features.</summary>
 internal sealed class ClientOptions
 {
-    /// <summary>The letter of the <c>redirect</c> capability in CLIENT LIST.</summary>
+    /// <summary>The letter that represents the <c>redirect</c> capability in CLIENT LIST.</summary>
     public const string RedirectCapability = "r";
 
-    /// <summary>CLIENT NO-EVICT. Only CLIENT LIST shows it, since this server evicts no clients.</summary>
+    /// <summary>
+    /// Gets or sets whether CLIENT NO-EVICT is on. The flag affects only CLIENT LIST output because this server doesn't evict clients.
+    /// </summary>
     public bool IsNeverEvicted { get; set; }
 
-    /// <summary>Set by CLIENT SETINFO LIB-NAME.</summary>
+    /// <summary>Gets or sets the client library name reported with CLIENT SETINFO LIB-NAME.</summary>
     public string LibraryName { get; set; } = "";
 
-    /// <summary>Set by CLIENT SETINFO LIB-VER.</summary>
+    /// <summary>Gets or sets the client library version reported with CLIENT SETINFO LIB-VER.</summary>
     public string LibraryVersion { get; set; } = "";
 
-    /// <summary>One letter for each capability announced with CLIENT CAPA.</summary>
+    /// <summary>Gets or sets the capabilities announced with CLIENT CAPA, as one letter per capability.</summary>
     public string Capabilities { get; set; } = "";
 }

@@ -7,8 +7,8 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Clients;
 
 /// <summary>
-/// Holds up the commands of all clients, or those that change data, for a while. The data stays as it is meanwhile: keys whose time is over
-/// are not removed either. https://redis.io/docs/latest/commands/client-pause/
+/// Implements CLIENT PAUSE, which temporarily suspends all commands or only write commands. The dataset doesn't change during a pause, so
+/// expired keys aren't deleted either. See https://redis.io/docs/latest/commands/client-pause/
 /// </summary>
 internal sealed class ClientPause : Guard
 {
@@ -24,12 +24,12 @@ internal sealed class ClientPause : Guard
         Alarm = new Alarm(End);
     }
 
-    /// <summary>Ends it when its time is over.</summary>
+    /// <summary>Gets the timer that ends the pause when its timeout expires.</summary>
     public Alarm Alarm { get; }
 
-    /// <summary>Begins a pause, or makes the one that there is longer or stricter.</summary>
-    /// <param name="endsAt">The time at which it ends, in milliseconds of Unix time.</param>
-    /// <param name="holdsAll">Whether commands wait too that change no data.</param>
+    /// <summary>Starts a pause. If a pause is already active, the later end time and the stricter mode apply.</summary>
+    /// <param name="endsAt">The time at which the pause ends, in Unix milliseconds.</param>
+    /// <param name="holdsAll">Whether to pause all commands instead of only write commands.</param>
     public void Begin(long endsAt, bool holdsAll)
     {
         Alarm.At = Math.Max(Alarm.At ?? endsAt, endsAt);
@@ -43,7 +43,7 @@ internal sealed class ClientPause : Guard
         _holdsAll = _state.IsPaused = IsOn = false;
         foreach (var session in _held)
         {
-            // It was not idle: its command is still to be executed.
+            // Reset the idle time. The client wasn't idle during the pause because it had a command waiting to run.
             session.ActiveAt = _state.Now;
             _holds.Release(session, Hold.Paused);
         }

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>Lets clients identify themselves, and list and control each other.</summary>
+/// <summary>Provides the connection commands, such as AUTH, HELLO and CLIENT.</summary>
 internal sealed class ClientsFeature : Feature
 {
     public override FeatureParts Join(ServerContext server)

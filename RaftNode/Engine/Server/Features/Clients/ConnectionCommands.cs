@@ -5,7 +5,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>The commands of a connection itself. https://redis.io/docs/latest/commands/?group=connection</summary>
+/// <summary>
+/// Implements the connection commands AUTH, ECHO, HELLO, PING, QUIT, RESET and SELECT. See
+/// https://redis.io/docs/latest/commands/?group=connection
+/// </summary>
 internal sealed class ConnectionCommands(ServerContext server)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Fast;
@@ -115,7 +118,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         server.Authentication.Begin(session);
         session.Version = RespVersion.Resp2;
 
-        // Not where the replies went before: there may have been none.
+        // Get a new reply writer, because the current one discards its output if CLIENT REPLY had turned replies off.
         server.Outputs.ReplyTo(session).WriteSimpleString("RESET"u8);
     }
 
@@ -149,7 +152,10 @@ internal sealed class ConnectionCommands(ServerContext server)
         return isRight;
     }
 
-    /// <summary>Hides the credentials of HELLO before any check: MONITOR and SLOWLOG show a refused request too.</summary>
+    /// <summary>
+    /// Marks the credentials in a HELLO request for redaction. This runs before validation because MONITOR and SLOWLOG also show rejected
+    /// requests.
+    /// </summary>
     private static void HideCredentials(CommandContext context)
     {
         for (var i = 1; i < context.Count; i++)

@@ -8,12 +8,12 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Config;
 
-/// <summary>CONFIG, from the table of settings. https://redis.io/docs/latest/commands/config-get/</summary>
-/// <param name="settings">The table.</param>
-/// <param name="server">Decides which clients may change protected settings.</param>
-/// <param name="path">The redis.conf that the server was started with, or null.</param>
-/// <param name="resetStatistics">Sets all that INFO counts to nothing.</param>
-/// <param name="log">Logs errors with the file.</param>
+/// <summary>Implements the CONFIG command on top of the settings table. See https://redis.io/docs/latest/commands/config-get/</summary>
+/// <param name="settings">The table of all settings.</param>
+/// <param name="server">The server settings that determine which clients may change protected settings.</param>
+/// <param name="path">The path of the redis.conf file that the server was started with, or null if there is none.</param>
+/// <param name="resetStatistics">The callback that resets the INFO statistics.</param>
+/// <param name="log">The logger for failures to rewrite the file or to roll back a setting.</param>
 internal sealed class ConfigCommands(SettingsTable settings, ServerSettings server, string? path, Action resetStatistics, ILogger log)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
@@ -73,7 +73,10 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         },
     ];
 
-    /// <summary>A name is answered as it was asked for, and what a pattern finds by its own name.</summary>
+    /// <summary>
+    /// Implements CONFIG GET. A setting requested by name is returned under the name that the client used. A setting matched by a pattern
+    /// is returned under its canonical name.
+    /// </summary>
     private void Get(CommandContext context)
     {
         var found = new Dictionary<Setting, string>();
@@ -101,7 +104,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         }
     }
 
-    /// <summary>Sets all or nothing.</summary>
+    /// <summary>Implements CONFIG SET. The command is atomic: either all settings are changed or none are.</summary>
     private void Set(CommandContext context)
     {
         if (context.Count % 2 != 0)
@@ -149,7 +152,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         Set(context, changes);
     }
 
-    /// <summary>Hides all secrets, even in an invalid request.</summary>
+    /// <summary>Marks the values of secret settings for redaction in MONITOR and SLOWLOG, even if the request is invalid.</summary>
     private void HideSecrets(CommandContext context)
     {
         for (var i = 2; i < context.Count; i += 2)
@@ -161,7 +164,9 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         }
     }
 
-    /// <summary>Nothing is set before all values are read, so that what is wrong with one of them leaves no trace.</summary>
+    /// <summary>
+    /// Applies the changes, and rolls them back if one fails. All values are parsed first, so an invalid value has no side effects.
+    /// </summary>
     private void Set(CommandContext context, List<(Setting Setting, string Value)> changes)
     {
         var sets = new List<(Setting Setting, Action Set)>();
@@ -196,7 +201,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
                 return;
             }
 
-            // Values are restored in reverse order. An activation is undone by another one after them.
+            // A rollback restores the values in reverse order and then reruns the activation callbacks with the restored values.
             var isActivation = set == setting.Activate;
             done.Insert(isActivation ? done.Count : 0, (setting, isActivation ? set : () => setting.Parse(before)()));
         }
@@ -205,7 +210,9 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
     }
 
     /// <summary>Restores the previous values of the changed settings.</summary>
-    /// <returns>The error for the client if that failed, which leaves a setting at the value that the client asked for.</returns>
+    /// <returns>
+    /// Text to append to the error reply for each setting that couldn't be restored, or an empty string if all were restored.
+    /// </returns>
     private string SetBack(List<(Setting Setting, Action Undo)> done)
     {
         var failures = new StringBuilder();

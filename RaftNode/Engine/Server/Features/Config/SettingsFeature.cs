@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Config;
 
-/// <summary>Shows and changes the settings of all.</summary>
+/// <summary>Provides the CONFIG command, which reads and changes the settings of all features.</summary>
 internal sealed class SettingsFeature : Feature
 {
     public override FeatureParts Join(ServerContext server) => new()

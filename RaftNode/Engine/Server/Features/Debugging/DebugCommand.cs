@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>DEBUG, for testing servers. https://redis.io/docs/latest/commands/debug/</summary>
+/// <summary>Implements the DEBUG command, which is intended for testing. See https://redis.io/docs/latest/commands/debug/</summary>
 internal sealed class DebugCommand(ServerContext server)
 {
     private const CommandFlags Flags =

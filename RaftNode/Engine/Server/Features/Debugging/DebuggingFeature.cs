@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>Provides commands for testing servers and clients.</summary>
+/// <summary>Provides the DEBUG command for testing servers and clients.</summary>
 internal sealed class DebuggingFeature : Feature
 {
     public override FeatureParts Join(ServerContext server) => new()

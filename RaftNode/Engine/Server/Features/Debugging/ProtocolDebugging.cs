@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>DEBUG PROTOCOL and DEBUG ERROR: a reply of each type, for testing a client.</summary>
+/// <summary>Implements DEBUG PROTOCOL and DEBUG ERROR, which return a sample reply of each RESP type for testing clients.</summary>
 internal static class ProtocolDebugging
 {
     private const int Elements = 3;

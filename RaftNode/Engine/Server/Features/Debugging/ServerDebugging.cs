@@ -6,12 +6,10 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>
-/// The subcommands of DEBUG for the server itself, such as those that let time pass and let keys stay though their time is over.
-/// </summary>
+/// <summary>Implements the DEBUG subcommands that control the server itself, such as SLEEP and SET-ACTIVE-EXPIRE.</summary>
 internal sealed class ServerDebugging(ServerCore server)
 {
-    /// <summary>No test sleeps longer; no timer of .NET does either.</summary>
+    /// <summary>The maximum duration of DEBUG SLEEP, in seconds. This is the longest timeout that a .NET wait handle supports.</summary>
     private const double MaxSleepSeconds = int.MaxValue / 1000;
 
     public IReadOnlyList<DebugSubcommand> Subcommands =>

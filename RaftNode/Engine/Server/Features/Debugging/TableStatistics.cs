@@ -5,7 +5,7 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>DEBUG HTSTATS: how full the buckets of an index are, in Redis's words.</summary>
+/// <summary>Formats the bucket statistics of a hash index for DEBUG HTSTATS, in the same format as Redis.</summary>
 internal static class TableStatistics
 {
     public static string Of(HashIndex<EntryLayout> index)

@@ -1,10 +1,13 @@
 namespace RaftNode.Server.Features.Info;
 
-/// <summary>The lines of INFO about what this server has none of: tools that watch servers ask for them, and 0 is the truth.</summary>
+/// <summary>
+/// Provides the INFO fields for Redis features that this server doesn't implement. Monitoring tools expect these fields, so they are
+/// reported as 0.
+/// </summary>
 internal static class AbsentFeatures
 {
     /// <summary>
-    /// The lines about replication, eviction of clients, forks, defragmentation and threads for clients.
+    /// Gets the placeholder fields of INFO stats, such as those for client eviction, forks, defragmentation and I/O threads.
     /// </summary>
     public static IReadOnlyList<(string Name, object Value)> Statistics { get; } =
     [
@@ -26,7 +29,7 @@ internal static class AbsentFeatures
         ("io_threaded_writes_processed", 0),
     ];
 
-    /// <summary>The lines about child processes.</summary>
+    /// <summary>Gets the placeholder fields of INFO cpu for the CPU time of child processes.</summary>
     public static IReadOnlyList<(string Name, object Value)> Processor { get; } =
     [
         ("used_cpu_sys_children", "0.000000"),

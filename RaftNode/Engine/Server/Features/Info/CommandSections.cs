@@ -4,7 +4,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Info;
 
-/// <summary>The sections of INFO about commands: how often and how long they ran, and what errors they answered.</summary>
+/// <summary>Provides the INFO sections with command statistics: call counts, error counts and latency percentiles.</summary>
 internal sealed class CommandSections(ServerContext server)
 {
     public IEnumerable<InfoSection> All =>

@@ -4,10 +4,12 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Info;
 
-/// <summary>INFO, whose sections are gathered where they are known. https://redis.io/docs/latest/commands/info/</summary>
+/// <summary>
+/// Implements the INFO command by combining the sections that each feature provides. See https://redis.io/docs/latest/commands/info/
+/// </summary>
 internal sealed class InfoCommand(ServerContext server)
 {
-    /// <summary>The sections in Redis's order; further ones follow.</summary>
+    /// <summary>The order of the INFO sections, which follows Redis. Sections that aren't listed here come last.</summary>
     private static readonly string[] Order =
     [
         "Server", "Clients", "Memory", "Persistence", "Stats", "Replication", "CPU", "Modules", "Commandstats", "Errorstats",
@@ -27,7 +29,10 @@ internal sealed class InfoCommand(ServerContext server)
         },
     ];
 
-    /// <summary>The text of the sections of some names; <c>default</c>, <c>all</c> and <c>everything</c> mean several.</summary>
+    /// <summary>
+    /// Returns the INFO text for the named sections. The names <c>default</c>, <c>all</c> and <c>everything</c> each select multiple
+    /// sections.
+    /// </summary>
     public string TextOf(IReadOnlyCollection<string> names)
     {
         var hasAll = names.Contains("all", StringComparer.OrdinalIgnoreCase)
@@ -49,7 +54,7 @@ internal sealed class InfoCommand(ServerContext server)
         return text.ToString();
     }
 
-    /// <summary>Makes one section of all that have the same title.</summary>
+    /// <summary>Returns the sections in output order, merging sections that have the same title.</summary>
     private IEnumerable<InfoSection> Sections() =>
         from section in server.Services.Info
         group section by section.Title into parts

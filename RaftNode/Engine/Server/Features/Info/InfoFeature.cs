@@ -3,7 +3,7 @@ using RaftNode.Commands.Introspection;
 
 namespace RaftNode.Server.Features.Info;
 
-/// <summary>Describes the server: its state (INFO), its commands (COMMAND) and its clock (TIME).</summary>
+/// <summary>Provides the INFO, COMMAND and TIME commands.</summary>
 internal sealed class InfoFeature : Feature
 {
     public override FeatureParts Join(ServerContext server)

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Info;
 
-/// <summary>The TIME command.</summary>
+/// <summary>Implements the TIME command.</summary>
 internal sealed class ServerCommands(TimeProvider time)
 {
     private const CommandFlags Flags = CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast;

@@ -7,12 +7,12 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Info;
 
-/// <summary>The sections of INFO about the server, its clients, counts, processor time, modules and databases.</summary>
+/// <summary>Provides the Server, Clients, Stats, CPU, Modules and Keyspace sections of INFO.</summary>
 internal sealed class ServerSections(ServerContext server)
 {
     private const int SecondsInDay = 86_400;
 
-    /// <summary>Redis's clock of last uses has 24 bits.</summary>
+    /// <summary>The maximum value of the LRU clock, which is 24 bits wide in Redis.</summary>
     private const int LastSecondOfClock = (1 << 24) - 1;
 
     private readonly ServerStatistics _statistics = server.Statistics;
@@ -32,7 +32,7 @@ internal sealed class ServerSections(ServerContext server)
         new("Keyspace", Keyspaces),
     ];
 
-    /// <summary>Takes the figures that are reported as rates and peaks; to be called each tick.</summary>
+    /// <summary>Samples the counters that INFO reports as instantaneous rates. Called on every server tick.</summary>
     public void Sample()
     {
         _commands.Sample(_statistics.Commands, _state.RealNow);
@@ -140,7 +140,9 @@ internal sealed class ServerSections(ServerContext server)
 
     private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("F6", CultureInfo.InvariantCulture);
 
-    /// <summary>Whether a client waits: for a key, for the end of a pause, or at the leader to which its command was forwarded.</summary>
+    /// <summary>
+    /// Returns whether a client is blocked on a key, is paused, or is waiting for a blocking command that was forwarded to the Raft leader.
+    /// </summary>
     private bool IsBlocked(Session session) =>
         session.Blocked is not null || session.Holds.HasFlag(Hold.Paused) || server.Services.Group.Gate?.MayTakeLong(session) == true;
 }

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.KeyTransfer;
 
-/// <summary>Moves keys to another server with MIGRATE.</summary>
+/// <summary>Provides the MIGRATE command, which moves keys to another server.</summary>
 internal sealed class KeyTransferFeature : Feature
 {
     public override FeatureParts Join(ServerContext server) =>

@@ -9,18 +9,23 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.KeyTransfer;
 
 /// <summary>
-/// MIGRATE sends keys to another server with RESTORE, and deletes each key only after the target has acknowledged it. As in Redis, the
-/// command blocks the server, so no client can change a key in between.
+/// Implements MIGRATE, which sends keys to another server with RESTORE and deletes each key only after the target acknowledges it. As in
+/// Redis, the command blocks the server, so no client can modify a key during the transfer.
 /// </summary>
 internal sealed class MigrateCommand(ServerCore server)
 {
-    /// <summary>The timeout that Redis uses if the request's isn't positive.</summary>
+    /// <summary>The timeout to use if the requested timeout is zero or negative. The value matches Redis.</summary>
     private const int DefaultTimeoutMilliseconds = 1000;
 
-    /// <summary>The replies of a batch must fit into the socket's buffers, because they're read only after the batch is sent.</summary>
+    /// <summary>
+    /// The maximum number of keys per batch. Replies are read only after the whole batch is sent, so they must fit in the socket buffers.
+    /// </summary>
     private const int MaxBatchKeys = 256;
 
-    /// <summary>Limits the memory for serialized values. A single larger value is a batch of its own.</summary>
+    /// <summary>
+    /// The size in bytes at which a batch is sent, which limits the memory used for serialized values. The last value in a batch can exceed
+    /// this limit.
+    /// </summary>
     private const int BatchBytes = 1024 * 1024;
 
     public Command Row => new("migrate", -6, CommandFlags.Write, MigrateRequest.KeySpecification, Migrate)
@@ -81,8 +86,8 @@ internal sealed class MigrateCommand(ServerCore server)
     }
 
     /// <summary>
-    /// Returns how long the command may block a Raft leader before followers could start an election, or null on a standalone server.
-    /// The time counts from the start of the loop iteration, so pipelined commands share it.
+    /// Returns how long the command may block a Raft leader before followers could start an election, or null on a standalone server. The
+    /// time is measured from the start of the event loop iteration, so pipelined commands share the same budget.
     /// </summary>
     private TimeSpan? TimeLeftInGroup()
     {
@@ -91,7 +96,10 @@ internal sealed class MigrateCommand(ServerCore server)
         return group.IsOn ? TimeSpan.FromMilliseconds((group.ElectionMilliseconds * 3L / 4) - elapsed) : null;
     }
 
-    /// <summary>Authenticates and selects the database before any key is sent. Returns the target's error, or null.</summary>
+    /// <summary>
+    /// Authenticates with the target server and selects the database before any keys are sent. Returns the target's error reply, or null on
+    /// success.
+    /// </summary>
     private static string? Prepare(CommandContext context, MigrateRequest request, long database, TargetConnection target)
     {
         var commands = new RespWriter(RespVersion.Resp2);
@@ -109,7 +117,7 @@ internal sealed class MigrateCommand(ServerCore server)
         return (request.Credentials.Length > 0 ? target.ReadError() : null) ?? target.ReadError();
     }
 
-    /// <summary>Moves the keys in batches. Returns the target's first error, or null.</summary>
+    /// <summary>Sends the keys to the target server in batches. Returns the target's first error reply, or null on success.</summary>
     private string? Transfer(CommandContext context, MigrateRequest request, TargetConnection target)
     {
         var commands = new RespWriter(RespVersion.Resp2);

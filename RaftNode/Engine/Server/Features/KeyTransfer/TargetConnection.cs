@@ -8,18 +8,20 @@ using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features.KeyTransfer;
 
-/// <summary>A blocking connection to the target of MIGRATE. Every failure and timeout is an <see cref="IOException"/>.</summary>
-/// <param name="machine">Provides the network.</param>
-/// <param name="settings">Provides the TLS settings.</param>
-/// <param name="time">The clock for timeouts.</param>
-/// <param name="silence">The longest wait for the target to make progress.</param>
-/// <param name="total">The limit for the whole transfer, or null for none.</param>
+/// <summary>
+/// Represents a blocking connection to the target server of a MIGRATE command. All failures and timeouts throw <see cref="IOException"/>.
+/// </summary>
+/// <param name="machine">The machine that provides network access.</param>
+/// <param name="settings">The server settings, which include the TLS configuration.</param>
+/// <param name="time">The clock used for timeouts.</param>
+/// <param name="silence">The maximum time to wait for the target to make progress.</param>
+/// <param name="total">The timeout for the entire transfer, or null for no limit.</param>
 internal sealed class TargetConnection(
     IMachine machine, ServerSettings settings, TimeProvider time, TimeSpan silence, TimeSpan? total) : IDisposable
 {
     private const int Token = 1;
 
-    /// <summary>The maximum length of a reply. The target sends only status and error lines.</summary>
+    /// <summary>The maximum length of a reply, in bytes. The target sends only simple strings and errors.</summary>
     private const int MaxReplyBytes = 4096;
 
     private readonly TlsPoller _poller = new(machine.Network.CreatePoller());
@@ -28,7 +30,9 @@ internal sealed class TargetConnection(
     private INetworkSocket? _socket;
     private int _inputLength;
 
-    /// <summary>Connects to the first address of the host that accepts. As in Redis, <c>tls-cluster</c> turns on TLS.</summary>
+    /// <summary>
+    /// Tries each address of the host until a connection succeeds. As in Redis, the connection uses TLS if <c>tls-cluster</c> is enabled.
+    /// </summary>
     public void Connect(string host, int port)
     {
         var tls = settings.Tls.Cluster ? settings.TlsContext ?? throw new IOException("tls-cluster needs tls-port") : null;
@@ -61,7 +65,7 @@ internal sealed class TargetConnection(
         }
     }
 
-    /// <summary>Reads one reply. Returns null for <c>+OK</c>, or the text of an error.</summary>
+    /// <summary>Reads one reply. Returns null for <c>+OK</c>, or the error message for an error reply.</summary>
     public string? ReadError()
     {
         int length;
@@ -112,7 +116,7 @@ internal sealed class TargetConnection(
         }
     }
 
-    /// <summary>Waits for the poller once, and returns the number of ready sockets.</summary>
+    /// <summary>Waits for socket events once and returns the number of ready sockets. Throws if a timeout has expired.</summary>
     private int Wait(long silentSince)
     {
         var left = silence - time.GetElapsedTime(silentSince);
@@ -124,7 +128,7 @@ internal sealed class TargetConnection(
                 : "the transfer would block the Raft leader for too long. Move fewer keys at a time, or raise raft.election-timeout");
         }
 
-        // The TLS poller keeps half of the room for its own reports.
+        // The TLS poller reserves half of this buffer for its own readiness events.
         Span<(int Token, Readiness Readiness)> ready = stackalloc (int, Readiness)[4];
         return _poller.Wait(ready, (int)Math.Ceiling(Math.Min(left.TotalMilliseconds, totalLeft.TotalMilliseconds)));
     }

@@ -6,7 +6,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Latency;
 
-/// <summary>LATENCY. https://redis.io/docs/latest/commands/latency-latest/</summary>
+/// <summary>Implements the LATENCY command. See https://redis.io/docs/latest/commands/latency-latest/</summary>
 internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow, ServerContext server)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
@@ -146,7 +146,9 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         context.Reply.WriteInteger(count);
     }
 
-    /// <summary>Answers the histograms of the named commands and their subcommands. Unknown names are skipped.</summary>
+    /// <summary>
+    /// Replies with the latency histograms of the named commands and their subcommands. Unknown command names are ignored.
+    /// </summary>
     private void AnswerHistograms(CommandContext context)
     {
         var asked = new List<Command>();

@@ -5,7 +5,10 @@ using RaftNode.Server.Instrumentation;
 
 namespace RaftNode.Server.Features.Latency;
 
-/// <summary>LATENCY DOCTOR: what took long, and what can be done about it. https://redis.io/docs/latest/commands/latency-doctor/</summary>
+/// <summary>
+/// Generates the LATENCY DOCTOR report, which lists latency spikes and suggests remedies. See
+/// https://redis.io/docs/latest/commands/latency-doctor/
+/// </summary>
 internal static class LatencyDoctor
 {
     private static readonly (string Name, string Advice)[] Advices =

@@ -3,7 +3,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Latency;
 
-/// <summary>Reports the events that stalled all clients, and the duration of each command.</summary>
+/// <summary>Provides the LATENCY command and its settings, which report latency spikes and per-command latency histograms.</summary>
 internal sealed class LatencyFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration)

@@ -4,20 +4,22 @@ using RaftNode.Server.Instrumentation;
 
 namespace RaftNode.Server.Features.Latency;
 
-/// <summary>LATENCY GRAPH: a column of characters for each sample, and below it how long ago that was.</summary>
+/// <summary>Renders the ASCII chart for LATENCY GRAPH. Each sample is drawn as a column, labeled with its age.</summary>
 internal static class LatencyGraph
 {
     private const int Columns = 80;
     private const int Rows = 4;
 
-    /// <summary>The characters for the top of a column, by how much of the row it fills; <see cref="Full"/> is below it.</summary>
+    /// <summary>
+    /// The characters for the top cell of a column, from least to most filled. The cells below it use <see cref="Full"/>.
+    /// </summary>
     private const string Tops = "_o#";
     private const char Full = '|';
 
-    /// <summary>The graph of a kind of events.</summary>
-    /// <param name="name">The kind of the events.</param>
-    /// <param name="events">The events, at least one.</param>
-    /// <param name="now">The time, in seconds of Unix time.</param>
+    /// <summary>Renders the graph for one latency event type.</summary>
+    /// <param name="name">The name of the event type.</param>
+    /// <param name="events">The recorded events. There must be at least one sample.</param>
+    /// <param name="now">The current time, in Unix seconds.</param>
     public static string Of(string name, LatencyEvents events, long now)
     {
         var samples = events.Samples;

@@ -3,10 +3,12 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Lolwut;
 
-/// <summary>LOLWUT: a piece of computer art, and the version. https://redis.io/docs/latest/commands/lolwut/</summary>
+/// <summary>
+/// Implements LOLWUT, which prints generative art and the server version. See https://redis.io/docs/latest/commands/lolwut/
+/// </summary>
 internal static class LolwutCommand
 {
-    /// <summary>The versions that Redis has a picture for; at others it prints only the version.</summary>
+    /// <summary>The VERSION arguments for which Redis draws a picture. For other values, it prints only the version string.</summary>
     private static readonly long[] PictureVersions = [5, 6];
 
     private const int UsualColumns = 66;
@@ -64,7 +66,7 @@ internal static class LolwutCommand
         return isRead;
     }
 
-    /// <summary>A maze of nothing but slashes, after the one line of BASIC that home computers of 1982 came with.</summary>
+    /// <summary>Draws a random maze of diagonal lines, like the classic "10 PRINT" one-liner in Commodore 64 BASIC.</summary>
     private static void DrawMaze(StringBuilder text, Random random, int columns, int rows)
     {
         for (var row = 0; row < rows; row++)

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Lolwut;
 
-/// <summary>Draws a picture.</summary>
+/// <summary>Provides the LOLWUT command.</summary>
 internal sealed class LolwutFeature : Feature
 {
     public override FeatureParts Join(ServerContext server) => new() { Commands = CommandGroup.Server.Of(LolwutCommand.Rows) };

@@ -3,7 +3,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>The lines of INFO stats about evicted keys and the time spent above the memory limit.</summary>
+/// <summary>Provides the INFO stats fields for evicted keys and for the time spent above the memory limit.</summary>
 internal sealed class EvictionSection(ServerStatistics statistics, StoreState state)
 {
     public InfoSection Section => new("Stats", Lines);

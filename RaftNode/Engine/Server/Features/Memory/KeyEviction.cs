@@ -3,13 +3,16 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>
-/// Evicts keys while used memory exceeds the limit (<c>maxmemory-policy</c>): briefly before each command, and the rest between rounds of
-/// the event loop. In a group the leader evicts, and followers remove keys by the log.
-/// </summary>
+/// <summary>Evicts keys according to <c>maxmemory-policy</c> while memory usage exceeds the limit.</summary>
+/// <remarks>
+/// Eviction runs for a limited time before each command and continues between event loop iterations. In a Raft group, only the leader
+/// evicts keys, and followers apply the deletions from the log.
+/// </remarks>
 internal sealed class KeyEviction
 {
-    /// <summary>The least number of keys that go at a time, as in Redis: more than a command adds as a rule.</summary>
+    /// <summary>
+    /// The number of keys to evict between checks of the time limit, as in Redis. This is more keys than a typical command adds.
+    /// </summary>
     private const int KeysAtOnce = 16;
 
     private readonly ServerContext _server;
@@ -27,15 +30,15 @@ internal sealed class KeyEviction
         Alarm = new Alarm(Resume);
     }
 
-    /// <summary>Goes on with it in the next round.</summary>
+    /// <summary>Gets the timer that resumes eviction in the next event loop iteration.</summary>
     public Alarm Alarm { get; }
 
-    /// <summary>Whether keys are removed at all.</summary>
+    /// <summary>Gets whether eviction is enabled, which is the case for every policy except <c>noeviction</c>.</summary>
     public bool IsOn => _settings.Policy != EvictionPolicy.NoEviction;
 
     /// <summary>
-    /// Whether used memory exceeds the limit. Memory that another thread, a snapshot or a client is about to free does not count, nor does
-    /// memory that is not data yet.
+    /// Gets whether memory usage exceeds the limit. Memory that is about to be freed by a background thread, a snapshot or a client isn't
+    /// counted, nor is a string that is staged but not yet stored.
     /// </summary>
     public bool IsExceeded =>
         _server.Budget.DataBytes is var most
@@ -43,11 +46,15 @@ internal sealed class KeyEviction
         && _server.Memory.Bytes > most
         && _server.Memory.Bytes - _server.Reclaimer.PendingBytes - _server.State.LeavingBytes - _server.State.StringAhead.Bytes > most;
 
-    /// <summary>Whether keys may go now. While clients are paused or the lead is handed over the data stays as it is.</summary>
+    /// <summary>
+    /// Gets whether keys may be evicted now. The dataset must not change while clients are paused or during a leadership transfer.
+    /// </summary>
     private bool MayRemove => _server.State is { MayChange: true, AwaitsReplicas: false } && _server.Services.Group.MayRemove;
 
-    /// <summary>Removes keys where there is need.</summary>
-    /// <returns>Whether there is room for more, or soon will be.</returns>
+    /// <summary>Evicts keys if memory usage exceeds the limit.</summary>
+    /// <returns>
+    /// <see langword="true"/> if memory usage is within the limit or eviction can continue later; otherwise, <see langword="false"/>.
+    /// </returns>
     public bool TryMakeRoom()
     {
         if (!IsExceeded)
@@ -62,19 +69,19 @@ internal sealed class KeyEviction
         return hasRoom;
     }
 
-    /// <summary>Takes the figures of memory; to be called each tick.</summary>
+    /// <summary>Samples memory usage, and schedules eviction on a replica that is over the limit. Called on every server tick.</summary>
     public void Tick()
     {
         _server.Memory.Sample(_server.Budget.DataBytes, isReached: _wasExceeded || IsExceeded, _server.State.Now);
         _wasExceeded = false;
         if (_server.State.FollowsMaster && IsExceeded)
         {
-            // A master's commands pass no guard that would make room for them.
+            // Commands from the master bypass the memory limit guard, so they don't trigger eviction themselves.
             Begin();
         }
     }
 
-    /// <summary>Starts eviction in the next round, even without a request.</summary>
+    /// <summary>Schedules eviction for the next event loop iteration, even if no request arrives.</summary>
     public void Begin() => Alarm.At = _server.State.Now;
 
     private void Resume()

@@ -5,10 +5,10 @@ using RaftNode.Server.Memory;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>MEMORY. https://redis.io/docs/latest/commands/memory-usage/</summary>
+/// <summary>Implements the MEMORY command. See https://redis.io/docs/latest/commands/memory-usage/</summary>
 internal sealed class MemoryCommands(ServerContext server)
 {
-    /// <summary>The number of parts of a large value that are looked at when the client names none.</summary>
+    /// <summary>The default number of elements that MEMORY USAGE samples to estimate the size of a large value.</summary>
     private const long UsualSamples = 5;
 
     private static readonly string[] Help =
@@ -137,7 +137,8 @@ internal sealed class MemoryCommands(ServerContext server)
     }
 
     /// <summary>
-    /// The names and their order are Redis's. The C library reports no figures, so those of the process stand in for them.
+    /// Implements MEMORY STATS, with the same field names and order as Redis. The C allocator provides no statistics, so the allocator
+    /// fields report process-level values instead.
     /// </summary>
     private void AnswerStatistics(CommandContext context)
     {

@@ -3,17 +3,17 @@ using System.Globalization;
 namespace RaftNode.Server.Features.Memory;
 
 /// <summary>
-/// MEMORY DOCTOR: what is odd about the memory in use, with the bounds that Redis has. https://redis.io/docs/latest/commands/memory-doctor/
+/// Generates the MEMORY DOCTOR report, using the same thresholds as Redis. See https://redis.io/docs/latest/commands/memory-doctor/
 /// </summary>
 internal static class MemoryDoctor
 {
-    /// <summary>Less memory allows no diagnosis.</summary>
+    /// <summary>The minimum memory usage, in bytes, that is needed for a meaningful diagnosis.</summary>
     private const long LeastBytes = 5 << 20;
 
     private const double MostPeakRatio = 1.5;
     private const double MostFragmentationRatio = 1.4;
 
-    /// <summary>A ratio means nothing where it is about less than this.</summary>
+    /// <summary>The minimum fragmentation to report, in bytes. Below this amount, a high fragmentation ratio is insignificant.</summary>
     private const long LeastFragmentationBytes = 10 << 20;
 
     private const long MostBytesPerClient = 200 << 10;

@@ -4,10 +4,12 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>Reports and limits the use of memory.</summary>
+/// <summary>Provides the MEMORY command, memory statistics and <c>maxmemory</c> enforcement.</summary>
 internal sealed class MemoryFeature : Feature
 {
-    /// <summary>In Redis's order, in which an error names them.</summary>
+    /// <summary>
+    /// The eviction policies by name. The order matches Redis because the error for an invalid policy lists them in this order.
+    /// </summary>
     private static readonly (string Word, EvictionPolicy Value)[] Policies =
     [
         ("volatile-lru", EvictionPolicy.VolatileLru),
@@ -25,7 +27,7 @@ internal sealed class MemoryFeature : Feature
     private KeyEviction? _eviction;
     private MemoryLimit? _limit;
 
-    /// <summary>The policy's name in redis.conf.</summary>
+    /// <summary>Gets the name of the current eviction policy, as written in redis.conf.</summary>
     private string Policy => Policies.First(policy => policy.Value == _settings.Policy).Word;
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
@@ -60,9 +62,12 @@ internal sealed class MemoryFeature : Feature
     }
 
     /// <summary>
-    /// The memory of all that waits for the disk or for the other members of a group. Were it counted, a leader would remove keys for it,
-    /// and with each there would be more that waits.
+    /// Returns the size of the buffers that are waiting for the disk, replicas or other Raft nodes, or null while a snapshot is running.
     /// </summary>
+    /// <remarks>
+    /// This memory doesn't count toward <c>maxmemory</c>. If it did, the leader would evict keys to free it, and each eviction would add
+    /// more data to the buffers.
+    /// </remarks>
     private static long? PassingBytes(ServerContext server) => server.Snapshots.IsRunning
         ? null
         : server.Services.Storage.Log.PendingBytes + server.Services.Group.LogBytes

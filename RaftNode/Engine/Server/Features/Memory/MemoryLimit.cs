@@ -6,21 +6,29 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Memory;
 
 /// <summary>
-/// Evicts keys before a command runs, and rejects commands that need memory beyond <c>maxmemory</c>. Delays writes while memory is being
-/// freed too slowly.
+/// Enforces <c>maxmemory</c> by evicting keys before a command runs and rejecting commands that need more memory. Also delays writes while
+/// memory is being freed too slowly.
 /// </summary>
 internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : Guard
 {
-    /// <summary>More than a server can allocate between two ticks.</summary>
+    /// <summary>
+    /// The distance from the safe memory limit, in bytes, at which this guard is enabled. It is more than the server can allocate between
+    /// two ticks.
+    /// </summary>
     private const long SafeDistanceBytes = 1L << 30;
 
     private readonly List<Session> _delayed = [];
 
-    /// <summary>Whether writes outpace a snapshot, or outpace eviction while the container is almost full.</summary>
+    /// <summary>
+    /// Gets whether writes are outpacing a running snapshot, or are outpacing eviction while the container is close to its memory limit.
+    /// </summary>
     private bool IsOutpaced => server.Budget.IsExceededBy(server.Snapshots)
         || (eviction.Alarm.At is not null && server.Budget.Fragmentation is { IsNearLimit: true });
 
-    /// <summary>Applies the current budget. Without <c>maxmemory</c>, commands skip this guard until the system's limit is near.</summary>
+    /// <summary>
+    /// Applies the current memory budget. If <c>maxmemory</c> isn't set, this guard stays disabled until usage approaches the system's
+    /// memory limit.
+    /// </summary>
     public void Update()
     {
         if (IsOn && server.Budget.Fragmentation?.Update(Environment.WorkingSet, server.Memory.Bytes) == true)
@@ -36,7 +44,7 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
 
     public override void Prepare()
     {
-        // No key goes in the middle of a script: the commands that it calls find memory as it was when the script began.
+        // Don't evict keys in the middle of a script. The commands that it calls use the out-of-memory state from when it started.
         if (!(eviction.IsOn && server.Propagation.IsOpen))
         {
             server.Memory.IsShort = !eviction.TryMakeRoom();
@@ -75,7 +83,10 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
         _delayed.Clear();
     }
 
-    /// <summary>Whether a command may take memory. Queueing does, so without memory a transaction can only end.</summary>
+    /// <summary>
+    /// Returns whether a command may allocate memory. Queuing a command in a transaction also allocates, so only commands that end the
+    /// transaction are allowed when the server is out of memory.
+    /// </summary>
     private static bool NeedsMemory(Session session, Command command) =>
         Transaction.FlagsOf(session, command).Has(CommandFlags.DenyOutOfMemory)
         || (session.Transaction is not null && !Transaction.IsEndedBy(command));

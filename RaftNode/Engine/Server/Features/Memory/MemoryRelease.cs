@@ -3,17 +3,18 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>Gives the memory of removed data back to the system, a step each tick.</summary>
+/// <summary>Returns freed memory to the operating system incrementally, one step per server tick.</summary>
 /// <remarks>
-/// glibc gives back all free pages in one call that locks the allocator, which for some gigabytes outlasts an election timeout. So the
-/// free memory is parked block by block first, and the purge at the end finds few pages left.
+/// glibc releases all free pages in a single call that locks the allocator. For several gigabytes, that call takes longer than an election
+/// timeout. This class therefore allocates ("parks") the free memory and releases its pages block by block first, so the final purge has
+/// little left to do.
 /// </remarks>
 internal sealed class MemoryRelease(UsedMemory memory)
 {
-    /// <summary>Small enough to fit between the data that remains.</summary>
+    /// <summary>The size of each block to release, in bytes. It is small enough to fit in the gaps between live allocations.</summary>
     private const int BlockBytes = 1 << 20;
 
-    /// <summary>The system takes the pages of so many blocks in a few milliseconds.</summary>
+    /// <summary>The number of blocks to release per tick. The operating system reclaims this many blocks in a few milliseconds.</summary>
     private const int BlocksPerTick = 32;
 
     private readonly ShrinkWatch _watch = new();

@@ -1,6 +1,6 @@
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>The use of memory at one moment, as INFO memory, MEMORY STATS and MEMORY DOCTOR report it.</summary>
+/// <summary>Represents the memory usage at a point in time, as reported by INFO memory, MEMORY STATS and MEMORY DOCTOR.</summary>
 internal sealed record MemoryReport
 {
     public required long UsedBytes { get; init; }
@@ -9,26 +9,26 @@ internal sealed record MemoryReport
 
     public required long StartupBytes { get; init; }
 
-    /// <summary>The limit of the memory in use (<c>maxmemory</c>); 0 for none.</summary>
+    /// <summary>Gets the <c>maxmemory</c> limit in bytes, or 0 if there is no limit.</summary>
     public required long LimitBytes { get; init; }
 
-    /// <summary>The part of the machine's memory that the process has.</summary>
+    /// <summary>Gets the resident set size (RSS) of the process, in bytes.</summary>
     public required long ResidentBytes { get; init; }
 
-    /// <summary>The memory in which the requests and replies of clients wait.</summary>
+    /// <summary>Gets the memory used by client input buffers, output buffers and queued transactions, in bytes.</summary>
     public required long ClientBytes { get; init; }
 
     public required int Clients { get; init; }
 
-    /// <summary>The number of bytes that wait to be written to the append-only log.</summary>
+    /// <summary>Gets the number of bytes waiting to be written to the append-only file.</summary>
     public required long LogBytes { get; init; }
 
-    /// <summary>The databases that have keys, each with what its index takes, and the one of its keys that expire.</summary>
+    /// <summary>Gets the non-empty databases, each with the size in bytes of its key index and its expiration index.</summary>
     public required IReadOnlyList<(int Number, long KeysBytes, long ExpiringBytes)> Databases { get; init; }
 
     public required long Keys { get; init; }
 
-    /// <summary>All that is not keys and values.</summary>
+    /// <summary>Gets the memory used for everything other than keys and values, in bytes.</summary>
     public long OverheadBytes =>
         Math.Min(UsedBytes, StartupBytes + ClientBytes + LogBytes + Databases.Sum(database => database.KeysBytes + database.ExpiringBytes));
 
@@ -42,7 +42,7 @@ internal sealed record MemoryReport
 
     public long BytesPerKey => Keys == 0 ? 0 : SinceStartupBytes / Keys;
 
-    /// <summary>The ratio of the memory that the process has to the memory in use.</summary>
+    /// <summary>Gets the ratio of resident memory to used memory.</summary>
     public double FragmentationRatio => (double)ResidentBytes / Math.Max(1, UsedBytes);
 
     public long FragmentationBytes => ResidentBytes - UsedBytes;

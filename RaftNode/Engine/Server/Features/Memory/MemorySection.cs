@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>INFO memory.</summary>
-/// <param name="server">Has the figures.</param>
-/// <param name="policy">Answers which keys make room for others.</param>
+/// <summary>Provides the Memory section of INFO.</summary>
+/// <param name="server">The server whose memory usage is reported.</param>
+/// <param name="policy">A function that returns the name of the current eviction policy.</param>
 internal sealed class MemorySection(ServerContext server, Func<string> policy)
 {
     /// <summary>
-    /// Lines that tools ask for, of parts that this server has not: replicas, a cluster's bus, and memory that the interpreter of scripts
-    /// has for itself.
+    /// The INFO fields for components that this server doesn't have, such as the cluster bus and a separate Lua heap. Monitoring tools
+    /// expect these fields, so they are reported as 0.
     /// </summary>
     private static readonly (string Name, object Value)[] Absent =
     [

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>Amounts of memory for people, as INFO has them: <c>1.58M</c>.</summary>
+/// <summary>Formats byte counts in the human-readable form that INFO uses, such as <c>1.58M</c>.</summary>
 internal static class MemoryText
 {
     private static readonly string[] Units = ["B", "K", "M", "G", "T", "P"];

@@ -1,22 +1,30 @@
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>Finds the moment to give memory back to the system: the data has shrunk by much, and has not grown again.</summary>
+/// <summary>
+/// Detects when to release memory to the operating system, which is after the dataset has shrunk significantly and stayed small.
+/// </summary>
 internal sealed class ShrinkWatch
 {
-    /// <summary>A smaller gain is not worth the pause that it costs.</summary>
+    /// <summary>The minimum amount of freed memory, in bytes, that justifies the pause caused by releasing it.</summary>
     public const long LeastBytes = 32L << 20;
 
-    /// <summary>Five seconds. Data that is replaced within that time reuses its memory, which is cheaper than new pages.</summary>
+    /// <summary>
+    /// The number of ticks (five seconds) to wait before releasing memory. Data that is replaced within this time reuses the freed memory,
+    /// which is cheaper than allocating new pages.
+    /// </summary>
     public const int Ticks = 50;
 
-    /// <summary>The data has to shrink by a quarter: smaller losses leave few whole pages free.</summary>
+    /// <summary>
+    /// The divisor that gives the minimum reduction: the dataset must shrink by a quarter of its peak size. Smaller reductions free few
+    /// whole pages.
+    /// </summary>
     private const int LeastPart = 4;
 
     private long _peakBytes;
     private int _ticks;
 
-    /// <summary>Takes the size of the data; to be called each tick.</summary>
-    /// <returns>The bytes to give back now, or 0.</returns>
+    /// <summary>Records the current size of the dataset. Called on every server tick.</summary>
+    /// <returns>The number of bytes to release now, or 0 if no memory should be released.</returns>
     public long Sample(long dataBytes)
     {
         _peakBytes = Math.Max(_peakBytes, dataBytes);

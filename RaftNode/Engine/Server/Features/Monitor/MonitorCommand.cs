@@ -3,7 +3,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Monitor;
 
-/// <summary>MONITOR. https://redis.io/docs/latest/commands/monitor/</summary>
+/// <summary>Implements the MONITOR command. See https://redis.io/docs/latest/commands/monitor/</summary>
 internal sealed class MonitorCommand(Monitors monitors)
 {
     public IEnumerable<Command> Rows =>
@@ -18,7 +18,7 @@ internal sealed class MonitorCommand(Monitors monitors)
         },
     ];
 
-    /// <summary>A second MONITOR has no reply.</summary>
+    /// <summary>Puts the client in monitor mode. If the client is already monitoring, no reply is sent.</summary>
     private void Begin(CommandContext context)
     {
         var session = (Session)context.Client;

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Monitor;
 
-/// <summary>Shows clients the commands of other clients.</summary>
+/// <summary>Provides the MONITOR command, which streams the commands that the server executes to a client.</summary>
 internal sealed class MonitorFeature : Feature
 {
     public override FeatureParts Join(ServerContext server)

@@ -10,7 +10,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Monitor;
 
-/// <summary>The clients that are shown every command that is executed. They are to read and write no keys meanwhile.</summary>
+/// <summary>Sends every executed command to the clients in MONITOR mode, and prevents those clients from reading or writing keys.</summary>
 internal sealed class Monitors(ServerCore server) : Guard
 {
     private readonly List<Session> _sessions = [];
@@ -23,7 +23,7 @@ internal sealed class Monitors(ServerCore server) : Guard
             ? Errors.NotForMonitors
             : null;
 
-    /// <summary>Shows a client everything from now on.</summary>
+    /// <summary>Adds a client to the list of monitors.</summary>
     public void Add(Session session)
     {
         if (!session.IsMonitor)
@@ -34,7 +34,7 @@ internal sealed class Monitors(ServerCore server) : Guard
         }
     }
 
-    /// <summary>Shows a client nothing more, if it was shown anything.</summary>
+    /// <summary>Removes a client from the list of monitors. Does nothing if the client isn't a monitor.</summary>
     public void Remove(Session session)
     {
         if (session.IsMonitor)
@@ -51,10 +51,10 @@ internal sealed class Monitors(ServerCore server) : Guard
         Observer.Executed = IsOn ? Show : null;
     }
 
-    /// <summary>Shows a command: <c>1700000000.123456 [0 127.0.0.1:50000] "GET" "key"</c>.</summary>
-    /// <param name="session">The client that has sent the command.</param>
-    /// <param name="request">The command.</param>
-    /// <param name="hidden">The positions of its secret arguments.</param>
+    /// <summary>Sends a command to all monitors, formatted like <c>1700000000.123456 [0 127.0.0.1:50000] "GET" "key"</c>.</summary>
+    /// <param name="session">The client that sent the command.</param>
+    /// <param name="request">The command and its arguments.</param>
+    /// <param name="hidden">The indexes of the arguments to redact.</param>
     private void Show(Session session, in RespRequest request, IReadOnlyList<int> hidden)
     {
         hidden = SecretArguments.Of(request, hidden);
@@ -83,7 +83,10 @@ internal sealed class Monitors(ServerCore server) : Guard
         }
     }
 
-    /// <summary>The origin of a command. The log's has the form of an address, since client libraries split it at the colon.</summary>
+    /// <summary>
+    /// Returns the source of a command for MONITOR output. Replicated commands use a source that looks like an address, such as
+    /// <c>raft:0</c>, because client libraries split it at the colon.
+    /// </summary>
     private string SourceOf(Session session) =>
         server.Context.IsInScript ? "lua"
         : session.IsOfLog ? (server.Configuration.Group.IsOn ? "raft:0" : "master:0")

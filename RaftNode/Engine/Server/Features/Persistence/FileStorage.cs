@@ -6,7 +6,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Persistence;
 
-/// <summary>Keeps the data of a server in snapshots, in an append-only log, or in both.</summary>
+/// <summary>Persists the server's data as RDB snapshots, an append-only file (AOF), or both.</summary>
 internal sealed class FileStorage : IStorage
 {
     private readonly ServerContext _server;
@@ -47,7 +47,7 @@ internal sealed class FileStorage : IStorage
 
     public AofStatus Log => AppendOnlyLog.Status;
 
-    /// <summary>Loads the data. That of a member of a group is in the log of the group, and in no file here.</summary>
+    /// <summary>Loads the data at startup. A Raft node loads no RDB or AOF file here because its data is stored in the Raft log.</summary>
     public void Open()
     {
         TemporaryFiles.Remove(
@@ -62,7 +62,7 @@ internal sealed class FileStorage : IStorage
         }
     }
 
-    /// <summary>Writes what is due; to be called each tick.</summary>
+    /// <summary>Starts any AOF rewrite, background save or deferred shutdown that is due. Called on every server tick.</summary>
     public void Tick()
     {
         AppendOnlyLog.Tick();

@@ -8,8 +8,8 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Features.Persistence;
 
 /// <summary>
-/// Data that a server has left in the folder which was a member of a Raft group where this one is not, or the other way round. To begin
-/// with nothing beside it would look as if it were lost, so the start is refused.
+/// Detects data that was written in a different mode: Raft data when starting standalone, or standalone data when starting as a new Raft
+/// node. Startup fails in these cases because starting with an empty dataset would look like data loss.
 /// </summary>
 internal sealed class FormerData(
     ServerConfiguration configuration, IReadOnlyList<Keyspace> databases, StoreState state, Saver saver, AppendOnlyLog log)
@@ -18,8 +18,10 @@ internal sealed class FormerData(
 
     private bool IsEmpty => databases.All(database => database.Count == 0) && state.Libraries.All.Count == 0;
 
-    /// <summary>Refuses to serve without a group where nothing was loaded and a member's data is there.</summary>
-    /// <exception cref="ConfigurationException">Such data exists.</exception>
+    /// <summary>
+    /// Prevents a standalone server from starting if it loaded no data and its directory contains the data of a Raft node.
+    /// </summary>
+    /// <exception cref="ConfigurationException">The directory contains the data of a Raft node.</exception>
     public void CheckAlone()
     {
         if (IsEmpty && IsOfMember)
@@ -31,9 +33,11 @@ internal sealed class FormerData(
         }
     }
 
-    /// <summary>Refuses to be a new member of a group, which begins without data, where data of a server without one is there.</summary>
-    /// <exception cref="ConfigurationException">Such data exists.</exception>
-    /// <exception cref="IOException">The existing data cannot be read.</exception>
+    /// <summary>
+    /// Prevents a new Raft node, which starts empty, from starting in a directory that contains the data of a standalone server.
+    /// </summary>
+    /// <exception cref="ConfigurationException">The directory contains the data of a standalone server.</exception>
+    /// <exception cref="IOException">The existing data can't be read.</exception>
     public void CheckNewMember()
     {
         if (IsOfMember || !(log.IsThere || HasSnapshot()))
@@ -48,7 +52,9 @@ internal sealed class FormerData(
             + "docs/reference/raftnode.md says how the data comes into the group");
     }
 
-    /// <summary>An empty snapshot does not count as data: an unused server leaves one.</summary>
+    /// <summary>
+    /// Returns whether an RDB file with data exists. An empty snapshot is ignored because even an unused server saves one.
+    /// </summary>
     private bool HasSnapshot()
     {
         try
@@ -58,7 +64,7 @@ internal sealed class FormerData(
         }
         catch (RdbException)
         {
-            // It is of another server, and has something that this one does not know.
+            // Assume that the file contains data. It may have been written by another server that uses unsupported features.
             return true;
         }
     }

@@ -5,7 +5,7 @@ using RaftNode.Server.Features.Persistence.Snapshots;
 
 namespace RaftNode.Server.Features.Persistence;
 
-/// <summary>Keeps the data in files, as it was at some moment or with all that has changed.</summary>
+/// <summary>Provides persistence through RDB snapshots and the append-only file (AOF).</summary>
 internal sealed class PersistenceFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>

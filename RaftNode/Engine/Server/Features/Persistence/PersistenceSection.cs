@@ -5,7 +5,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Persistence;
 
-/// <summary>INFO persistence. The copy-on-write figures are 0, since this server does not fork.</summary>
+/// <summary>Provides the Persistence section of INFO. The copy-on-write fields are always 0 because this server doesn't fork.</summary>
 internal sealed class PersistenceSection(Saver saver, SavingProgress progress, AppendOnlyLog log, Func<bool> isLoading)
 {
     public InfoSection Section => new("Persistence", () => [.. Saving(saver.Status), .. Logging(log.Status)]);

@@ -4,21 +4,26 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Persistence;
 
-/// <summary>Ends the server in order: by SHUTDOWN or by a signal.</summary>
-/// <param name="server">The server to end.</param>
-/// <param name="saver">Saves the data.</param>
-/// <param name="log">The append-only log; while it is being begun it is of no use, since its first base is not whole.</param>
+/// <summary>Shuts the server down gracefully in response to the SHUTDOWN command or a signal.</summary>
+/// <param name="server">The server to shut down.</param>
+/// <param name="saver">The component that saves the final RDB snapshot.</param>
+/// <param name="log">The append-only file, which isn't usable until its initial base file is complete.</param>
 internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOnlyLog log)
 {
     private (bool? Saves, bool IsForced) _postponed;
 
-    /// <summary>The error for a client whose SHUTDOWN has not ended the server.</summary>
+    /// <summary>Gets the error reply for a SHUTDOWN command that failed or was aborted.</summary>
     public static ReadOnlySpan<byte> Failed => "ERR Errors trying to SHUTDOWN. Check logs."u8;
 
-    /// <summary>Whether the server hands over the lead or its clients first, and ends by itself once that is done.</summary>
+    /// <summary>
+    /// Starts a graceful Raft shutdown, which hands off leadership or client connections first. Returns true if the server will shut down
+    /// on its own when the handoff completes.
+    /// </summary>
     public bool TryHandOver() => server.Services.Group.TryBeginEnding();
 
-    /// <summary>Puts <see cref="TryEnd"/> off until the replicas have all writes. Returns false if there is no need.</summary>
+    /// <summary>
+    /// Defers <see cref="TryEnd"/> until the replicas have received all writes. Returns false if there is no need to wait.
+    /// </summary>
     public bool TryAwaitReplicas(bool? saves = null, bool isForced = false)
     {
         _postponed = (saves, isForced);
@@ -33,7 +38,7 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
         }
     }
 
-    /// <summary>Gives up a shutdown that waits for replicas. Returns false if there is none.</summary>
+    /// <summary>Cancels a shutdown that is waiting for replicas. Returns false if no such shutdown is in progress.</summary>
     public bool TryAbort()
     {
         if (!server.State.IsDraining)
@@ -50,10 +55,10 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
         return true;
     }
 
-    /// <summary>Saves the data and ends.</summary>
-    /// <param name="saves">Whether to save; null to save if there are rules when to.</param>
-    /// <param name="isForced">Whether to end though the data could not be saved, or not be logged yet.</param>
-    /// <returns>False when the server goes on, since data would be lost.</returns>
+    /// <summary>Saves the data if required and shuts the server down.</summary>
+    /// <param name="saves">Whether to save a snapshot, or null to save only if save points are configured.</param>
+    /// <param name="isForced">Whether to shut down even if the save fails or the initial AOF is incomplete.</param>
+    /// <returns><see langword="false"/> if the server keeps running because shutting down would lose data.</returns>
     public bool TryEnd(bool? saves = null, bool isForced = false)
     {
         server.Log.ShuttingDown();
@@ -73,7 +78,7 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
     {
         if (log.IsBeginning)
         {
-            // A replica gets its data from the master again.
+            // A replica can shut down safely because it will resynchronize with its master.
             if (!isForced && !server.State.FollowsMaster)
             {
                 server.Log.CannotEndWithoutLog();

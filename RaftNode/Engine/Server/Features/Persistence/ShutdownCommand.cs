@@ -3,7 +3,7 @@ using RaftNode.Commands.Blocking;
 
 namespace RaftNode.Server.Features.Persistence;
 
-/// <summary>SHUTDOWN. https://redis.io/docs/latest/commands/shutdown/</summary>
+/// <summary>Implements the SHUTDOWN command. See https://redis.io/docs/latest/commands/shutdown/</summary>
 internal sealed class ShutdownCommand(ServerShutdown shutdown)
 {
     private const CommandFlags Flags =

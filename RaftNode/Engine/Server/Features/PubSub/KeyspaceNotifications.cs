@@ -5,12 +5,12 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>Publishes what happens to keys. https://redis.io/docs/latest/develop/use/keyspace-notifications/</summary>
+/// <summary>Publishes keyspace notifications. See https://redis.io/docs/latest/develop/use/keyspace-notifications/</summary>
 internal sealed class KeyspaceNotifications(Publisher publisher, ServerSettings settings)
 {
     private const string Letters = "KEg$lshzxetdmn";
 
-    /// <summary>Reads letters such as <c>KEA</c>.</summary>
+    /// <summary>Parses a <c>notify-keyspace-events</c> value, such as <c>KEA</c>.</summary>
     public static bool TryParse(string letters, out KeyEvents events)
     {
         events = KeyEvents.None;
@@ -29,9 +29,12 @@ internal sealed class KeyspaceNotifications(Publisher publisher, ServerSettings 
     }
 
     /// <summary>
-    /// The letters as CONFIG GET answers them: classes first, <c>A</c> for all that it means. <c>n</c> is not among those, and stays with
-    /// it: redis-server 7.0 leaves it out then, so that CONFIG REWRITE forgets it.
+    /// Formats a <c>notify-keyspace-events</c> value for CONFIG GET, with the event classes first and the alias <c>A</c> where it applies.
     /// </summary>
+    /// <remarks>
+    /// <c>A</c> doesn't include <c>n</c>, so <c>n</c> is written separately. Redis 7.0 omits it in this case, which causes CONFIG REWRITE
+    /// to lose the flag.
+    /// </remarks>
     public static string Format(KeyEvents events)
     {
         var text = new StringBuilder();

@@ -4,10 +4,12 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>The commands of publish and subscribe. https://redis.io/docs/latest/commands/?group=pubsub</summary>
-/// <param name="publisher">Delivers to the subscribers of this server.</param>
-/// <param name="outputs">Tells clients what they have subscribed to: that is no reply, and comes after CLIENT REPLY OFF too.</param>
-/// <param name="isOfGroup">Whether other servers have subscribers too.</param>
+/// <summary>Implements the pub/sub commands. See https://redis.io/docs/latest/commands/?group=pubsub</summary>
+/// <param name="publisher">The publisher that delivers messages to this server's subscribers.</param>
+/// <param name="outputs">
+/// The client output buffers. Subscription confirmations are written to them directly, so they are sent even after CLIENT REPLY OFF.
+/// </param>
+/// <param name="isOfGroup">Whether this server is in a Raft group, whose other nodes may also have subscribers.</param>
 internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool isOfGroup)
 {
     private const CommandFlags Flags = CommandFlags.PubSub | CommandFlags.Loading;
@@ -132,7 +134,7 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
     ];
 
     /// <summary>
-    /// Delivers a message here, and passes it on to replicas and to the members of a group. An append-only file has no use for it.
+    /// Delivers a message to local subscribers and propagates it to replicas and other Raft nodes. Messages aren't written to the AOF.
     /// </summary>
     private void Publish(CommandContext context, Delivery deliver)
     {

@@ -3,7 +3,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>Brings messages to clients that have subscribed to them, also of what happens to keys.</summary>
+/// <summary>Provides pub/sub and keyspace notifications.</summary>
 internal sealed class PubSubFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>

@@ -3,10 +3,13 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>Delivers messages to subscribers. https://redis.io/docs/latest/develop/interact/pubsub/</summary>
+/// <summary>Delivers pub/sub messages to subscribers. See https://redis.io/docs/latest/develop/interact/pubsub/</summary>
 internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPublisher
 {
-    /// <summary>Whether messages are dropped because they were published before.</summary>
+    /// <summary>
+    /// Gets or sets whether messages are discarded instead of delivered. This prevents messages that were already published from being
+    /// delivered again.
+    /// </summary>
     public bool IsMuted { get; set; }
 
     public Subscriptions Channels { get; } = new(guard);
@@ -15,7 +18,7 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
 
     public Subscriptions ShardChannels { get; } = new(guard);
 
-    /// <summary>Counts the channels and patterns that a client has subscribed to.</summary>
+    /// <summary>Returns the number of channels and patterns that a client is subscribed to.</summary>
     public int CountOf(Session session) => Channels.CountOf(session) + Patterns.CountOf(session);
 
     public (int Channels, int Patterns) Counts => (Channels.Names.Count + ShardChannels.Names.Count, Patterns.Names.Count);
@@ -44,7 +47,7 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
         return count;
     }
 
-    /// <summary>Delivers a message and answers to how many.</summary>
+    /// <summary>Publishes a message to a channel and returns the number of subscribers that received it.</summary>
     public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, only: null);
 
     public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? only)
@@ -62,7 +65,7 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
         return count;
     }
 
-    /// <summary>Delivers a message of a shard channel and answers to how many.</summary>
+    /// <summary>Publishes a message to a shard channel and returns the number of subscribers that received it.</summary>
     public int PublishToShard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) =>
         Deliver(ShardChannels.SubscribersOf(channel), "smessage"u8, pattern: null, channel, message);
 

@@ -5,10 +5,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>Refuses all but a few commands to subscribers that use RESP2, which cannot tell messages from replies.</summary>
+/// <summary>
+/// Restricts subscribed RESP2 clients to the commands that are allowed in subscribed mode, because RESP2 can't distinguish messages from
+/// replies.
+/// </summary>
 internal sealed class SubscriberGuard : Guard
 {
-    /// <summary>The number of subscriptions.</summary>
+    /// <summary>Gets or sets the total number of subscriptions. The guard is enabled only while there is at least one.</summary>
     public int Count
     {
         get;

@@ -3,27 +3,27 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>The subscriptions of clients to the names of one kind: channels, patterns, or channels of a shard.</summary>
-/// <param name="guard">Receives the number of subscriptions.</param>
+/// <summary>Tracks client subscriptions of one kind: channels, patterns or shard channels.</summary>
+/// <param name="guard">The guard that keeps the total subscription count.</param>
 internal sealed class Subscriptions(SubscriberGuard guard)
 {
     private readonly Dictionary<byte[], List<Session>> _names = new(BytesComparer.Instance);
     private readonly Dictionary<Session, HashSet<byte[]>> _sessions = [];
 
-    /// <summary>All subscribed names, each with its subscribers.</summary>
+    /// <summary>Gets the subscribers of each channel or pattern.</summary>
     public IReadOnlyDictionary<byte[], List<Session>> Names => _names;
 
-    /// <summary>Counts the names that a client has subscribed to.</summary>
+    /// <summary>Returns the number of channels or patterns that a client is subscribed to.</summary>
     public int CountOf(Session session) => _sessions.TryGetValue(session, out var names) ? names.Count : 0;
 
-    /// <summary>The names that a client has subscribed to.</summary>
+    /// <summary>Returns the channels or patterns that a client is subscribed to.</summary>
     public IReadOnlyCollection<byte[]> NamesOf(Session session) => _sessions.TryGetValue(session, out var names) ? [.. names] : [];
 
-    /// <summary>Returns the clients that have subscribed to a name.</summary>
+    /// <summary>Returns the clients that are subscribed to a channel or pattern.</summary>
     public IReadOnlyList<Session> SubscribersOf(ReadOnlySpan<byte> name) =>
         _names.Count > 0 && _names.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var subscribers) ? subscribers : [];
 
-    /// <summary>Does nothing when the client has subscribed already.</summary>
+    /// <summary>Subscribes a client to a channel or pattern. Does nothing if the client is already subscribed.</summary>
     public void Add(Session session, ReadOnlySpan<byte> name)
     {
         if (!_sessions.TryGetValue(session, out var names))
@@ -47,7 +47,7 @@ internal sealed class Subscriptions(SubscriberGuard guard)
         subscribers.Add(session);
     }
 
-    /// <summary>Does nothing when the client has not subscribed.</summary>
+    /// <summary>Unsubscribes a client from a channel or pattern. Does nothing if the client isn't subscribed.</summary>
     public void Remove(Session session, ReadOnlySpan<byte> name)
     {
         var kept = name.ToArray();

@@ -1,10 +1,15 @@
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>The bytes that some editors put in front of a file. They are not Lua, and editors do not show them.</summary>
+/// <summary>
+/// Detects a byte order mark (BOM) in Lua source code. Some editors add a BOM without displaying it, and it isn't valid Lua.
+/// </summary>
 internal static class ByteOrderMark
 {
-    /// <summary>Refuses a text that begins with one. Redis refuses it too, and could not open a file with such a library.</summary>
-    /// <exception cref="ScriptException">The text begins with the mark of UTF-8 or UTF-16.</exception>
+    /// <summary>
+    /// Throws if Lua source code starts with a byte order mark. Redis also rejects such code and couldn't load an RDB file that contains it
+    /// as a library.
+    /// </summary>
+    /// <exception cref="ScriptException">The code starts with a UTF-8 or UTF-16 byte order mark.</exception>
     public static void Refuse(ReadOnlySpan<byte> text)
     {
         if (text is [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..])

@@ -4,8 +4,8 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Server.Features.Scripts;
 
 /// <summary>
-/// Makes a value of a script from a reply, as Redis does: an error is a table with <c>err</c>, a status one with <c>ok</c>, and no value is
-/// false.
+/// Converts a RESP reply to a Lua value, following the Redis conversion rules. For example, an error becomes a table with an <c>err</c>
+/// field, a status becomes a table with an <c>ok</c> field, and a RESP2 null becomes <c>false</c>.
 /// </summary>
 internal ref struct LuaReply(ReadOnlySpan<byte> reply)
 {
@@ -19,14 +19,14 @@ internal ref struct LuaReply(ReadOnlySpan<byte> reply)
     public static readonly LuaString Text = LuaString.Of("string"u8);
     public static readonly LuaString Format = LuaString.Of("format"u8);
 
-    /// <summary>Says that the statistics have counted an error already.</summary>
+    /// <summary>The table field that marks an error as already counted in the error statistics.</summary>
     public static readonly LuaString IsCounted = LuaString.Of("ignore_error_stats_update"u8);
 
     private const int FormatLength = 3;
 
     private ReadOnlySpan<byte> _rest = reply;
 
-    /// <summary>Reads the next value.</summary>
+    /// <summary>Reads the next RESP value and converts it to a Lua value.</summary>
     public LuaValue Read()
     {
         var type = _rest[0];
@@ -66,7 +66,7 @@ internal ref struct LuaReply(ReadOnlySpan<byte> reply)
             case (byte)'~':
                 return Table(Set, ReadMembers((int)Number(line)));
             case (byte)'|':
-                // Attributes are about the reply that follows, and scripts get that alone.
+                // Skip RESP3 attributes. Scripts receive only the reply that follows them.
                 ReadPairs((int)Number(line));
                 return Read();
             default:

@@ -7,18 +7,24 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Scripts;
 
 /// <summary>
-/// Answers with the value that a script has returned.
+/// Converts the return value of a Lua script to a RESP reply. See
 /// https://redis.io/docs/latest/develop/programmability/lua-api/#lua-to-resp2-type-conversion
 /// </summary>
 internal static class LuaResult
 {
-    /// <summary>A reply may have so many values. Tables within each other that are the same one are more than any memory has.</summary>
+    /// <summary>
+    /// The maximum number of values in a script's reply. Nested references to the same table could otherwise expand into a reply that
+    /// exhausts memory.
+    /// </summary>
     private const int MaxValues = 10_000_000;
 
-    /// <summary>Looks at all that there is to write, since a script can be ended only before some of it was.</summary>
-    /// <param name="value">The value.</param>
-    /// <param name="state">Counts the steps.</param>
-    /// <exception cref="ScriptException">The result has too many values, or the walk through it takes too long.</exception>
+    /// <summary>
+    /// Checks a script's result against the size and time limits. This runs before the reply is written because a script can't be aborted
+    /// once part of its reply has been written.
+    /// </summary>
+    /// <param name="value">The script's return value.</param>
+    /// <param name="state">The Lua state, which counts execution steps.</param>
+    /// <exception cref="ScriptException">The result has too many values or takes too long to traverse.</exception>
     public static void Look(in LuaValue value, LuaState state)
     {
         var left = MaxValues;
@@ -43,10 +49,12 @@ internal static class LuaResult
         }
     }
 
-    /// <summary>Writes a value.</summary>
-    /// <param name="reply">Takes the value.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="hasTypes">Whether the script has chosen RESP3, which tells true and false from 1 and nothing.</param>
+    /// <summary>Writes a Lua value as a RESP reply.</summary>
+    /// <param name="reply">The writer that receives the reply.</param>
+    /// <param name="value">The value to write.</param>
+    /// <param name="hasTypes">
+    /// Whether the script selected RESP3, in which case true and false are written as Booleans instead of 1 and null.
+    /// </param>
     public static void Write(RespWriter reply, in LuaValue value, bool hasTypes)
     {
         switch (value.Type)
@@ -114,7 +122,7 @@ internal static class LuaResult
         }
     }
 
-    /// <summary>An array ends before its first nil.</summary>
+    /// <summary>Writes a table as an array, stopping at the first nil element.</summary>
     private static void WriteArray(RespWriter reply, LuaTable table, bool hasTypes)
     {
         var count = 0;
@@ -151,7 +159,9 @@ internal static class LuaResult
         }
     }
 
-    /// <summary>A text that ends with its line: what follows a line end would be taken for another reply.</summary>
+    /// <summary>
+    /// Replaces CR and LF with spaces. A line break in a single-line reply would make the client read the rest as another reply.
+    /// </summary>
     private static byte[] OneLine(LuaString text)
     {
         var line = text.Span.ToArray();

@@ -8,15 +8,18 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>The table <c>redis</c> of scripts. https://redis.io/docs/latest/develop/programmability/lua-api/#redis_object</summary>
+/// <summary>
+/// Implements the <c>redis</c> table that is available to Lua scripts. See
+/// https://redis.io/docs/latest/develop/programmability/lua-api/#redis_object
+/// </summary>
 internal static class RedisLibrary
 {
     private const int LeastArgumentsOfLog = 2;
 
-    /// <summary>Adds the library <c>redis</c> to an instance of Lua.</summary>
-    /// <param name="state">The instance of Lua.</param>
-    /// <param name="calls">Executes commands for scripts.</param>
-    /// <param name="log">The log that scripts write to.</param>
+    /// <summary>Adds the <c>redis</c> library to a Lua state.</summary>
+    /// <param name="state">The Lua state.</param>
+    /// <param name="calls">The executor for the commands that scripts call.</param>
+    /// <param name="log">The logger that <c>redis.log</c> writes to.</param>
     public static void AddTo(LuaState state, ScriptCalls calls, ILogger log)
     {
         var library = state.Globals.AddLibrary("redis");
@@ -37,7 +40,7 @@ internal static class RedisLibrary
         library.Add("log", (in call) => Log(call, log));
         library.Add("acl_check_cmd", (in call) => call.Return(calls.MayExecute(call)));
 
-        // The changes of a script are always propagated, as one unit.
+        // A script's effects are always replicated as one atomic unit, so the functions that control replication are no-ops.
         library.Add("replicate_commands", static (in call) => call.Return(true));
         library.Add("set_repl", static (in call) => 0);
         library.Add("breakpoint", static (in call) => call.Return(false));
@@ -50,7 +53,7 @@ internal static class RedisLibrary
         library[LuaString.Of("REDIS_VERSION"u8)] = LuaString.Of(ServerVersion.Redis);
     }
 
-    /// <summary>An error of Redis as scripts see it.</summary>
+    /// <summary>Creates the Lua table that represents an <c>ERR</c> error reply with the given message.</summary>
     public static LuaTable Error(string message) => ErrorOf(Encoding.UTF8.GetBytes($"ERR {message}"));
 
     private static IEnumerable<(string Name, int Value)> Constants =>
@@ -60,7 +63,10 @@ internal static class RedisLibrary
         ("REDIS_VERSION_NUM", ServerVersion.RedisNumber),
     ];
 
-    /// <summary>An error in the words of a script. A single word is no code, and gets one.</summary>
+    /// <summary>
+    /// Creates the error table for <c>redis.error_reply</c>. A single word is treated as a message without an error code and gets the
+    /// <c>ERR</c> prefix.
+    /// </summary>
     private static LuaTable WithCode(ReadOnlySpan<byte> text)
     {
         var words = text is [(byte)'-', ..] ? text[1..] : text;

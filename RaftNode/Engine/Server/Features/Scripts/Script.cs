@@ -2,12 +2,12 @@ using RaftNode.Lua.Compiler;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>A script that can be run.</summary>
-/// <param name="hash">The hash of the text, which names the script.</param>
-/// <param name="text">The text of the script.</param>
+/// <summary>Represents a Lua script.</summary>
+/// <param name="hash">The SHA-1 hash of the source code, which identifies the script.</param>
+/// <param name="text">The source code of the script.</param>
 internal sealed class Script(string hash, byte[] text)
 {
-    /// <summary>The name of every script in errors.</summary>
+    /// <summary>The Lua chunk name that identifies scripts in error messages.</summary>
     private const string ChunkName = "@user_script";
 
     private readonly (ScriptFlags Flags, int Start) _head = Shebang.Read(text);
@@ -17,14 +17,14 @@ internal sealed class Script(string hash, byte[] text)
 
     public byte[] Text { get; } = text;
 
-    /// <summary>The flags in the script's first line.</summary>
+    /// <summary>Gets the flags declared in the script's shebang line.</summary>
     public ScriptFlags Flags => _head.Flags;
 
-    /// <summary>The compiled code. A script from a snapshot is compiled at its first run.</summary>
+    /// <summary>Gets the compiled script. A script that was loaded from a snapshot is compiled when it first runs.</summary>
     public FunctionPrototype Prototype => _prototype ??= FunctionCompiler.Compile(Text.AsMemory(_head.Start), ChunkName);
 
-    /// <summary>Compiles a text that may be invalid.</summary>
-    /// <exception cref="Lua.Syntax.LuaSyntaxException">The text is not valid Lua.</exception>
+    /// <summary>Validates and compiles a script.</summary>
+    /// <exception cref="Lua.Syntax.LuaSyntaxException">The source code isn't valid Lua.</exception>
     /// <exception cref="ScriptException">The shebang is invalid.</exception>
     public static Script Compile(string hash, ReadOnlySpan<byte> text)
     {

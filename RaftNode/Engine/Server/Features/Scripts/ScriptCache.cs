@@ -7,24 +7,28 @@ using RaftNode.Store.Scripts;
 namespace RaftNode.Server.Features.Scripts;
 
 /// <summary>
-/// The scripts that this server knows by the hash of their text: those that were loaded, and the latest that EVAL has brought.
+/// Caches Lua scripts by SHA-1 hash. The cache holds all scripts added with SCRIPT LOAD and the most recently used scripts sent with EVAL.
 /// </summary>
-/// <param name="texts">The texts that were loaded. They stay until SCRIPT FLUSH, and the members of a group have them in common.</param>
+/// <param name="texts">
+/// The source code of the scripts added with SCRIPT LOAD. These are kept until SCRIPT FLUSH and are replicated to all nodes of a Raft
+/// group.
+/// </param>
 internal sealed class ScriptCache(ProgramTexts texts)
 {
     /// <summary>
-    /// The most scripts of EVAL that are known, as in Redis since 7.4: some applications write another text for each call.
+    /// The maximum number of EVAL scripts to cache, as in Redis 7.4 and later. The limit is needed because some applications generate a new
+    /// script for each call.
     /// </summary>
     private const int MaxPassing = 500;
 
     private readonly Dictionary<string, Script> _loaded = new(StringComparer.Ordinal);
     private readonly Dictionary<string, LinkedListNode<Script>> _passing = new(StringComparer.Ordinal);
 
-    /// <summary>The scripts of EVAL; the one that was run last is the last.</summary>
+    /// <summary>The cached EVAL scripts, ordered from least to most recently used.</summary>
     private readonly LinkedList<Script> _byUse = new();
 
     /// <summary>
-    /// The script of the last EVAL, which is mostly that of the next one too: to compare its text costs less than to name it.
+    /// The script from the last EVAL. The next EVAL often sends the same script, and comparing the source is cheaper than hashing it.
     /// </summary>
     private Script? _latest;
     private long _generation;
@@ -32,10 +36,12 @@ internal sealed class ScriptCache(ProgramTexts texts)
 
     public int Count => Loaded.Count + _passing.Count;
 
-    /// <summary>The length of the texts of all scripts, in bytes.</summary>
+    /// <summary>Gets the total size of the source code of all cached scripts, in bytes.</summary>
     public long Bytes => texts.Bytes + _passingBytes;
 
-    /// <summary>The loaded ones; a snapshot may have brought others.</summary>
+    /// <summary>
+    /// Gets the scripts added with SCRIPT LOAD, keyed by hash. The dictionary is rebuilt if a snapshot has replaced the stored scripts.
+    /// </summary>
     private Dictionary<string, Script> Loaded
     {
         get
@@ -56,11 +62,11 @@ internal sealed class ScriptCache(ProgramTexts texts)
         }
     }
 
-    /// <summary>The name of a script: SHA-1 of its text, in lower case.</summary>
+    /// <summary>Returns the SHA-1 hash that identifies a script, as lowercase hexadecimal.</summary>
     [SuppressMessage("Security", "CA5350", Justification = "Clients name scripts by it. It protects nothing.")]
     public static string HashOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA1.HashData(text));
 
-    /// <summary>The script of a hash in any letter case, or null.</summary>
+    /// <summary>Returns the script with the given hash, ignoring case, or null if it isn't cached.</summary>
     public Script? Find(ReadOnlySpan<byte> hash)
     {
         Span<char> name = stackalloc char[2 * SHA1.HashSizeInBytes];
@@ -84,8 +90,8 @@ internal sealed class ScriptCache(ProgramTexts texts)
         return node.Value;
     }
 
-    /// <summary>The script of an EVAL, which is compiled when it is new.</summary>
-    /// <exception cref="Lua.Syntax.LuaSyntaxException">The text is not valid Lua.</exception>
+    /// <summary>Returns the cached script for an EVAL command, compiling and caching it first if it is new.</summary>
+    /// <exception cref="Lua.Syntax.LuaSyntaxException">The source code isn't valid Lua.</exception>
     /// <exception cref="ScriptException">The shebang is invalid.</exception>
     public Script Take(ReadOnlySpan<byte> text)
     {
@@ -111,12 +117,16 @@ internal sealed class ScriptCache(ProgramTexts texts)
         return script;
     }
 
-    /// <summary>Keeps a script until all are forgotten.</summary>
-    /// <param name="text">The script's text.</param>
-    /// <param name="isAccepted">Whether it comes out of a log, and was accepted before: it is compiled when it is run.</param>
-    /// <param name="isNew">Whether it was not loaded before.</param>
-    /// <exception cref="Lua.Syntax.LuaSyntaxException">The text is not valid Lua.</exception>
-    /// <exception cref="ScriptException">The shebang is invalid, or the script is refused.</exception>
+    /// <summary>Adds a script that stays in the cache until SCRIPT FLUSH.</summary>
+    /// <param name="text">The source code of the script.</param>
+    /// <param name="isAccepted">
+    /// Whether the script is being replayed from a log and was therefore already validated. Such a script is compiled when it first runs.
+    /// </param>
+    /// <param name="isNew">Set to true if the script wasn't already loaded.</param>
+    /// <exception cref="Lua.Syntax.LuaSyntaxException">The source code isn't valid Lua.</exception>
+    /// <exception cref="ScriptException">
+    /// The shebang is invalid, or the script is rejected, for example because the cache is full.
+    /// </exception>
     public Script Load(ReadOnlySpan<byte> text, bool isAccepted, out bool isNew)
     {
         text = isAccepted ? StoredScript.TextOf(text.ToArray()) : text;

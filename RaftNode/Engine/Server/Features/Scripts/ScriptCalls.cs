@@ -7,41 +7,45 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>Executes the commands that a script calls.</summary>
-/// <param name="server">Has the commands, and the dispatcher.</param>
-/// <param name="settings">Whether scripts may call all of them.</param>
+/// <summary>Executes the commands that a script invokes with <c>redis.call</c> and <c>redis.pcall</c>.</summary>
+/// <param name="server">The server that provides the command table and the dispatcher.</param>
+/// <param name="settings">The settings that determine whether scripts may call <c>noscript</c> commands.</param>
 internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
 {
     private readonly RespRequestBuilder _request = new();
     private readonly RespWriter _reply = new(RespVersion.Resp2);
 
-    /// <summary>The client whose script runs; null between scripts.</summary>
+    /// <summary>The client whose script is running, or null if no script is running.</summary>
     private Session? _session;
     private int _clientDatabase;
     private bool _isReadOnly;
 
-    /// <summary>The protocol whose types a script gets.</summary>
+    /// <summary>Gets or sets the RESP version of the replies that the script receives.</summary>
     public RespVersion Version
     {
         get => _reply.Version;
         set => _reply.Version = value;
     }
 
-    /// <summary>Whether used memory exceeded the limit when the running command began.</summary>
+    /// <summary>Gets whether memory usage exceeded the limit when the current command started.</summary>
     public bool IsMemoryShort => server.Memory.IsShort;
 
-    /// <summary>Returns the error with which replication refuses a script before it starts, or null.</summary>
+    /// <summary>
+    /// Returns an error if the server's replication state doesn't allow a script with these flags to start, or null otherwise.
+    /// </summary>
     public string? RefusalByRole(Session session, ScriptFlags flags) => server.Services.Guards.JudgeScript(
         session,
         CommandFlags.Loading
         | (flags.HasFlag(ScriptFlags.Declared) && !flags.HasFlag(ScriptFlags.NoWrites) ? CommandFlags.Write : CommandFlags.None)
         | (flags.HasFlag(ScriptFlags.AllowStale) ? CommandFlags.Stale : CommandFlags.None));
 
-    /// <summary>Shows monitors the request for a script, before the commands that the script calls.</summary>
+    /// <summary>
+    /// Sends the request that starts a script to MONITOR clients, so that it appears before the commands that the script calls.
+    /// </summary>
     public void Announce(CommandContext context) =>
         server.Services.Observer.Executed?.Invoke((Session)context.Client, context.Request, []);
 
-    /// <summary>Lets a script call commands for a client until <see cref="End"/>.</summary>
+    /// <summary>Allows a script to call commands on behalf of a client until <see cref="End"/> is called.</summary>
     public void Begin(Session session, ScriptFlags flags, bool isReadOnly)
     {
         (_session, _clientDatabase) = (session, session.Database);
@@ -53,15 +57,15 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
 
     public void End()
     {
-        // SELECT in a script holds for that script alone.
+        // Restore the client's database, because SELECT in a script applies only to that script.
         _session!.Database = _clientDatabase;
         _session = null;
         server.Context.IsInScript = false;
         server.Memory.MayExceedLimit = false;
     }
 
-    /// <summary>Executes a command.</summary>
-    /// <returns>The command's reply, or the error.</returns>
+    /// <summary>Executes a command on behalf of the running script.</summary>
+    /// <returns>The command's reply as a Lua value, or an error table if the command failed.</returns>
     public LuaValue Execute(in LuaCall call)
     {
         if (_session is null)
@@ -95,7 +99,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         return new LuaReply(_reply.Written.Span).Read();
     }
 
-    /// <summary>Whether the script's user may make a call: <c>redis.acl_check_cmd</c>.</summary>
+    /// <summary>Implements <c>redis.acl_check_cmd</c>, which returns whether the script's ACL user may run a command.</summary>
     public bool MayExecute(in LuaCall call)
     {
         if (_session is null || call.Count == 0 || !TryTake(call) || server.Services.Commands.Find(_request.Request) is not { } command)
@@ -106,7 +110,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         return server.Services.Permissions.Judge(_session, command, _request.Request) is null;
     }
 
-    /// <summary>Makes a request of arguments, if they are strings and numbers.</summary>
+    /// <summary>Builds a request from the arguments of a Lua call. Returns false if an argument isn't a string or a number.</summary>
     private bool TryTake(in LuaCall call)
     {
         _request.Clear();
@@ -129,14 +133,14 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         return true;
     }
 
-    /// <summary>Numbers are passed with all their digits, not with those that <c>tostring</c> shows.</summary>
+    /// <summary>Adds a number to the request at full precision, rather than rounded as Lua's <c>tostring</c> would format it.</summary>
     private void Add(double number)
     {
         Span<byte> digits = stackalloc byte[Store.Numbers.DoubleText.MaxBytes];
         _request.Add(double.IsNaN(number) ? "nan"u8 : digits[..Store.Numbers.DoubleText.Format(number, digits)]);
     }
 
-    /// <summary>The error of a command that does not run, which counts as one that a client was refused.</summary>
+    /// <summary>Creates the error table for a rejected command and records the rejection in the error and command statistics.</summary>
     private LuaTable Refuse(in RespRequest request, string problem)
     {
         var error = RedisLibrary.Error(problem);

@@ -3,10 +3,12 @@ using RaftNode.Lua.Syntax;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>EVAL and what belongs to it. https://redis.io/docs/latest/develop/programmability/eval-intro/</summary>
-/// <param name="cache">The scripts.</param>
-/// <param name="engine">Runs the scripts.</param>
-/// <param name="isOfGroup">Whether this is a server of a Raft group. Loads and flushes of scripts are then in the log, as data is.</param>
+/// <summary>
+/// Implements EVAL, EVALSHA, their read-only variants and SCRIPT. See https://redis.io/docs/latest/develop/programmability/eval-intro/
+/// </summary>
+/// <param name="cache">The script cache.</param>
+/// <param name="engine">The engine that runs the scripts.</param>
+/// <param name="isOfGroup">Whether this server is in a Raft group, where SCRIPT LOAD and SCRIPT FLUSH are replicated like writes.</param>
 internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, bool isOfGroup)
 {
     public const CommandFlags RunFlags =
@@ -22,7 +24,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     private const string Complexity = "that of the script";
     private const string RunArguments = "numkeys:integer [key...] [arg...]";
 
-    /// <summary>The position of the first key, behind the script and the number of keys.</summary>
+    /// <summary>The argument index of the first key, which follows the script and <c>numkeys</c>.</summary>
     private const int FirstKey = 3;
 
     private readonly CommandFlags _readsAtLeader = isOfGroup ? CommandFlags.ReadOnly : CommandFlags.None;
@@ -114,14 +116,17 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         },
     ];
 
-    /// <summary>The keys of a command that runs a script or a function.</summary>
+    /// <summary>Returns the key specification for a command that runs a script or a function.</summary>
     public static KeySpecification Keys(KeyUse use) => new(KeyRange.CountedAt(FirstKey - 1) with
     {
         Use = use,
         Note = use.HasFlag(KeyUse.ReadWrite) ? "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE" : null,
     });
 
-    /// <summary>Whether a request has so many keys; else the error is answered.</summary>
+    /// <summary>
+    /// Checks that <c>numkeys</c> isn't negative and doesn't exceed the number of arguments. Otherwise, replies with an error and returns
+    /// false.
+    /// </summary>
     public static bool HasKeys(CommandContext context, long keyCount)
     {
         if (keyCount > context.Count - FirstKey)
@@ -177,8 +182,8 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     }
 
     /// <summary>
-    /// Whether a script can be run; else the error is answered. One of a log or a snapshot is compiled only now, perhaps by another
-    /// version.
+    /// Ensures that a script is compiled, or replies with an error and returns false. A script from a log or snapshot is compiled on first
+    /// use and may have been accepted by a different server version.
     /// </summary>
     private static bool IsCompiled(CommandContext context, Script script) => Compile(context, 1, text =>
     {
@@ -186,7 +191,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         return script;
     }) is not null;
 
-    /// <summary>The script that an argument is, or null after the error was answered.</summary>
+    /// <summary>Compiles the script at the given argument index. If compilation fails, replies with an error and returns null.</summary>
     private static Script? Compile(CommandContext context, int argument, Func<ReadOnlySpan<byte>, Script> compile)
     {
         try
@@ -207,7 +212,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
     private void Load(CommandContext context)
     {
-        // A script from the log was accepted when it was logged.
+        // A script that is replayed from the log isn't validated again, because it was validated before it was logged.
         var isNew = false;
         if (Compile(context, 2, text => cache.Load(text, context.State.IsReplaying, out isNew)) is not { } script)
         {

@@ -9,7 +9,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>Runs scripts, one after the other in one instance of Lua, where they leave nothing behind.</summary>
+/// <summary>Runs scripts one at a time in a single Lua state. The globals are read-only, so a script can't affect later scripts.</summary>
 internal sealed class ScriptEngine
 {
     private static readonly LuaString Keys = LuaString.Of("KEYS"u8);
@@ -17,10 +17,16 @@ internal sealed class ScriptEngine
     private static readonly LuaString Source = LuaString.Of("source"u8);
     private static readonly LuaString Line = LuaString.Of("line"u8);
 
-    /// <summary>A script may take so much memory, in bytes: more than any needs, and less than ends a server, a small one too.</summary>
+    /// <summary>
+    /// The maximum memory that a script may use, in bytes. The limit is generous for normal scripts but keeps even a small server from
+    /// running out of memory.
+    /// </summary>
     private static readonly long MaxMemoryBytes = Math.Min(1L << 30, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4);
 
-    /// <summary>The code of a library only names its functions: it may take so long, as in Redis.</summary>
+    /// <summary>
+    /// The time limit for loading a function library, in milliseconds, as in Redis. It is short because a library's top-level code only
+    /// registers functions.
+    /// </summary>
     private const long LongestLoadMilliseconds = 500;
 
     private readonly LuaState _state = new();
@@ -32,12 +38,12 @@ internal sealed class ScriptEngine
     private long _allocatedAtStart;
 
     /// <summary>
-    /// The memory in use before the script that runs, in bytes; null until it matters. To ask costs as much as a short script, and most end
-    /// before.
+    /// The managed heap size when the running script started, in bytes, or null if it hasn't been computed yet. It is computed lazily
+    /// because measuring the heap takes as long as a short script.
     /// </summary>
     private long? _memoryAtStart;
 
-    /// <summary>The time that the code of a library which runs now may take, in milliseconds; 0 while none does.</summary>
+    /// <summary>The time limit for the library that is being loaded, in milliseconds, or 0 if no library is being loaded.</summary>
     private long _longestLoad;
 
     public ScriptEngine(ScriptCalls calls, ScriptSettings settings, TimeProvider time, ILogger log)
@@ -60,12 +66,12 @@ internal sealed class ScriptEngine
     /// <inheritdoc cref="ScriptCalls.Announce"/>
     public void Announce(CommandContext context) => _calls.Announce(context);
 
-    /// <summary>Runs a script for the command that the context has.</summary>
-    /// <param name="context">The command; keys and arguments follow their number.</param>
-    /// <param name="script">The script.</param>
-    /// <param name="firstKey">The position of the first key.</param>
+    /// <summary>Runs a script and writes its result as the reply to the current command.</summary>
+    /// <param name="context">The command, whose keys and arguments follow <c>numkeys</c>.</param>
+    /// <param name="script">The script to run.</param>
+    /// <param name="firstKey">The argument index of the first key.</param>
     /// <param name="keyCount">The number of keys.</param>
-    /// <param name="isReadOnly">Whether the script must not change data.</param>
+    /// <param name="isReadOnly">Whether the script is prevented from modifying data.</param>
     public void Run(CommandContext context, Script script, int firstKey, int keyCount, bool isReadOnly)
     {
         _state.Globals[Keys] = TableOf(context, firstKey, firstKey + keyCount);
@@ -74,17 +80,19 @@ internal sealed class ScriptEngine
         _state.Globals[Keys] = _state.Globals[Arguments] = default;
     }
 
-    /// <summary>Runs a function of a library, as <see cref="Run(CommandContext, Script, int, int, bool)"/> runs a script.</summary>
+    /// <summary>
+    /// Runs a library function in the same way that <see cref="Run(CommandContext, Script, int, int, bool)"/> runs a script.
+    /// </summary>
     public void Run(CommandContext context, Function function, int firstKey, int keyCount, bool isReadOnly)
     {
         var (keys, arguments) = (TableOf(context, firstKey, firstKey + keyCount), TableOf(context, firstKey + keyCount, context.Count));
         Run(context, function.Name, function.Body, function.Flags, isReadOnly, keys, arguments);
     }
 
-    /// <summary>Runs the code of a library, outside of which nothing of it is seen.</summary>
-    /// <param name="code">The code.</param>
-    /// <param name="hasLimit">Whether it is ended when it takes long.</param>
-    /// <exception cref="ScriptException">The code failed, or was ended.</exception>
+    /// <summary>Runs the top-level code of a function library, which registers the library's functions.</summary>
+    /// <param name="code">The compiled library code.</param>
+    /// <param name="hasLimit">Whether to enforce the load timeout.</param>
+    /// <exception cref="ScriptException">The code failed or exceeded a limit.</exception>
     public void Load(LuaClosure code, bool hasLimit)
     {
         Begin();
@@ -140,7 +148,7 @@ internal sealed class ScriptEngine
         }
     }
 
-    /// <summary>Returns the error that refuses a script because of its declared flags, or null.</summary>
+    /// <summary>Returns an error if a script's declared flags don't allow it to run now, or null otherwise.</summary>
     private string? ProblemOf(ScriptFlags flags, bool isReadOnly) =>
         !flags.HasFlag(ScriptFlags.Declared) || flags.HasFlag(ScriptFlags.NoWrites) ? null
         : isReadOnly ? "ERR Can not execute a script with write flag using *_ro command."
@@ -161,7 +169,9 @@ internal sealed class ScriptEngine
         }
     }
 
-    /// <summary>Answers an error, which counts once: where a command has made it, or here.</summary>
+    /// <summary>
+    /// Replies with a script error. The error is added to the statistics unless the command that caused it already counted it.
+    /// </summary>
     private static void Fail(CommandContext context, LuaTable error, string text)
     {
         if (error[LuaReply.IsCounted].IsFalse)
@@ -199,7 +209,7 @@ internal sealed class ScriptEngine
         return table;
     }
 
-    /// <summary>Scripts may change no table that the next one finds.</summary>
+    /// <summary>Makes a table and its nested tables read-only, so that a script can't modify state that later scripts see.</summary>
     private static void Protect(LuaTable table)
     {
         if (table.IsReadOnly)
@@ -218,7 +228,7 @@ internal sealed class ScriptEngine
         }
     }
 
-    /// <summary>Calls a function as <c>pcall</c> of Lua does, but an error that Redis has made is caught as its text.</summary>
+    /// <summary>Implements Lua's <c>pcall</c>, except that a Redis error table is returned as its message string.</summary>
     private static int CallProtected(in LuaCall call)
     {
         call.Any(0);
@@ -226,7 +236,7 @@ internal sealed class ScriptEngine
         var isGood = thread.TryCall(call.First, call.Count - 1);
         if (!isGood && thread[call.First].Is<LuaTable>(out var error))
         {
-            // An error that is another table has a nil behind it there.
+            // If the error table has no message, return the table followed by nil, as Redis does.
             var text = error[LuaReply.Error];
             if (LuaThread.TextOf(text) is null)
             {
@@ -241,7 +251,7 @@ internal sealed class ScriptEngine
         return BaseLibrary.ReturnOutcome(call, isGood);
     }
 
-    /// <summary>Adds to an error where it was thrown.</summary>
+    /// <summary>Converts an error to a table, if necessary, and adds the source name and line number where it was raised.</summary>
     private LuaValue Describe(LuaValue error)
     {
         var (script, line) = _state.Current.PlaceOfError;
@@ -266,7 +276,7 @@ internal sealed class ScriptEngine
     {
         _memoryAtStart ??= GC.GetTotalMemory(forceFullCollection: false) - (GC.GetAllocatedBytesForCurrentThread() - _allocatedAtStart);
 
-        // Garbage counts only until it is collected.
+        // Check again after a garbage collection, so that garbage doesn't count toward the limit.
         if (HasTakenTooMuch(isCollected: false) && HasTakenTooMuch(isCollected: true))
         {
             throw new ScriptException(
@@ -288,7 +298,10 @@ internal sealed class ScriptEngine
         }
     }
 
-    /// <summary>Other threads make the heap grow too, above all in the process of a test.</summary>
+    /// <summary>
+    /// Returns whether the running script has exceeded the memory limit. Both this thread's allocations and the heap growth must exceed the
+    /// limit, because other threads also grow the heap, especially in a test process.
+    /// </summary>
     private bool HasTakenTooMuch(bool isCollected) =>
         GC.GetAllocatedBytesForCurrentThread() - _allocatedAtStart > MaxMemoryBytes
         && GC.GetTotalMemory(isCollected) - _memoryAtStart > MaxMemoryBytes;

@@ -1,5 +1,5 @@
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>A script cannot be run, or is ended.</summary>
-/// <param name="message">The error for the client.</param>
+/// <summary>Thrown when a script can't be run or is aborted.</summary>
+/// <param name="message">The error reply to send to the client.</param>
 internal sealed class ScriptException(string message) : Exception(message);

@@ -4,10 +4,13 @@ namespace RaftNode.Server.Features.Scripts;
 internal sealed class ScriptSettings
 {
     /// <summary>
-    /// The time that a script may run, in milliseconds (<c>busy-reply-threshold</c>); 0 for no limit. All other clients wait meanwhile.
+    /// Gets or sets the maximum run time of a script in milliseconds (<c>busy-reply-threshold</c>), or 0 for no limit. A running script
+    /// blocks all other clients.
     /// </summary>
     public long LongestMilliseconds { get; set; } = 5000;
 
-    /// <summary>Whether scripts may call commands that are not for them, for tests (DEBUG SET-DISABLE-DENY-SCRIPTS).</summary>
+    /// <summary>
+    /// Gets or sets whether scripts may call commands flagged <c>noscript</c>. Tests enable this with DEBUG SET-DISABLE-DENY-SCRIPTS.
+    /// </summary>
     public bool AllowsAllCommands { get; set; }
 }

@@ -5,7 +5,7 @@ using RaftNode.Store.Scripts;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>Runs scripts of clients.</summary>
+/// <summary>Provides Lua scripting and Redis functions.</summary>
 internal sealed class ScriptsFeature : Feature
 {
     private readonly ScriptSettings _settings = new();
@@ -22,7 +22,7 @@ internal sealed class ScriptsFeature : Feature
         var cache = new ScriptCache(isOfGroup ? server.State.Scripts : new ProgramTexts());
         var engine = new ScriptEngine(new ScriptCalls(server, _settings), _settings, server.Time, server.Log);
 
-        // As in Redis functions have an instance of Lua of their own: scripts find nothing that these have changed.
+        // As in Redis, functions use a separate Lua state, so they are isolated from EVAL scripts.
         var functionEngine = new ScriptEngine(new ScriptCalls(server, _settings), _settings, server.Time, server.Log);
         var libraries = new FunctionLibraries(functionEngine, server.State.Libraries, server.Log);
         var functions = new FunctionCommands(libraries, functionEngine, server.Configuration.Rdb, isOfGroup);

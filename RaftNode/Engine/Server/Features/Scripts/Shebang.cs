@@ -3,38 +3,47 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>The flags that a script declares. https://redis.io/docs/latest/develop/programmability/lua-api/#script_flags</summary>
+/// <summary>
+/// The flags that a script can declare in its shebang line. See https://redis.io/docs/latest/develop/programmability/lua-api/#script_flags
+/// </summary>
 [Flags]
 internal enum ScriptFlags
 {
     None = 0,
 
-    /// <summary>The script changes nothing, and is refused where it does.</summary>
+    /// <summary>The script doesn't modify data. Any write command that it calls is rejected.</summary>
     NoWrites = 1,
 
-    /// <summary>The script runs when memory is short, too.</summary>
+    /// <summary>The script may run even when memory usage exceeds <c>maxmemory</c>.</summary>
     AllowOutOfMemory = 2,
 
-    /// <summary>The script runs on replicas that have lost their master.</summary>
+    /// <summary>The script may run on a replica that has lost its connection to the master.</summary>
     AllowStale = 4,
 
-    /// <summary>The script does not run in a cluster, which this server is not part of.</summary>
+    /// <summary>
+    /// The script must not run in Redis Cluster. This flag has no effect because this server doesn't support cluster mode.
+    /// </summary>
     NoCluster = 8,
 
-    /// <summary>The script uses keys of several slots, as all may here.</summary>
+    /// <summary>
+    /// The script may access keys in multiple hash slots. This flag has no effect because this server always allows that.
+    /// </summary>
     AllowCrossSlotKeys = 16,
 
-    /// <summary>The script declares its flags. A script without them may start, and only its forbidden commands are refused.</summary>
+    /// <summary>
+    /// The script declares its flags, so they are checked before it starts. A script without a declaration is allowed to start, and its
+    /// commands are checked individually.
+    /// </summary>
     Declared = 32,
 }
 
-/// <summary>The first line of a script, <c>#!lua flags=no-writes,allow-oom</c>.</summary>
+/// <summary>Parses the shebang line of a script, such as <c>#!lua flags=no-writes,allow-oom</c>.</summary>
 internal static class Shebang
 {
     private const string Engine = "#!lua";
     private const string FlagsOption = "flags=";
 
-    /// <summary>The names of all flags, in the order in which they are listed.</summary>
+    /// <summary>Gets the names of all script flags, in the order in which FUNCTION LIST reports them.</summary>
     public static IReadOnlyList<(string Name, ScriptFlags Flag)> FlagNames { get; } =
     [
         ("no-writes", ScriptFlags.NoWrites),
@@ -44,7 +53,7 @@ internal static class Shebang
         ("allow-cross-slot-keys", ScriptFlags.AllowCrossSlotKeys),
     ];
 
-    /// <summary>The flag of a name, or null.</summary>
+    /// <summary>Returns the flag with the given name, or null if the name is unknown.</summary>
     public static ScriptFlags? FlagOf(string name)
     {
         foreach (var (known, flag) in FlagNames)
@@ -58,16 +67,21 @@ internal static class Shebang
         return null;
     }
 
-    /// <summary>The shebang of a script without its line feed; empty where the script has none.</summary>
+    /// <summary>Returns a script's shebang line without the line feed, or an empty span if the script has no shebang.</summary>
     public static ReadOnlySpan<byte> LineOf(ReadOnlySpan<byte> script) =>
         script.StartsWith("#!"u8) ? script[..Math.Max(0, script.IndexOf((byte)'\n'))] : [];
 
-    /// <summary>Whether a script cannot write. A shebang that has the word anywhere but among its flags is refused.</summary>
+    /// <summary>
+    /// Returns whether a script declares the <c>no-writes</c> flag. A substring search is enough because a shebang that contains this text
+    /// anywhere else is invalid.
+    /// </summary>
     public static bool DeclaresNoWrites(ReadOnlySpan<byte> script) => LineOf(script).IndexOf("no-writes"u8) >= 0;
 
-    /// <summary>Parses the shebang of a script.</summary>
-    /// <returns>The flags, and where the rest of the script begins: at the end of that line, so that lines keep their numbers.</returns>
-    /// <exception cref="ScriptException">The shebang names an unknown engine, option or flag.</exception>
+    /// <summary>Parses the shebang line of a script.</summary>
+    /// <returns>
+    /// The flags and the offset of the script body. The body includes the shebang's line feed, so line numbers are preserved.
+    /// </returns>
+    /// <exception cref="ScriptException">The shebang specifies an unknown engine, option or flag.</exception>
     public static (ScriptFlags Flags, int Start) Read(ReadOnlySpan<byte> script)
     {
         if (!script.StartsWith("#!"u8))

@@ -2,14 +2,17 @@ using System.Buffers;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>The form of a loaded script in the log and the snapshots of a Raft group.</summary>
+/// <summary>Encodes and decodes a loaded script for storage in the Raft log and in snapshots.</summary>
 /// <remarks>
-/// Older members split a shebang at spaces alone, and stop at an entry whose shebang they cannot read. A script with CR, tabs or quotes
-/// there gets a mark in front. Older members then see no shebang, keep the text under another hash, and answer NOSCRIPT for it.
+/// Nodes that run older versions split a shebang only at spaces, and they stop at a log entry whose shebang they can't parse. A script
+/// whose shebang contains CR, tabs or quotes is therefore prefixed with a marker. Older nodes then see no shebang, store the script under a
+/// different hash and reply with NOSCRIPT when it is requested.
 /// </remarks>
 internal static class StoredScript
 {
-    /// <summary>No valid script begins with this character.</summary>
+    /// <summary>
+    /// The marker byte that is prefixed to a script whose shebang older versions can't parse. No valid script starts with this character.
+    /// </summary>
     private const byte Mark = (byte)'!';
 
     private static readonly SearchValues<byte> UnknownToOlder = SearchValues.Create("\r\t\v\f\"'"u8);

@@ -5,20 +5,20 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Slowlog;
 
-/// <summary>A command that took long.</summary>
-/// <param name="Id">Never used twice.</param>
-/// <param name="Seconds">The time at which it ran, in seconds of Unix time.</param>
-/// <param name="Microseconds">The time that it took.</param>
-/// <param name="Arguments">The request, shortened.</param>
+/// <summary>Represents an entry in the slow log.</summary>
+/// <param name="Id">The unique ID of the entry.</param>
+/// <param name="Seconds">The time at which the command ran, in Unix seconds.</param>
+/// <param name="Microseconds">The execution time, in microseconds.</param>
+/// <param name="Arguments">The command and its arguments, truncated if they are long.</param>
 /// <param name="Address">The client's address.</param>
-/// <param name="Client">The client's name, or empty.</param>
+/// <param name="Client">The client's name, or an empty string if it has none.</param>
 internal sealed record SlowCommand(
     long Id, long Seconds, long Microseconds, IReadOnlyList<byte[]> Arguments, string Address, string Client);
 
-/// <summary>The commands that took long, the last of them first. https://redis.io/docs/latest/commands/slowlog-get/</summary>
+/// <summary>Stores the slow log entries, newest first. See https://redis.io/docs/latest/commands/slowlog-get/</summary>
 internal sealed class SlowCommands
 {
-    /// <summary>The most strings of a request that are kept, and the most bytes of each: so much says what it was.</summary>
+    /// <summary>The maximum number of arguments stored in a slow log entry, which is enough to identify the command.</summary>
     private const int MaxArguments = 32;
     private const int MaxArgumentBytes = 128;
 
@@ -26,7 +26,7 @@ internal sealed class SlowCommands
     private long _lastId = -1;
     private long _maxCount = 128;
 
-    /// <summary>The most commands that are kept.</summary>
+    /// <summary>Gets or sets the maximum number of entries in the slow log (<c>slowlog-max-len</c>).</summary>
     public long MaxCount
     {
         get => _maxCount;
@@ -39,7 +39,7 @@ internal sealed class SlowCommands
 
     public IReadOnlyCollection<SlowCommand> All => _commands;
 
-    /// <summary>Keeps a command that has just ended.</summary>
+    /// <summary>Adds a slow log entry for a command that has just completed.</summary>
     public void Add(CommandContext context, long nanoseconds)
     {
         var session = (Session)context.Client;

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Slowlog;
 
-/// <summary>SLOWLOG. https://redis.io/docs/latest/commands/slowlog-get/</summary>
+/// <summary>Implements the SLOWLOG command. See https://redis.io/docs/latest/commands/slowlog-get/</summary>
 internal sealed class SlowlogCommands(SlowCommands slow)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.Loading | CommandFlags.Stale;

@@ -3,7 +3,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Slowlog;
 
-/// <summary>Keeps the commands that took long.</summary>
+/// <summary>Provides the slow log, which records commands that exceed an execution time threshold.</summary>
 internal sealed class SlowlogFeature : Feature
 {
     private readonly SlowCommands _commands = new();
@@ -20,7 +20,7 @@ internal sealed class SlowlogFeature : Feature
     {
         Commands = CommandGroup.Server.Of(new SlowlogCommands(_commands).Rows),
 
-        // Commands replayed from the append-only log do not count as work of clients.
+        // Start recording only after the data has loaded, so that commands replayed from the AOF don't appear in the slow log.
         Open = () => server.Meter.TookLong = _commands.Add,
     };
 }

@@ -9,7 +9,7 @@ internal sealed class StreamClaimsFeature : Feature
 
     private static void Wake(ServerContext server)
     {
-        // Claiming is a write, so it waits while writes are paused or this node isn't the leader.
+        // Claiming entries is a write, so skip it while writes are paused or this node isn't the leader.
         if (server.Blocked.Count == 0 || server.State is not { MayChange: true, AwaitsReplicas: false } || !server.Services.Group.MayRemove)
         {
             return;
@@ -19,7 +19,7 @@ internal sealed class StreamClaimsFeature : Feature
         {
             foreach (var (line, place) in client.Places)
             {
-                // The first client of a queue stands for all of them.
+                // Check only the first client in each wait queue, because signaling the key applies to the whole queue.
                 var key = line.Key;
                 if (place.Previous is null && ClaimWait.CanClaim(client.Request, key.Keyspace.Inspect(key.Name), server.State))
                 {

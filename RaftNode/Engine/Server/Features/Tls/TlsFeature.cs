@@ -2,7 +2,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Tls;
 
-/// <summary>The settings and certificates of TLS.</summary>
+/// <summary>Provides the TLS settings and loads the TLS certificates.</summary>
 internal sealed class TlsFeature : Feature
 {
     private TlsLoader? _loader;
@@ -18,7 +18,7 @@ internal sealed class TlsFeature : Feature
 
     public override FeatureParts Join(ServerContext server)
     {
-        // HTTPS begins before the features are opened.
+        // Load the certificates now, because the HTTPS listener starts before the features are opened.
         var loader = _loader = new TlsLoader(server);
         loader.Load();
         return new() { Tick = () => loader.ReloadIfDue(TimeSpan.FromSeconds(_reloadSeconds)), Info = [new("Server", () => Info(server))] };

@@ -7,27 +7,27 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Tls;
 
-/// <summary>Keeps <see cref="ServerSettings.TlsContext"/> in step with the settings and their files.</summary>
+/// <summary>Keeps <see cref="ServerSettings.TlsContext"/> up to date with the TLS settings and certificate files.</summary>
 internal sealed class TlsLoader(ServerCore server)
 {
     private Task<TlsContext?>? _reload;
     private long _checkedAt;
     private string? _loggedProblem;
 
-    /// <summary>Puts the settings into effect, or changes nothing.</summary>
-    /// <exception cref="TlsException">A setting or a file is unusable.</exception>
-    /// <exception cref="SocketException">The port is taken.</exception>
+    /// <summary>Applies the TLS settings. If an error occurs, the current configuration stays in effect.</summary>
+    /// <exception cref="TlsException">A setting or a file is invalid.</exception>
+    /// <exception cref="SocketException">The TLS port is already in use.</exception>
     public void Load()
     {
         var context = Read(server.Configuration);
         server.Settings.MovingTls(server.Settings.Tls.Port);
 
-        // A reload that began under the former settings must not undo these.
+        // Discard any reload that started with the previous settings, so that it can't overwrite the new context.
         _reload = null;
         Use(context);
     }
 
-    /// <summary><see cref="Load"/> for CONFIG SET.</summary>
+    /// <summary>Calls <see cref="Load"/> for CONFIG SET and reports failures as setting errors.</summary>
     public void Activate()
     {
         try
@@ -45,7 +45,10 @@ internal sealed class TlsLoader(ServerCore server)
         }
     }
 
-    /// <summary>Looks for changed files on another thread, since a disk may be slow. An interval of zero means never.</summary>
+    /// <summary>
+    /// Periodically reloads the certificate files if they have changed. The files are read on a background thread because the disk may be
+    /// slow. An interval of zero disables reloading.
+    /// </summary>
     public void ReloadIfDue(TimeSpan interval)
     {
         if (_reload is { IsCompleted: true } done)

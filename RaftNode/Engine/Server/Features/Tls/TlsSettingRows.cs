@@ -3,7 +3,9 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Tls;
 
-/// <summary>The rows of <see cref="TlsSettings"/>. They only store values.</summary>
+/// <summary>
+/// Provides the setting definitions for <see cref="TlsSettings"/>. The definitions only store the values and don't apply them.
+/// </summary>
 internal sealed class TlsSettingRows(ServerSettings server)
 {
     public IEnumerable<Setting> OfContext =>
@@ -31,7 +33,9 @@ internal sealed class TlsSettingRows(ServerSettings server)
         Setting.Flag("tls-cluster", () => Tls.Cluster, value => Tls = Tls with { Cluster = value }),
     ];
 
-    /// <summary>The outer ports of a member that has both kinds.</summary>
+    /// <summary>
+    /// Gets the settings for the externally reachable ports of a Raft node that listens on both a plaintext port and a TLS port.
+    /// </summary>
     public IEnumerable<Setting> Announced =>
     [
         Port("raft.announce-port", () => server.AnnouncedPort, value => server.AnnouncedPort = value),

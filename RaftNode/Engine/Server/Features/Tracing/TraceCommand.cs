@@ -6,7 +6,10 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Tracing;
 
-/// <summary>RAFT.TRACE: the trace that the next request of a connection belongs to, since the protocol has no place for it.</summary>
+/// <summary>
+/// Implements RAFT.TRACE, which sets the trace context for the next request on a connection. A separate command is needed because RESP
+/// requests can't carry trace context.
+/// </summary>
 internal sealed class TraceCommand(CommandSpans spans)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast

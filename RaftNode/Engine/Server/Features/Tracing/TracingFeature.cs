@@ -3,7 +3,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Tracing;
 
-/// <summary>Traces a sample of the commands, and those that belong to a client's trace.</summary>
+/// <summary>Provides distributed tracing for a sample of commands and for commands that are part of a client's trace.</summary>
 internal sealed class TracingFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>

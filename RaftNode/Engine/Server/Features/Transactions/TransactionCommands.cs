@@ -3,9 +3,9 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Transactions;
 
-/// <summary>MULTI and what belongs to it. https://redis.io/docs/latest/develop/interact/transactions/</summary>
-/// <param name="watched">The keys that clients watch.</param>
-/// <param name="server">Has the dispatcher, which runs what was queued.</param>
+/// <summary>Implements MULTI, EXEC, DISCARD, WATCH and UNWATCH. See https://redis.io/docs/latest/develop/interact/transactions/</summary>
+/// <param name="watched">The keys that clients are watching.</param>
+/// <param name="server">The server whose dispatcher executes the queued commands.</param>
 internal sealed class TransactionCommands(WatchedKeys watched, ServerContext server)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Fast | CommandFlags.NoQueue;
@@ -102,7 +102,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
             watched.Watch(session, context.Database, context[i]);
         }
 
-        // Changes count from now on: a later read on another member of a group has to see all that was changed before.
+        // Treat WATCH as a read. It detects only later changes, so a subsequent read on another Raft node must see all earlier changes.
         session.TellsOfData = true;
         context.Reply.WriteOk();
     }

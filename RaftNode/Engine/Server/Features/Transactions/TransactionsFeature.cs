@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Transactions;
 
-/// <summary>Executes commands together that a client has queued, unless a key that it watches was changed meanwhile.</summary>
+/// <summary>Provides MULTI/EXEC transactions and optimistic locking with WATCH.</summary>
 internal sealed class TransactionsFeature : Feature
 {
     public override FeatureParts Join(ServerContext server) => new()

@@ -7,9 +7,10 @@ using RaftNode.Store.Tables;
 namespace RaftNode.Server.Features.Transactions;
 
 /// <summary>
-/// The keys that clients watch, so that EXEC runs only if they are unchanged. https://redis.io/docs/latest/commands/watch/
+/// Tracks the keys that clients are watching, so that EXEC runs only if those keys are unchanged. See
+/// https://redis.io/docs/latest/commands/watch/
 /// </summary>
-/// <param name="news">The source of key events while a key is watched.</param>
+/// <param name="news">The source of key events. This class subscribes to it only while a key is being watched.</param>
 internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
 {
     private static readonly List<Mark> NoMarks = [];
@@ -49,7 +50,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
         watched.Add((keyspace.Number, name));
     }
 
-    /// <summary>Forgets all that a client watches.</summary>
+    /// <summary>Removes all of a client's watches.</summary>
     private void Forget(Session session)
     {
         if (!_sessions.Remove(session, out var watched))
@@ -73,7 +74,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
         }
     }
 
-    /// <summary>Makes EXEC fail for the clients that watch a changed key.</summary>
+    /// <summary>Marks the clients that are watching a modified key, so that their next EXEC fails.</summary>
     public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer)
     {
         foreach (var watch in MarksOf(keyspace, key))
@@ -82,7 +83,9 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
         }
     }
 
-    /// <summary>The removal of an expired key is a change for the clients that began to watch it while it was live.</summary>
+    /// <summary>
+    /// Handles the deletion of an expired key. This counts as a modification for clients that started watching the key before it expired.
+    /// </summary>
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         foreach (var watch in MarksOf(keyspace, key))
@@ -91,7 +94,9 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
         }
     }
 
-    /// <summary>All of a database is about to go, or to be another's: that changes the keys that are in either.</summary>
+    /// <summary>
+    /// Handles a database that is about to be flushed or swapped. A watched key counts as modified if it exists in either database.
+    /// </summary>
     public void Changed(Keyspace keyspace, Keyspace? other)
     {
         if (!_databases.TryGetValue(keyspace.Number, out var keys))
@@ -109,7 +114,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
         }
     }
 
-    /// <summary>Whether a key that a client watches has run out of time since.</summary>
+    /// <summary>Returns whether any key that a client is watching has expired since the client started watching it.</summary>
     public bool HasExpired(Session session, IReadOnlyList<Keyspace> databases) =>
         _sessions.TryGetValue(session, out var watched) && watched.Exists(name =>
             databases[name.Database].PresenceOf(name.Key) == KeyPresence.Expired
@@ -121,15 +126,21 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
             ? watches
             : NoMarks;
 
-    /// <summary>The mark of a client that watches a key.</summary>
+    /// <summary>Represents one client's watch on a key.</summary>
     private sealed class Mark(Session session)
     {
         public Session Session { get; } = session;
 
-        /// <summary>Whether the key is here and its time was over before it was watched: it counts as missing then.</summary>
+        /// <summary>
+        /// Gets or sets whether the key had already expired, but hadn't been deleted, when it was watched. Such a key is treated as
+        /// missing.
+        /// </summary>
         public bool IsExpired { get; set; }
 
-        /// <summary>The key is about to be replaced without a write to it. From missing to missing nothing changes.</summary>
+        /// <summary>
+        /// Handles a key that is about to be removed or replaced without a write command. The watch is invalidated unless the key is
+        /// logically missing both before and after.
+        /// </summary>
         public void Become(KeyPresence before, KeyPresence after)
         {
             if ((IsExpired || before == KeyPresence.Missing) && after != KeyPresence.Live)

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>BGREWRITEAOF. https://redis.io/docs/latest/commands/bgrewriteaof/</summary>
+/// <summary>Implements the BGREWRITEAOF command. See https://redis.io/docs/latest/commands/bgrewriteaof/</summary>
 internal sealed class AofCommands(AppendOnlyLog log)
 {
     public IEnumerable<Command> Rows =>

@@ -5,7 +5,7 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>DEBUG LOADAOF, which shows whether the log has the server's data.</summary>
+/// <summary>Implements DEBUG LOADAOF, which reloads the dataset from the AOF so that tests can verify the file's contents.</summary>
 internal sealed class AofDebugging(AppendOnlyLog log, ILogger logger)
 {
     public IReadOnlyList<DebugSubcommand> Subcommands =>
@@ -20,12 +20,12 @@ internal sealed class AofDebugging(AppendOnlyLog log, ILogger logger)
     {
         if (context.IsInTransaction)
         {
-            // The transaction's changes so far are not in the log yet.
+            // The changes made so far in this transaction haven't been written to the AOF yet.
             context.Fail(Errors.NotInTransaction);
             return;
         }
 
-        // Loading executes commands, after which the context is about the last of them.
+        // Replaying the AOF overwrites the command context, so save its state now and restore it afterward.
         var (command, request, client, reply) = (context.Command, context.Request.Copy(), context.Client, context.Reply);
         var isLoaded = TryLoad(context);
         context.Begin(command, request, client, reply);

@@ -7,13 +7,16 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Executes one file of a log. A request that is not understood stops the start: its change would be lost.</summary>
+/// <summary>Executes the commands in one AOF file. An unsupported command aborts startup because skipping it would lose data.</summary>
 internal sealed class AofExecution(ServerContext server, string fileName)
 {
     private const string WayOut = "If another server wrote the file, have it run BGREWRITEAOF with aof-use-rdb-preamble yes "
         + "while no client writes, and bring the files again";
 
-    /// <summary>The beginnings of errors that are about the data and not about the request. Redis passes over such requests too.</summary>
+    /// <summary>
+    /// The prefixes of errors that are caused by the state of the data rather than by an invalid command. Redis also ignores these errors
+    /// during replay.
+    /// </summary>
     private static readonly string[] DataErrors =
     [
         "WRONGTYPE", "NOGROUP", "BUSY", "INVALIDOBJ", "ERR no such key", "ERR resulting score", "ERR The ID specified",
@@ -23,11 +26,11 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     private readonly Session _session = Session.OfLog();
     private readonly RespWriter _reply = new();
 
-    /// <summary>The number of requests that failed for a reason that is no obstacle.</summary>
+    /// <summary>Gets the number of commands that failed with an error that can be ignored.</summary>
     public long Errors { get; private set; }
 
-    /// <summary>Checks that the command of a request exists, before the request is queued.</summary>
-    /// <exception cref="AofException">The command is unknown, or has the wrong number of arguments.</exception>
+    /// <summary>Validates the name and argument count of a command before it is queued in a transaction.</summary>
+    /// <exception cref="AofException">The command is unknown or has the wrong number of arguments.</exception>
     public void CheckKnown(in RespRequest request, long offset)
     {
         var command = server.Services.Commands.Whole.Find(request);
@@ -37,8 +40,8 @@ internal sealed class AofExecution(ServerContext server, string fileName)
         }
     }
 
-    /// <summary>Executes a request of this server or of a newer one.</summary>
-    /// <exception cref="AofException">The server does not understand the request.</exception>
+    /// <summary>Executes a command from the AOF, which may have been written by this server or by a newer Redis version.</summary>
+    /// <exception cref="AofException">The command isn't supported.</exception>
     public void Execute(in RespRequest request, long offset)
     {
         _reply.Clear();
@@ -62,7 +65,10 @@ internal sealed class AofExecution(ServerContext server, string fileName)
         }
     }
 
-    /// <summary>Logs of old servers have scripts and commands that had failed. An unknown option, though, can cause any error.</summary>
+    /// <summary>
+    /// Returns whether an error was caused by the data and can be ignored. AOF files from old Redis versions contain scripts and commands
+    /// that had failed. For commands that take options, only known errors are ignored, because an unsupported option can cause any error.
+    /// </summary>
     private bool IsAboutData(in RespRequest request, string error) => server.Services.Commands.Whole.Find(request)! switch
     {
         { Name: "eval" or "evalsha" } => true,

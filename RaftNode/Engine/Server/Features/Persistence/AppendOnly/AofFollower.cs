@@ -3,11 +3,11 @@ using RaftNode.Persistence.Aof;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Appends the changes of commands to the log.</summary>
+/// <summary>Appends the effects of write commands to the AOF.</summary>
 internal sealed class AofFollower(AofAppender appender) : IEffectFollower
 {
     /// <inheritdoc/>
-    /// <exception cref="AofException">The append failed, so the data no longer matches the log.</exception>
+    /// <exception cref="AofException">The append failed, so the dataset no longer matches the AOF.</exception>
     public void Take(Effects effects)
     {
         if (effects.IsOverflowed)

@@ -8,12 +8,15 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Loads the log by executing its requests without a client.</summary>
+/// <summary>Loads the AOF by replaying its commands without a client connection.</summary>
 internal sealed class AofReplay(ServerContext server)
 {
-    /// <summary>Loads all files that count into databases that are empty. An end within a request is cut off the last one.</summary>
-    /// <exception cref="AofException">One of them is damaged, or not there.</exception>
-    /// <exception cref="IOException">One cannot be read.</exception>
+    /// <summary>
+    /// Loads all active files in the manifest into empty databases. If the last file ends with an incomplete command, it is truncated,
+    /// provided that <c>aof-load-truncated</c> is enabled.
+    /// </summary>
+    /// <exception cref="AofException">A file is corrupt or missing.</exception>
+    /// <exception cref="IOException">A file can't be read.</exception>
     public void Load(AofFolder folder)
     {
         using var replay = new ReplayScope(server.State);
@@ -55,8 +58,8 @@ internal sealed class AofReplay(ServerContext server)
         server.Log.AofTruncated(name, length, offset);
     }
 
-    /// <summary>Loads the RDB that a base begins with, if it does.</summary>
-    /// <returns>The end of the RDB in the file.</returns>
+    /// <summary>Loads the RDB preamble of an AOF file, if it has one.</summary>
+    /// <returns>The file offset at which the preamble ends, or 0 if there is no preamble.</returns>
     private long LoadRdb(FileStream stream, string name)
     {
         Span<byte> head = stackalloc byte[RdbFormat.HeaderBytes];
@@ -83,15 +86,15 @@ internal sealed class AofReplay(ServerContext server)
         }
     }
 
-    /// <summary>Executes the requests of a file.</summary>
-    /// <returns>The end of the last whole request, with the transaction that it belongs to.</returns>
+    /// <summary>Replays the commands in an AOF file.</summary>
+    /// <returns>The file offset after the last complete command or transaction.</returns>
     private long Replay(FileStream stream, string name)
     {
         var reader = new AofReader(stream, name, stream.Position);
         var execution = new AofExecution(server, name);
         var end = reader.Offset;
 
-        // Transactions are queued here, since the reply of EXEC would hide a request that fails.
+        // Queue transactions here instead of running MULTI and EXEC, because the EXEC reply would hide a command that fails.
         List<(RespRequest Request, long Offset)>? transaction = null;
         for (var start = end; reader.TryRead(out var request); start = reader.Offset)
         {
@@ -114,7 +117,7 @@ internal sealed class AofReplay(ServerContext server)
             }
             else
             {
-                // A damaged EXEC must stop the start. Otherwise the rest of the file would be cut off as an open transaction.
+                // A corrupt EXEC must abort startup. Otherwise, the rest of the file would be truncated as an unfinished transaction.
                 execution.CheckKnown(request, start);
                 transaction.Add((request.Copy(), start));
             }

@@ -6,35 +6,36 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>
-/// Writes a new base, so that the log does not grow for ever. The log goes on in another increment from the moment whose data the base
-/// has; until the base is complete, the files of before and that increment are the log.
-/// </summary>
+/// <summary>Rewrites the AOF by writing a new base file, which keeps the AOF from growing indefinitely.</summary>
+/// <remarks>
+/// Writes made after the rewrite starts go to a new incremental file. Until the new base file is complete, the AOF consists of the previous
+/// files plus that incremental file.
+/// </remarks>
 internal sealed class AofRewriter(
     AofAppender appender, SnapshotTaker snapshots, BaseFiles bases, FileWorker worker, RewriteLimit limit, TimeProvider time, ILogger log)
 {
     private long _begunAt;
     private volatile IReadOnlyList<AofFile>? _removed;
 
-    /// <summary>Whether a base is being written.</summary>
+    /// <summary>Gets whether an AOF rewrite is in progress.</summary>
     public bool IsRunning { get; private set; }
 
     public long Count { get; private set; }
 
-    /// <summary>Whether the last one did not fail.</summary>
+    /// <summary>Gets whether the last rewrite succeeded. The value is true if there hasn't been a rewrite yet.</summary>
     public bool IsLastOk { get; private set; } = true;
 
-    /// <summary>The time that the last rewrite took; null when there was none.</summary>
+    /// <summary>Gets the duration of the last rewrite, or null if there hasn't been one.</summary>
     public TimeSpan? LastTime { get; private set; }
 
-    /// <summary>The time that the present rewrite has taken so far; null when there is none.</summary>
+    /// <summary>Gets the elapsed time of the current rewrite, or null if no rewrite is in progress.</summary>
     public TimeSpan? CurrentTime => IsRunning ? time.GetElapsedTime(_begunAt) : null;
 
-    /// <summary>Begins one. No other snapshot is being taken.</summary>
-    /// <param name="folder">The folder of the log.</param>
-    /// <param name="increment">The place at which the log goes on.</param>
-    /// <param name="ended">Called with the outcome.</param>
-    /// <returns>False, and all is as it was, when it cannot begin.</returns>
+    /// <summary>Starts an AOF rewrite. The caller must ensure that no other snapshot is in progress.</summary>
+    /// <param name="folder">The AOF directory.</param>
+    /// <param name="increment">Specifies which incremental file receives the writes made during the rewrite.</param>
+    /// <param name="ended">The callback that receives the result of the rewrite.</param>
+    /// <returns><see langword="false"/> if the rewrite couldn't be started. The AOF is unchanged in that case.</returns>
     public bool TryBegin(AofFolder folder, NextIncrement increment, Action<RewriteResult> ended)
     {
         try
@@ -56,7 +57,10 @@ internal sealed class AofRewriter(
         return true;
     }
 
-    /// <summary>Drops old files from the manifest only after their removal, so a crash leaves no orphans.</summary>
+    /// <summary>
+    /// Removes deleted history files from the manifest. Files are unlisted only after they are deleted, so a crash leaves no orphaned
+    /// files.
+    /// </summary>
     public void ForgetRemoved(AofFolder folder)
     {
         if (Interlocked.Exchange(ref _removed, null) is { } removed)
@@ -116,7 +120,8 @@ internal sealed class AofRewriter(
     }
 
     /// <summary>
-    /// The base is in effect. While that may not be on the disk, the old files stay, and the next attempt may have to wait.
+    /// Deletes the old AOF files after a new base file has taken effect. If the manifest may not have reached the disk, the old files are
+    /// kept and the rewrite counts as a failure for backoff.
     /// </summary>
     private void Adopted(AofFolder folder)
     {
@@ -149,7 +154,7 @@ internal sealed class AofRewriter(
     }
 }
 
-/// <summary>The outcome of a rewrite.</summary>
+/// <summary>The result of an AOF rewrite.</summary>
 internal enum RewriteResult
 {
     Done,

@@ -3,7 +3,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>The settings of the append-only log, as rows of the table.</summary>
+/// <summary>Provides the definitions of the AOF settings.</summary>
 internal static class AofSettingRows
 {
     public static IEnumerable<Setting> Of(AofSettings settings) =>

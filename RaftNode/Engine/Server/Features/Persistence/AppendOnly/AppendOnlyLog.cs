@@ -11,7 +11,9 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>The server's append-only log. It is loaded at the start, receives all changes, and is rewritten when it gets long.</summary>
+/// <summary>
+/// Manages the server's append-only file (AOF): loads it at startup, appends all writes to it and rewrites it when it grows too large.
+/// </summary>
 internal sealed class AppendOnlyLog : IDisposable
 {
     private readonly FileWorker _worker = new();
@@ -66,27 +68,27 @@ internal sealed class AppendOnlyLog : IDisposable
     {
         Off,
 
-        /// <summary>There is no log until a first base is complete.</summary>
+        /// <summary>The AOF is enabled but isn't usable until its initial base file is complete.</summary>
         Beginning,
 
         On,
     }
 
-    /// <summary>Why writes are refused, in the system's words, or null.</summary>
+    /// <summary>Gets the operating system error that causes writes to be rejected, or null if there is no error.</summary>
     public string? Problem => _state == State.Off ? null : _appender.Problem ?? _folder?.Problem;
 
-    /// <summary>Whether the folder has a log, appended to or not.</summary>
+    /// <summary>Gets whether an AOF exists on disk, regardless of whether it is enabled.</summary>
     public bool IsThere => NewFolder().HasLog;
 
     public bool IsRewriting => _rewriter.IsRunning;
 
     /// <summary>
-    /// Whether a log is about to be there and is not yet: a server that ended now would find none. One whose first base has failed does not
-    /// count, since it may fail for ever.
+    /// Gets whether the initial AOF is still being created, so a server that shut down now would have no AOF to load. Returns false after a
+    /// failed attempt until the next one starts, because the failure may be permanent.
     /// </summary>
     public bool IsBeginning => _state == State.Beginning && (_rewriter.IsRunning || _limit.Failures == 0);
 
-    /// <summary>Whether something else is being written that a rewrite would have to wait for.</summary>
+    /// <summary>Gets whether a rewrite must wait because another snapshot is in progress.</summary>
     public bool MustWaitToRewrite => _snapshots.IsRunning;
 
     public AofStatus Status => new()
@@ -114,10 +116,12 @@ internal sealed class AppendOnlyLog : IDisposable
     private AofFolder Folder =>
         _folder ?? throw new InvalidOperationException("The folder of the log was not opened: this is a defect of the server.");
 
-    /// <summary>Loads the log, and appends to it from now on. One that is not there yet begins with the snapshot of before.</summary>
-    /// <exception cref="AofException">The log is damaged.</exception>
-    /// <exception cref="RaftNode.Persistence.Rdb.RdbException">The snapshot is damaged.</exception>
-    /// <exception cref="IOException">The log or the snapshot cannot be read, or the log cannot be written.</exception>
+    /// <summary>
+    /// Loads the AOF and starts appending to it. If no AOF exists, one is created from the existing RDB snapshot, if any.
+    /// </summary>
+    /// <exception cref="AofException">The AOF is corrupt.</exception>
+    /// <exception cref="RaftNode.Persistence.Rdb.RdbException">The snapshot is corrupt.</exception>
+    /// <exception cref="IOException">The AOF or the snapshot can't be read, or the AOF can't be written.</exception>
     public void Start()
     {
         if (File.Exists(Path.Combine(_snapshotSettings.Folder, _snapshotSettings.FileName)) && NewFolder().IsOutdated)
@@ -148,12 +152,12 @@ internal sealed class AppendOnlyLog : IDisposable
     }
 
     /// <summary>
-    /// Starts without a log. An existing log is loaded only if there is no snapshot and snapshots are on. Without snapshots nothing would
-    /// ever replace that log, and deleted keys would return with each start.
+    /// Handles startup with the AOF disabled. An existing AOF is loaded only if there is no RDB file and save points are configured.
     /// </summary>
-    /// <param name="hasSnapshot">Whether one was loaded.</param>
-    /// <exception cref="AofException">The log is damaged.</exception>
-    /// <exception cref="IOException">The log cannot be read.</exception>
+    /// <remarks>Without save points, no snapshot would ever supersede the AOF, and deleted keys would reappear on every restart.</remarks>
+    /// <param name="hasSnapshot">Whether an RDB snapshot was loaded.</param>
+    /// <exception cref="AofException">The AOF is corrupt.</exception>
+    /// <exception cref="IOException">The AOF can't be read.</exception>
     public void StartWithout(bool hasSnapshot)
     {
         if (!IsThere)
@@ -180,9 +184,12 @@ internal sealed class AppendOnlyLog : IDisposable
     }
 
     /// <summary>
-    /// Notes that all data is in a snapshot. An inactive log is older from now on, and must never be loaded instead. A log that was not
-    /// loaded, though, may have more data than a snapshot without changes.
+    /// Marks a disabled AOF as outdated after a snapshot is saved, so that it isn't loaded instead of the newer snapshot.
     /// </summary>
+    /// <remarks>
+    /// An AOF that was never loaded isn't marked if the dataset is unchanged since startup, because it may contain more data than the
+    /// snapshot.
+    /// </remarks>
     public void SnapshotSaved()
     {
         if (_state != State.Off || _rewriter.IsRunning || (_isUnread && _store.Changes == _changesAtStart))
@@ -203,9 +210,9 @@ internal sealed class AppendOnlyLog : IDisposable
         }
     }
 
-    /// <summary>Begins a log while the server runs: all data is written to a base first, as soon as that can be.</summary>
-    /// <exception cref="AofException">The log that is there already is damaged.</exception>
-    /// <exception cref="IOException">The log's folder cannot be read or written.</exception>
+    /// <summary>Enables the AOF at run time and schedules a rewrite to create its initial base file.</summary>
+    /// <exception cref="AofException">The existing AOF is corrupt.</exception>
+    /// <exception cref="IOException">The AOF directory can't be read or written.</exception>
     private void TurnOn()
     {
         if (_state != State.Off)
@@ -227,7 +234,7 @@ internal sealed class AppendOnlyLog : IDisposable
         ScheduleRewrite();
     }
 
-    /// <summary>Ends the log while the server runs; it stays where it is.</summary>
+    /// <summary>Disables the AOF at run time. The existing files remain on disk.</summary>
     private void TurnOff()
     {
         if (_rewriter.IsRunning)
@@ -245,7 +252,10 @@ internal sealed class AppendOnlyLog : IDisposable
         _isRewriteScheduled = false;
     }
 
-    /// <summary>Begins the log anew for other data. The old files get no more requests, and count until the new base is whole.</summary>
+    /// <summary>
+    /// Restarts the AOF after the dataset has been replaced. The old files receive no more writes but remain in effect until the new base
+    /// file is complete.
+    /// </summary>
     public void BeginAnew()
     {
         if (_state != State.Off)
@@ -257,15 +267,17 @@ internal sealed class AppendOnlyLog : IDisposable
         }
     }
 
-    /// <summary>Has the log rewritten as soon as that can be.</summary>
+    /// <summary>Schedules an AOF rewrite to start as soon as possible.</summary>
     public void ScheduleRewrite()
     {
         _isRewriteScheduled = true;
         _limit.Reset();
     }
 
-    /// <summary>Begins to rewrite the log, or to write one where there is none. Nothing else is being written.</summary>
-    /// <returns>False when it cannot begin; the log is as it was.</returns>
+    /// <summary>
+    /// Starts an AOF rewrite, which also creates the AOF if none exists. The caller must ensure that no other snapshot is in progress.
+    /// </summary>
+    /// <returns><see langword="false"/> if the rewrite couldn't be started. The AOF is unchanged in that case.</returns>
     public bool TryRewrite()
     {
         var increment = _state switch
@@ -289,15 +301,15 @@ internal sealed class AppendOnlyLog : IDisposable
         return true;
     }
 
-    /// <summary>Writes the changes of this round before their replies are sent.</summary>
-    /// <exception cref="AofException">The write failed, and the policy allows no failure.</exception>
+    /// <summary>Writes the changes from this event loop iteration to the AOF before their replies are sent.</summary>
+    /// <exception cref="AofException">The write failed, and the <c>appendfsync</c> policy doesn't tolerate failures.</exception>
     public void BeforeReplies()
     {
         _appender.Flush();
         _store.HasUntoldChanges = _appender.IsStuck;
     }
 
-    /// <summary>Rewrites the log when it is time to; to be called between commands.</summary>
+    /// <summary>Starts an AOF rewrite if one is due. Must be called between commands.</summary>
     public void Tick()
     {
         _appender.IsSnapshotting = _snapshots.IsRunning;
@@ -312,15 +324,18 @@ internal sealed class AppendOnlyLog : IDisposable
         }
     }
 
-    /// <summary>Writes all, brings it to the disk and ends.</summary>
-    /// <exception cref="AofException">The write or the sync failed.</exception>
+    /// <summary>Writes all pending data, fsyncs it and closes the AOF.</summary>
+    /// <exception cref="AofException">The write or the fsync failed.</exception>
     public void Stop()
     {
         _propagation.Unfollow(_follower);
         _appender.Close();
     }
 
-    /// <summary>Works as <see cref="Stop"/> does, for cases where its failure must not end the server or hide another error.</summary>
+    /// <summary>
+    /// Calls <see cref="Stop"/> but logs failures instead of throwing. Use this method when a failure must not stop the server or hide
+    /// another error.
+    /// </summary>
     public void TryStop()
     {
         try
@@ -335,11 +350,11 @@ internal sealed class AppendOnlyLog : IDisposable
 
     public void Dispose() => _worker.Dispose();
 
-    /// <summary>Empties the databases and loads the log into them.</summary>
-    /// <param name="clear">Empties the databases.</param>
-    /// <returns>False when there is no log, or none that is at rest.</returns>
-    /// <exception cref="AofException">The log is damaged. Logging is off afterwards, and the data is incomplete.</exception>
-    /// <exception cref="IOException">The log cannot be read. Logging is off afterwards, and the data is incomplete.</exception>
+    /// <summary>Clears the databases and reloads them from the AOF.</summary>
+    /// <param name="clear">The callback that clears the databases.</param>
+    /// <returns><see langword="false"/> if there is no AOF to load, or if it is being created or rewritten.</returns>
+    /// <exception cref="AofException">The AOF is corrupt. The AOF is then disabled and the dataset is incomplete.</exception>
+    /// <exception cref="IOException">The AOF can't be read. The AOF is then disabled and the dataset is incomplete.</exception>
     public bool TryReload(Action clear)
     {
         if (_state == State.Beginning || IsRewriting)
@@ -359,7 +374,7 @@ internal sealed class AppendOnlyLog : IDisposable
         return true;
     }
 
-    /// <summary>Loads a log that BGREWRITEAOF has written though none is kept.</summary>
+    /// <summary>Reloads the data from an AOF that BGREWRITEAOF created while <c>appendonly</c> was off.</summary>
     private bool TryReloadWithout(Action clear)
     {
         if (_folder is null || _isUnread || !_folder.HasLog)
@@ -372,7 +387,7 @@ internal sealed class AppendOnlyLog : IDisposable
         return true;
     }
 
-    /// <summary>Turns the log on or off while the server runs.</summary>
+    /// <summary>Enables or disables the AOF at run time.</summary>
     /// <inheritdoc cref="TurnOn" path="/exception"/>
     public void Turn(bool isOn)
     {
@@ -386,7 +401,9 @@ internal sealed class AppendOnlyLog : IDisposable
         }
     }
 
-    /// <summary>Whether data may never have reached the disk, which only a rewrite repairs.</summary>
+    /// <summary>
+    /// Gets whether data may not have reached the disk because an fsync failed. Only a rewrite can recover from this state.
+    /// </summary>
     private bool HasLostSync => _appender.HasLostSync || (_state != State.Off && _folder?.Problem is not null);
 
     private bool HasGrown =>
@@ -412,7 +429,7 @@ internal sealed class AppendOnlyLog : IDisposable
     {
         if (_isUnread)
         {
-            // The new log would remove this one, whose data was never loaded.
+            // Move the existing AOF aside. Its data was never loaded, and the new AOF would delete it.
             SetAside();
         }
 
@@ -445,7 +462,7 @@ internal sealed class AppendOnlyLog : IDisposable
         }
     }
 
-    /// <summary>Drops the requests that were appended since a first base was begun: they belong to none.</summary>
+    /// <summary>Discards the commands that were appended since the initial rewrite started, because no base file exists for them.</summary>
     private void Abandon()
     {
         _propagation.Unfollow(_follower);

@@ -5,18 +5,18 @@ using RaftNode.Server.Features.Persistence.Snapshots;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Writes the files of bases, as RDB or as requests.</summary>
+/// <summary>Writes AOF base files, either in RDB format or as commands.</summary>
 internal sealed class BaseFiles(ServerConfiguration configuration, DatabaseFile data, TimeProvider time)
 {
     private readonly AofSettings _settings = configuration.Aof;
 
-    /// <summary>The auxiliary fields of a base, such as version, time and memory.</summary>
+    /// <summary>Gets the auxiliary RDB fields for a base file, such as the version, creation time and memory usage.</summary>
     public IEnumerable<(string Name, string Value)> Facts => data.Facts(isAofBase: true);
 
     public AofFile Next(AofManifest manifest) => manifest.NextBase(_settings.FileName, _settings.HasRdbBase);
 
-    /// <summary>Opens the target of a snapshot that is to become a base. Any thread may call it.</summary>
-    /// <exception cref="IOException">The base file cannot be written.</exception>
+    /// <summary>Opens the output for a snapshot that will become an AOF base file. This method can be called from any thread.</summary>
+    /// <exception cref="IOException">The base file can't be written.</exception>
     public ISnapshotTarget Open(AofFolder folder, AofFile file)
     {
         var target = folder.CreateBase(file);
@@ -42,8 +42,8 @@ internal sealed class BaseFiles(ServerConfiguration configuration, DatabaseFile 
         }
     }
 
-    /// <summary>Writes a base while nothing else is done.</summary>
-    /// <exception cref="IOException">The base file cannot be written.</exception>
+    /// <summary>Writes a base file synchronously, blocking the server until it is complete.</summary>
+    /// <exception cref="IOException">The base file can't be written.</exception>
     public void Write(AofFolder folder, AofFile file)
     {
         using var target = Open(folder, file);

@@ -1,10 +1,12 @@
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Makes rewrites that begin by themselves rarer while they fail: each leaves another increment behind.</summary>
+/// <summary>
+/// Applies exponential backoff to automatic AOF rewrites that keep failing, because each attempt leaves another incremental file behind.
+/// </summary>
 internal sealed class RewriteLimit(TimeProvider time)
 {
     /// <summary>
-    /// The number of tries without a wait, as in Redis; then there is a minute, two, four and so on up to an hour between them.
+    /// The number of attempts before backoff begins, as in Redis. The delay then starts at one minute and doubles, up to one hour.
     /// </summary>
     private const int FreeTries = 3;
 
@@ -13,10 +15,10 @@ internal sealed class RewriteLimit(TimeProvider time)
 
     private long _failedAt;
 
-    /// <summary>The number of rewrites that have failed in a row.</summary>
+    /// <summary>Gets the number of consecutive failed rewrites.</summary>
     public int Failures { get; private set; }
 
-    /// <summary>Whether another one is to wait.</summary>
+    /// <summary>Gets whether the next automatic rewrite must wait for the backoff delay to elapse.</summary>
     public bool IsReached => Failures >= FreeTries && time.GetElapsedTime(_failedAt) < Delay;
 
     private TimeSpan Delay
@@ -35,6 +37,6 @@ internal sealed class RewriteLimit(TimeProvider time)
         _failedAt = time.GetTimestamp();
     }
 
-    /// <summary>Clears the failures after a successful rewrite, or for a requested one.</summary>
+    /// <summary>Resets the failure count after a successful rewrite or when a rewrite is explicitly requested.</summary>
     public void Reset() => Failures = 0;
 }

@@ -9,7 +9,7 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>The file that has all data as it was at some moment (<c>dump.rdb</c>).</summary>
+/// <summary>Saves and loads the RDB snapshot file (<c>dump.rdb</c>).</summary>
 internal sealed class DatabaseFile(
     IReadOnlyList<Keyspace> databases,
     StoreState state,
@@ -21,8 +21,8 @@ internal sealed class DatabaseFile(
 {
     private int _backgroundFiles;
 
-    /// <summary>Writes all data while nothing else is done.</summary>
-    /// <exception cref="IOException">A write or sync failed. The previous file stays, unless only the folder's sync failed.</exception>
+    /// <summary>Saves the dataset synchronously, blocking the server until the file is complete.</summary>
+    /// <exception cref="IOException">A write or fsync failed. The previous file is kept unless only the directory fsync failed.</exception>
     public void Save()
     {
         using var file = new AtomicFile(settings.Path, TemporaryFiles.Name);
@@ -30,22 +30,22 @@ internal sealed class DatabaseFile(
         file.Commit();
     }
 
-    /// <summary>Writes all data to a stream while nothing else is done.</summary>
-    /// <param name="target">Takes the data.</param>
-    /// <param name="isAofBase">Whether the data is the base of an append-only log.</param>
-    /// <exception cref="IOException">The stream cannot be written.</exception>
+    /// <summary>Writes the dataset to a stream synchronously, in RDB format.</summary>
+    /// <param name="target">The stream to write to.</param>
+    /// <param name="isAofBase">Whether the output is an AOF base file.</param>
+    /// <exception cref="IOException">The stream can't be written.</exception>
     public void Write(Stream target, bool isAofBase) =>
         RdbSaver.Save(target, databases, state, rdbSettings, Facts(isAofBase));
 
-    /// <summary>Opens the target of a snapshot that becomes the file when it is whole.</summary>
-    /// <exception cref="IOException">The temporary file cannot be written in the snapshot's folder.</exception>
+    /// <summary>Opens a temporary file for a background save. The file replaces the RDB file when the snapshot is complete.</summary>
+    /// <exception cref="IOException">The temporary file can't be created in the snapshot directory.</exception>
     public ISnapshotTarget OpenInBackground() =>
         new AtomicFile(settings.Path, TemporaryFiles.NameOf(Interlocked.Increment(ref _backgroundFiles)));
 
-    /// <summary>Reads the file; answers null when there is none.</summary>
-    /// <param name="replaces">Whether keys may be there already, and what the file has takes their place.</param>
-    /// <exception cref="RdbException">The snapshot file is damaged; the databases are empty.</exception>
-    /// <exception cref="IOException">The snapshot file cannot be read.</exception>
+    /// <summary>Loads the RDB file, or returns null if it doesn't exist.</summary>
+    /// <param name="replaces">Whether keys in the file may overwrite existing keys.</param>
+    /// <exception cref="RdbException">The file is corrupt. The databases are left empty.</exception>
+    /// <exception cref="IOException">The file can't be read.</exception>
     public RdbLoader? Load(bool replaces)
     {
         if (!File.Exists(settings.Path))
@@ -80,7 +80,7 @@ internal sealed class DatabaseFile(
         }
     }
 
-    /// <summary>Returns the auxiliary fields of an RDB file, such as version, time and memory.</summary>
+    /// <summary>Returns the auxiliary fields for an RDB file, such as the version, creation time and memory usage.</summary>
     public IReadOnlyList<(string Name, string Value)> Facts(bool isAofBase) => RdbAuxiliaryFields.Of(state, isAofBase);
 
     private void LogFacts(IReadOnlyDictionary<string, string> facts)

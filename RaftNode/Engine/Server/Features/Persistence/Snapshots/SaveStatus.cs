@@ -1,32 +1,36 @@
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>The status of saving, as INFO persistence and LASTSAVE report it.</summary>
+/// <summary>The status of RDB snapshots, as reported by INFO persistence and LASTSAVE.</summary>
 internal sealed class SaveStatus
 {
-    /// <summary>The number of changes since the data that was saved last.</summary>
+    /// <summary>Gets or sets the number of changes since the last successful save.</summary>
     public long Changes { get; set; }
 
-    /// <summary>The time at which the last save that succeeded ended, or the server started; in seconds of Unix time.</summary>
+    /// <summary>
+    /// Gets or sets the time of the last successful save, in Unix seconds. Before the first save, this is the server's start time.
+    /// </summary>
     public long LastSaveAt { get; set; }
 
-    /// <summary>Whether the last save in the background succeeded, or a later one did.</summary>
+    /// <summary>
+    /// Gets or sets whether the last background save succeeded. A later successful foreground save also sets this to true.
+    /// </summary>
     public bool HasSucceeded { get; set; } = true;
 
-    /// <summary>The time that the present save in the background has taken so far, in seconds; -1 when there is none.</summary>
+    /// <summary>Gets or sets the elapsed time of the current background save in seconds, or -1 if none is in progress.</summary>
     public long CurrentSeconds { get; set; } = -1;
 
-    /// <summary>The time that the last save in the background took, in seconds; -1 when there was none.</summary>
+    /// <summary>Gets or sets the duration of the last background save in seconds, or -1 if there hasn't been one.</summary>
     public long LastSeconds { get; set; } = -1;
 
-    /// <summary>The number of times that all data was saved, or was tried to be.</summary>
+    /// <summary>Gets or sets the number of save attempts, including failed ones.</summary>
     public long Count { get; set; }
 
-    /// <summary>Whether one is to begin as soon as it can.</summary>
+    /// <summary>Gets or sets whether a background save is scheduled to start as soon as possible.</summary>
     public bool IsScheduled { get; set; }
 
-    /// <summary>The number of keys that were loaded at the start.</summary>
+    /// <summary>Gets or sets the number of keys that were read during the last RDB load.</summary>
     public long LoadedKeys { get; set; }
 
-    /// <summary>The number of keys that were not loaded, since their time was over.</summary>
+    /// <summary>Gets or sets the number of keys that were skipped during the last RDB load because they had expired.</summary>
     public long ExpiredKeys { get; set; }
 }

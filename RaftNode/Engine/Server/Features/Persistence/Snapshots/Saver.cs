@@ -6,10 +6,12 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>Saves the data to its file: when it is asked to, and when the rules say so.</summary>
+/// <summary>Saves the dataset to the RDB file on request and when a configured save point is reached.</summary>
 internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSettings settings, StoreState state, ILogger log)
 {
-    /// <summary>A save that failed is tried again so much later: a disk that is full is no emptier at once.</summary>
+    /// <summary>
+    /// The delay before a failed background save is retried, in milliseconds. Causes such as a full disk are unlikely to clear immediately.
+    /// </summary>
     private const long RetryMilliseconds = 5000;
 
     private readonly SaveStatus _status = new() { LastSaveAt = state.Now / 1000 };
@@ -18,13 +20,15 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
     private long _triedAt;
     private long? _beganAt;
 
-    /// <summary>Called after each save of all data.</summary>
+    /// <summary>Gets or sets the callback that is invoked after each successful save.</summary>
     public Action Saved { get; set; } = static () => { };
 
-    /// <summary>Whether a save in the background is under way. The taker may be used for something else meanwhile.</summary>
+    /// <summary>
+    /// Gets whether a background RDB save is in progress. Snapshots taken for other purposes, such as an AOF rewrite, don't count.
+    /// </summary>
     public bool IsSaving => _beganAt is not null;
 
-    /// <summary>The reason for refusing writes, or null.</summary>
+    /// <summary>Gets the error with which writes are rejected after a failed save, or null if writes are allowed.</summary>
     public string? WriteProblem => _status.HasSucceeded || !settings.StopsWritesOnError || settings.Rules.All.Count == 0
         ? null
         : "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. "
@@ -42,10 +46,10 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         }
     }
 
-    /// <summary>Loads the file; answers false when there is none.</summary>
-    /// <param name="replaces">Whether keys may be there already, and what the file has takes their place.</param>
-    /// <exception cref="RaftNode.Persistence.Rdb.RdbException">The snapshot file is damaged.</exception>
-    /// <exception cref="IOException">The snapshot file cannot be read.</exception>
+    /// <summary>Loads the RDB file. Returns false if the file doesn't exist.</summary>
+    /// <param name="replaces">Whether keys in the file may overwrite existing keys.</param>
+    /// <exception cref="RaftNode.Persistence.Rdb.RdbException">The file is corrupt.</exception>
+    /// <exception cref="IOException">The file can't be read.</exception>
     public bool Load(bool replaces = false)
     {
         if (file.Load(replaces) is not { } loaded)
@@ -58,7 +62,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         return true;
     }
 
-    /// <summary>Saves while nothing else is done. Answers whether it succeeded; if not the log says why.</summary>
+    /// <summary>Saves the dataset synchronously. If the save fails, logs the error and returns false.</summary>
     public bool TrySave()
     {
         _status.Count++;
@@ -77,7 +81,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         return true;
     }
 
-    /// <summary>Begins to save in the background. Nothing else is taking a snapshot.</summary>
+    /// <summary>Starts a background save. The caller must ensure that no other snapshot is in progress.</summary>
     public void Begin()
     {
         _status.IsScheduled = false;
@@ -88,7 +92,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         taker.Begin(file.OpenInBackground, file.Facts(isAofBase: false), End);
     }
 
-    /// <summary>Ends the save in the background, if there is one, and returns when nothing of it is left.</summary>
+    /// <summary>Cancels the background save, if one is in progress, and waits for its cleanup to finish.</summary>
     public void Stop()
     {
         if (IsSaving)
@@ -97,8 +101,10 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         }
     }
 
-    /// <summary>All data is gone on purpose: what is being saved is not wanted any more, and the file is to be empty too.</summary>
-    /// <param name="changes">For how many changes that counts, which are saved by it.</param>
+    /// <summary>
+    /// Handles a flush of all databases by aborting any background save and, if save points are configured, saving an empty snapshot.
+    /// </summary>
+    /// <param name="changes">The number of changes that the flush counts as. The new snapshot includes them.</param>
     public void DataCleared(long changes)
     {
         if (IsSaving)
@@ -112,7 +118,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         }
     }
 
-    /// <summary>Begins a save that is due by the rules, or that was put off.</summary>
+    /// <summary>Starts a background save if a save point has been reached or a save is scheduled.</summary>
     public void Tick()
     {
         if (taker.IsRunning || (!_status.HasSucceeded && state.Now - _triedAt <= RetryMilliseconds))

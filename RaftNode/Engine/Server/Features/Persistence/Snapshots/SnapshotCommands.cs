@@ -3,7 +3,7 @@ using RaftNode.Persistence.Snapshots;
 
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>SAVE, BGSAVE and LASTSAVE. https://redis.io/docs/latest/commands/save/</summary>
+/// <summary>Implements the SAVE, BGSAVE and LASTSAVE commands. See https://redis.io/docs/latest/commands/save/</summary>
 internal sealed class SnapshotCommands(Saver saver, SnapshotTaker taker)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoAsyncLoading;

@@ -5,7 +5,7 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>DEBUG RELOAD, which checks that a saved file reproduces the data.</summary>
+/// <summary>Implements DEBUG RELOAD, which saves and reloads the RDB file so that tests can verify that the data round-trips.</summary>
 internal sealed class SnapshotDebugging(Saver saver, ILogger log)
 {
     private const int FirstOption = 2;

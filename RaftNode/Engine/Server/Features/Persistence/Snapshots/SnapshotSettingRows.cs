@@ -3,7 +3,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>The settings of snapshots, as rows of the table.</summary>
+/// <summary>Provides the definitions of the RDB snapshot settings.</summary>
 internal static class SnapshotSettingRows
 {
     public static IEnumerable<Setting> Of(SnapshotSettings settings, RdbSettings rdb) =>

@@ -6,26 +6,29 @@ using RaftNode.Telemetry.Logging;
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
 /// <summary>
-/// The names of files that are being written; the names begin as Redis's do, so that a clean-up after a crash recognizes them.
+/// Names and cleans up temporary RDB files. The names use the same prefix as Redis, so leftover files can be recognized after a crash.
 /// </summary>
 internal static class TemporaryFiles
 {
     private const string Prefix = "temp-";
     private const string Suffix = ".rdb";
 
-    /// <summary>The name of a file written in the foreground.</summary>
+    /// <summary>Gets the temporary file name for a foreground save.</summary>
     public static string Name => $"{Prefix}{Environment.ProcessId}{Suffix}";
 
-    /// <summary>The name of a file written in the background. The previous one may still be being removed.</summary>
+    /// <summary>
+    /// Returns the temporary file name for a background save. The name is numbered because the previous file may not have been deleted yet.
+    /// </summary>
     public static string NameOf(int number) => $"{Prefix}{Environment.ProcessId}-{number}{Suffix}";
 
-    /// <summary>Removes the files that killed servers have left in a folder.</summary>
-    /// <param name="folder">The folder.</param>
+    /// <summary>Deletes the temporary files that terminated servers left in a directory.</summary>
+    /// <param name="folder">The directory to clean up.</param>
     /// <param name="dataNames">
-    /// The names of files of data, which may look like temporary ones: these and what has more after a dot stay.
+    /// The names of data files, which may look like temporary files. Files with these names, with or without an additional extension, are
+    /// kept.
     /// </param>
-    /// <param name="log">Logs the removed files.</param>
-    /// <exception cref="IOException">The folder cannot be read or written.</exception>
+    /// <param name="log">The logger that records each deleted file.</param>
+    /// <exception cref="IOException">The directory can't be read or written.</exception>
     public static void Remove(string folder, IReadOnlyList<string> dataNames, ILogger log)
     {
         foreach (var path in DataFiles.In(folder, Prefix + "*" + Suffix))

@@ -6,17 +6,19 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
-/// <summary>FUNCTION and FCALL. https://redis.io/docs/latest/develop/programmability/functions-intro/</summary>
-/// <param name="libraries">The libraries.</param>
-/// <param name="engine">Runs their functions.</param>
-/// <param name="settings">The settings for writing payloads.</param>
-/// <param name="isOfGroup">Whether this is a server of a Raft group, whose leader knows what was loaded last.</param>
+/// <summary>
+/// Implements the FUNCTION, FCALL and FCALL_RO commands. See https://redis.io/docs/latest/develop/programmability/functions-intro/
+/// </summary>
+/// <param name="libraries">The loaded function libraries.</param>
+/// <param name="engine">The engine that runs the functions.</param>
+/// <param name="settings">The RDB settings used to serialize libraries.</param>
+/// <param name="isOfGroup">Whether this server is in a Raft group, where the leader has the most recently loaded libraries.</param>
 internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine engine, RdbSettings settings, bool isOfGroup)
 {
     private const CommandFlags WriteFlags = CommandFlags.NoScript | CommandFlags.Write;
     private const string RunArguments = "function:string numkeys:integer [key...] [arg...]";
 
-    /// <summary>The position of the first key, behind the function and the number of keys.</summary>
+    /// <summary>The argument index of the first key, which follows the function name and <c>numkeys</c>.</summary>
     private const int FirstKey = 3;
 
     private static readonly string[] OnAllShards = ["request_policy:all_shards", "response_policy:all_succeeded"];
@@ -121,7 +123,10 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         Summary = "", Since = "7.0.0", Complexity = "O(1)",
     };
 
-    /// <summary>A queued call counts as a write: its function may be replaced before EXEC.</summary>
+    /// <summary>
+    /// Returns whether an FCALL request is read-only. A call that is queued in a transaction counts as a write because the function could
+    /// be replaced before EXEC.
+    /// </summary>
     private bool OnlyReads(in RespRequest request, bool isQueued) =>
         !isQueued && libraries.All.FindFunction(request[1]) is { } function && function.Flags.HasFlag(ScriptFlags.NoWrites);
 
@@ -209,7 +214,10 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         }
     }
 
-    /// <summary>Logs FUNCTION RESTORE with a payload of this server's version: older members of a group refuse later versions.</summary>
+    /// <summary>
+    /// Propagates FUNCTION RESTORE with the payload reserialized in this server's RDB version, because older Raft nodes reject newer
+    /// versions.
+    /// </summary>
     private void PropagateRestore(CommandContext context, IReadOnlyList<byte[]> texts)
     {
         var effect = context.Propagation.Add(context.Count);
@@ -287,7 +295,7 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
 
     private void Stats(CommandContext context) => LibraryListing.WriteStatistics(context.Reply, libraries.All);
 
-    /// <summary>Runs a change, and answers its exception as an error.</summary>
+    /// <summary>Runs an action that modifies the libraries, and converts script and RDB exceptions to error replies.</summary>
     private static void Change(CommandContext context, Action change)
     {
         try

@@ -7,10 +7,10 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
-/// <summary>The libraries of this server, whose texts are part of its data.</summary>
+/// <summary>Manages the server's function libraries, whose source code is stored as part of the dataset.</summary>
 internal sealed class FunctionLibraries
 {
-    /// <summary>The name of the code of every library in errors.</summary>
+    /// <summary>The Lua chunk name that identifies library code in error messages.</summary>
     private const string ChunkName = "@user_function";
 
     private readonly ScriptEngine _engine;
@@ -20,20 +20,22 @@ internal sealed class FunctionLibraries
     private readonly LibrarySet _all = new();
     private long _generation;
 
-    /// <summary>The library whose code runs.</summary>
+    /// <summary>The library that is currently being loaded, or null if there is none.</summary>
     private FunctionLibrary? _loading;
 
-    /// <summary>Creates the function libraries of a server.</summary>
-    /// <param name="engine">The engine that runs the libraries, and nothing else.</param>
-    /// <param name="texts">The texts of the libraries, which are kept with the data.</param>
-    /// <param name="log">Logs the libraries that cannot be loaded.</param>
+    /// <summary>Initializes the function libraries of a server.</summary>
+    /// <param name="engine">The script engine that is dedicated to functions.</param>
+    /// <param name="texts">The source code of the libraries, which is stored with the dataset.</param>
+    /// <param name="log">The logger for libraries that fail to load.</param>
     public FunctionLibraries(ScriptEngine engine, ProgramTexts texts, ILogger log)
     {
         (_engine, _texts, _log) = (engine, texts, log);
         _globals = new LibraryGlobals(engine.State, Register);
     }
 
-    /// <summary>All libraries, including those that a file or a snapshot has brought.</summary>
+    /// <summary>
+    /// Gets all libraries. The set is rebuilt if the stored source code has changed, for example after a snapshot was loaded.
+    /// </summary>
     public LibrarySet All
     {
         get
@@ -53,10 +55,10 @@ internal sealed class FunctionLibraries
         }
     }
 
-    /// <summary>Adds a library.</summary>
-    /// <param name="text">The library's source text.</param>
-    /// <param name="replaces">Whether it may take the place of one of its name.</param>
-    /// <exception cref="ScriptException">The library is invalid, or a name is taken.</exception>
+    /// <summary>Compiles and adds a library.</summary>
+    /// <param name="text">The source code of the library.</param>
+    /// <param name="replaces">Whether the library may replace an existing library with the same name.</param>
+    /// <exception cref="ScriptException">The library is invalid, or its name or a function name is already in use.</exception>
     public FunctionLibrary Load(byte[] text, bool replaces)
     {
         DemandRoom(text.Length);
@@ -66,8 +68,8 @@ internal sealed class FunctionLibraries
     }
 
     /// <summary>
-    /// Takes a library that a log has, in place of one of its name. Its code has run where it was loaded, and runs here when its functions
-    /// are asked for.
+    /// Stores a library that is replayed from a log, replacing any library with the same name. The library was validated when it was first
+    /// loaded, so its code doesn't run here until the libraries are next accessed.
     /// </summary>
     public void Keep(byte[] text)
     {
@@ -79,11 +81,11 @@ internal sealed class FunctionLibraries
         _texts.Add(text);
     }
 
-    /// <summary>Adds several libraries, or none.</summary>
-    /// <param name="texts">The source texts of the libraries.</param>
-    /// <param name="replaces">Whether they may take the place of those of their names.</param>
-    /// <param name="clears">Whether all others go.</param>
-    /// <exception cref="ScriptException">A library is invalid, or a name is taken.</exception>
+    /// <summary>Adds several libraries atomically, for FUNCTION RESTORE.</summary>
+    /// <param name="texts">The source code of the libraries.</param>
+    /// <param name="replaces">Whether the libraries may replace existing libraries with the same names.</param>
+    /// <param name="clears">Whether to delete all existing libraries first.</param>
+    /// <exception cref="ScriptException">A library is invalid, or a library or function name is already in use.</exception>
     public void Restore(IReadOnlyList<byte[]> texts, bool replaces, bool clears)
     {
         DemandRoom(texts.Sum(static text => (long)text.Length));
@@ -105,10 +107,10 @@ internal sealed class FunctionLibraries
         Add(restored.Libraries);
     }
 
-    /// <summary>Removes a library, if there is one of the name.</summary>
+    /// <summary>Removes the library with the given name. Returns false if it doesn't exist.</summary>
     public bool Remove(string name)
     {
-        // One that this version cannot load is among the texts alone.
+        // Search the stored source code, because a library that this version can't load exists only there.
         if (TextOf(name) is not { } text)
         {
             return false;
@@ -171,7 +173,10 @@ internal sealed class FunctionLibraries
         _generation = _texts.Generation;
     }
 
-    /// <summary>Takes a library of the data. One that does not load stays there, for a server that knows it.</summary>
+    /// <summary>
+    /// Loads a library from its stored source code. If loading fails, the error is logged and the source is kept for a server version that
+    /// supports it.
+    /// </summary>
     private void TakeKept(byte[] text)
     {
         try

@@ -2,18 +2,18 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
-/// <summary>A library: its text, and the functions that it has registered.</summary>
-/// <param name="Name">The library's name.</param>
-/// <param name="Text">The whole source text, as a client has sent it.</param>
+/// <summary>Represents a function library and the functions that it registered.</summary>
+/// <param name="Name">The name of the library.</param>
+/// <param name="Text">The complete source code, as sent by the client.</param>
 internal sealed record FunctionLibrary(string Name, byte[] Text)
 {
-    /// <summary>The library's functions by name, ignoring case.</summary>
+    /// <summary>Gets the library's functions, keyed by case-insensitive name.</summary>
     public Dictionary<string, Function> Functions { get; } = new(StringComparer.OrdinalIgnoreCase);
 }
 
-/// <summary>A function that FCALL runs.</summary>
-/// <param name="Name">The function's name.</param>
-/// <param name="Description">The description that its library gives, or null.</param>
-/// <param name="Flags">The flags, which say what it may do.</param>
-/// <param name="Body">The Lua function, which is given the keys and the arguments.</param>
+/// <summary>Represents a function that can be called with FCALL.</summary>
+/// <param name="Name">The name of the function.</param>
+/// <param name="Description">The description that was registered with the function, or null.</param>
+/// <param name="Flags">The flags that control what the function may do.</param>
+/// <param name="Body">The Lua callback, which receives the keys and the arguments.</param>
 internal sealed record Function(string Name, LuaString? Description, ScriptFlags Flags, LuaFunction Body);

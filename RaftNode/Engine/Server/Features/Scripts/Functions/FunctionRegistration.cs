@@ -4,13 +4,13 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Server.Features.Scripts.Functions;
 
 /// <summary>
-/// Reads what <c>redis.register_function</c> is given: a name and a function, or a table that names them.
+/// Parses the arguments of <c>redis.register_function</c>, which are either a name and a callback or a table of named arguments. See
 /// https://redis.io/docs/latest/develop/programmability/functions-intro/
 /// </summary>
 internal static class FunctionRegistration
 {
-    /// <summary>The function that a call registers.</summary>
-    /// <exception cref="LuaException">The call is not as it should be.</exception>
+    /// <summary>Creates a function from the arguments of a <c>redis.register_function</c> call.</summary>
+    /// <exception cref="LuaException">The arguments are invalid.</exception>
     public static Function Read(in LuaCall call) => call.Count switch
     {
         1 => ReadNamed(call[0]),
@@ -22,7 +22,7 @@ internal static class FunctionRegistration
         _ => throw Problem("wrong number of arguments to redis.register_function"),
     };
 
-    /// <summary>An error of a registration.</summary>
+    /// <summary>Creates the exception for an invalid function registration.</summary>
     public static LuaException Problem(string text) => new(RedisLibrary.Error(text));
 
     private static Function ReadNamed(in LuaValue value)

@@ -5,8 +5,8 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Server.Features.Scripts.Functions;
 
 /// <summary>
-/// The global variables of libraries. While the code of one runs there is little more than <c>redis.register_function</c>; its functions
-/// find later what every script has.
+/// Provides the global variables for function libraries. While a library is loading, only <c>redis.register_function</c>, logging and the
+/// version constants are available. When its functions run, they see the same globals as scripts.
 /// </summary>
 internal sealed class LibraryGlobals
 {
@@ -14,9 +14,9 @@ internal sealed class LibraryGlobals
     private readonly LuaTable _whileRunning;
     private readonly LuaTable _metatable = new();
 
-    /// <summary>Creates the globals that libraries see.</summary>
-    /// <param name="state">Provides the globals of scripts.</param>
-    /// <param name="register">The function <c>register_function</c>.</param>
+    /// <summary>Initializes the global variables for function libraries.</summary>
+    /// <param name="state">The Lua state that provides the script globals.</param>
+    /// <param name="register">The implementation of <c>redis.register_function</c>.</param>
     public LibraryGlobals(LuaState state, BuiltinBody register)
     {
         _whileRunning = state.Globals;
@@ -39,10 +39,10 @@ internal sealed class LibraryGlobals
         IsLoading = false;
     }
 
-    /// <summary>The global variables for the code of libraries.</summary>
+    /// <summary>Gets the table of global variables that library code uses.</summary>
     public LuaTable Table { get; } = new();
 
-    /// <summary>Whether the code of a library runs, and not one of its functions.</summary>
+    /// <summary>Gets or sets whether a library's top-level code is running, as opposed to one of its functions.</summary>
     public bool IsLoading
     {
         get => ReferenceEquals(_metatable[Metamethods.Index].As<LuaTable>(), _whileLoading);

@@ -3,20 +3,20 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
-/// <summary>The first line of a library, <c>#!lua name=mine</c>.</summary>
+/// <summary>Represents the shebang line of a function library, such as <c>#!lua name=mylib</c>.</summary>
 /// <param name="Name">The name of the library.</param>
-/// <param name="Engine">The language that it is written in.</param>
-/// <param name="End">The position of the rest: at the end of that line, so that lines keep their numbers.</param>
+/// <param name="Engine">The name of the engine that runs the library.</param>
+/// <param name="End">The offset of the library body. The body includes the shebang's line feed, so line numbers are preserved.</param>
 internal readonly record struct LibraryHead(string Name, string Engine, int End)
 {
     private const string NameOption = "name=";
 
-    /// <summary>The error for a name with other characters.</summary>
+    /// <summary>The error message for a library or function name that is empty or contains invalid characters.</summary>
     public const string BadName =
         "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long";
 
-    /// <summary>Parses the first line of a library.</summary>
-    /// <exception cref="ScriptException">The first line is missing, invalid or has an unknown option.</exception>
+    /// <summary>Parses the shebang line of a library.</summary>
+    /// <exception cref="ScriptException">The shebang is missing, is invalid or has an unknown option.</exception>
     public static LibraryHead Read(ReadOnlySpan<byte> text)
     {
         ByteOrderMark.Refuse(text);
@@ -48,7 +48,7 @@ internal readonly record struct LibraryHead(string Name, string Engine, int End)
         return new LibraryHead(name ?? throw new ScriptException("ERR Library name was not given"), words[0][2..], end);
     }
 
-    /// <summary>Whether a library or a function may have a name.</summary>
+    /// <summary>Returns whether a string is a valid library or function name.</summary>
     public static bool IsName(string name) =>
         name.Length > 0 && name.All(static character => char.IsAsciiLetterOrDigit(character) || character == '_');
 }

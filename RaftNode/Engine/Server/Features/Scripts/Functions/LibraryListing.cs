@@ -2,12 +2,12 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
-/// <summary>Writes the answers of FUNCTION LIST and FUNCTION STATS.</summary>
+/// <summary>Writes the replies to FUNCTION LIST and FUNCTION STATS.</summary>
 internal static class LibraryListing
 {
     private const string Engine = "LUA";
 
-    /// <summary>Lists libraries.</summary>
+    /// <summary>Writes the FUNCTION LIST reply for the given libraries.</summary>
     public static void Write(RespWriter reply, IReadOnlyCollection<FunctionLibrary> libraries, bool hasCode)
     {
         reply.WriteArrayHeader(libraries.Count);
@@ -31,7 +31,10 @@ internal static class LibraryListing
         }
     }
 
-    /// <summary>Writes the counts. No function is shown as running, since a running one blocks all clients.</summary>
+    /// <summary>
+    /// Writes the FUNCTION STATS reply. The <c>running_script</c> field is always null because no other command can execute while a
+    /// function is running.
+    /// </summary>
     public static void WriteStatistics(RespWriter reply, LibrarySet libraries)
     {
         reply.WriteMapHeader(2);

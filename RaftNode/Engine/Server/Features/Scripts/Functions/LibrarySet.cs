@@ -2,15 +2,15 @@ using System.Text;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
-/// <summary>Some libraries whose functions have different names.</summary>
+/// <summary>A collection of function libraries in which every function name is unique.</summary>
 internal sealed class LibrarySet
 {
-    /// <summary>A name of up to this length is looked up without an allocation.</summary>
+    /// <summary>The maximum length of a function name that can be looked up without a heap allocation.</summary>
     private const int ShortNameLength = 64;
 
     private readonly Dictionary<string, FunctionLibrary> _libraries = new(StringComparer.Ordinal);
 
-    /// <summary>The functions of all libraries by name, ignoring case.</summary>
+    /// <summary>The functions of all libraries, keyed by case-insensitive name.</summary>
     private readonly Dictionary<string, Function> _functions = new(StringComparer.OrdinalIgnoreCase);
 
     public IReadOnlyCollection<FunctionLibrary> Libraries => _libraries.Values;
@@ -26,8 +26,8 @@ internal sealed class LibrarySet
         return _functions.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text[..length], out var function) ? function : null;
     }
 
-    /// <summary>Adds libraries, in place of those of the same names, or adds none.</summary>
-    /// <exception cref="ScriptException">A function of another library has the name of one.</exception>
+    /// <summary>Adds libraries atomically, replacing existing libraries with the same names.</summary>
+    /// <exception cref="ScriptException">A function name is already used by a library that isn't being replaced.</exception>
     public void Add(IReadOnlyCollection<FunctionLibrary> libraries)
     {
         var replaced = libraries.Select(library => Find(library.Name)).OfType<FunctionLibrary>().ToArray();
