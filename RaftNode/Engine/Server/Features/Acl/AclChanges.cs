@@ -9,7 +9,7 @@ namespace RaftNode.Server.Features.Acl;
 internal sealed class AclChanges(ServerContext server, ConfiguredUsers configured, AffectedClients clients)
 {
     private const string NoFile =
-        "ERR This Redis instance is not configured to use an ACL file. Set aclfile, or keep the users in redis.conf by CONFIG REWRITE";
+        "ERR This Redis instance is not configured to use an ACL file. Set aclfile, or use CONFIG REWRITE to save the users in redis.conf";
 
     private UserChanges LatestChanges => server.Services.UserLog?.Latest ?? server.Users.OfGroup;
 
@@ -67,7 +67,7 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
         }
         catch (RuleException problem)
         {
-            context.Fail($"ERR {problem.Message} No user was changed");
+            context.Fail($"ERR {problem.Message} No users were changed");
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
 
         if (server.Services.UserLog?.HasPendingChange((Session)context.Client) == true)
         {
-            context.Fail("ERR The user changes of this transaction are not committed yet. Send ACL SAVE after EXEC"u8);
+            context.Fail("ERR The ACL changes in this transaction are not committed yet. Send ACL SAVE after EXEC"u8);
             return;
         }
 

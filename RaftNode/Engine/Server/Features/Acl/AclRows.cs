@@ -7,12 +7,13 @@ internal sealed class AclRows(AclQueries queries, AclChanges changes, bool isOfG
 {
     private const CommandFlags Plain = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
     private const CommandFlags Admin = Plain | CommandFlags.Admin;
-    private const string OfUsers = "O(N) of the users";
-    private const string OfRules = "O(N) of the rules";
+    private const string OfUsers = "O(N) where N is the number of users";
+    private const string OfRules = "O(N) where N is the number of rules";
+    private const string ClientsComplexity = "O(N) where N is the number of clients";
 
     public Command Container => new("acl", -2, CommandFlags.None, KeySpecification.None, static _ => { })
     {
-        Summary = "A container for commands about users and their rights", Since = "6.0.0", Complexity = "depends on the subcommand",
+        Summary = "A container for access control list commands", Since = "6.0.0", Complexity = "Depends on subcommand.",
         Subcommands = [.. Queries, .. Changes],
     };
 
@@ -20,35 +21,35 @@ internal sealed class AclRows(AclQueries queries, AclChanges changes, bool isOfG
 
     private Command[] Queries =>
     [
-        Optional("cat", Plain, queries.Categories, "List the categories, or the commands of one", "[categoryname]"),
-        Row("dryrun", -4, Admin, queries.DryRun, "Say whether a user may run a command, without running it") with
+        Optional("cat", Plain, queries.Categories, "List the ACL categories, or the commands in a category", "[categoryname]"),
+        Row("dryrun", -4, Admin, queries.DryRun, "Check whether a user can run a command, without running it") with
         {
             Since = "7.0.0", Arguments = "username command [arg...]",
         },
         Optional("genpass", Plain, AclQueries.GeneratePassword, "Generate a random password", "[bits:integer]"),
         Row("getuser", 3, Admin, queries.GetUser, "Get the rules of a user", OfRules) with
         {
-            Arguments = "username", Difference = "shows the rules about commands in the order in which they were given, as Redis 7.2 does",
+            Arguments = "username", Difference = "Lists command rules in the order in which they were applied, as Redis 7.2 does.",
         },
         Row("help", 2, CommandFlags.Loading | CommandFlags.Stale, Help, "Show helpful text about the different subcommands"),
         Row("list", 2, Admin, queries.List, "List all users with their rules", OfUsers),
-        Optional("log", Admin, queries.Log, "List the latest denials, or forget them", "[count:integer | RESET]"),
+        Optional("log", Admin, queries.Log, "List or clear recent ACL denials", "[count:integer | RESET]"),
         Row("users", 2, Admin, queries.Names, "List the names of all users", OfUsers),
-        Row("whoami", 2, Plain, AclQueries.WhoAmI, "Get the user of this connection"),
+        Row("whoami", 2, Plain, AclQueries.WhoAmI, "Get the username of the current connection"),
     ];
 
     private Command[] Changes =>
     [
-        Row("deluser", -3, Changing, changes.DeleteUsers, "Delete users and disconnect their clients", "O(N) of the clients") with
+        Row("deluser", -3, Changing, changes.DeleteUsers, "Delete users and disconnect their clients", ClientsComplexity) with
         {
             Arguments = "username...",
         },
-        Row("load", 2, Changing, changes.Load, "Replace all users with those of the aclfile", OfUsers),
-        Row("save", 2, Admin, changes.Save, "Write all users to the aclfile", OfUsers),
-        Row("setuser", -3, Changing, changes.SetUser, "Create a user, or apply rules to one", $"{OfRules} and of the clients") with
+        Row("load", 2, Changing, changes.Load, "Reload all users from the ACL file", OfUsers),
+        Row("save", 2, Admin, changes.Save, "Save all users to the ACL file", OfUsers),
+        Row("setuser", -3, Changing, changes.SetUser, "Create or modify a user", $"{OfRules} and clients") with
         {
             Arguments = "username [rule...]",
-            Difference = "changes the user on all members of a Raft group. A blocked command that loses its right ends with NOPERM",
+            Difference = "Changes the user on all nodes of a Raft group. A blocked command that loses permission fails with `NOPERM`.",
         },
     ];
 

@@ -28,7 +28,7 @@ internal sealed class ConfiguredUsers(ServerContext server)
     {
         if (FilePath is not null && _settings.Lines.Count > 0)
         {
-            throw new ConfigurationException("aclfile and user lines exclude each other: move the lines into the file");
+            throw new ConfigurationException("aclfile can't be combined with user directives. Move the user directives into the ACL file");
         }
 
         try
@@ -80,7 +80,7 @@ internal sealed class ConfiguredUsers(ServerContext server)
         if (users.OfGroup.Find(User.DefaultName) is { KeepsPasswords: false }
             && !users.Default.Passwords.Hashes.Contains(Passwords.HashOf(bytes)))
         {
-            throw new SettingException("the group keeps the passwords of the default user: add this one by ACL SETUSER first");
+            throw new SettingException("the Raft group manages the default user's passwords. Add this password with ACL SETUSER first");
         }
 
         users.ChangeOwn([new UserChange(User.DefaultName, users.Own[User.DefaultName] with { Passwords = Passwords.Required(bytes) })]);

@@ -24,10 +24,11 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
         },
         new("client|tracking", -3, Flags, KeySpecification.None, Switch)
         {
-            Summary = "Turn invalidations for a client's cache on or off", Since = "6.0.0", Complexity = "O(N*N) of the prefixes",
+            Summary = "Enable or disable key tracking for client-side caching", Since = "6.0.0",
+            Complexity = "O(N^2) where N is the number of prefixes",
             Arguments = "(ON | OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST] [OPTIN] [OPTOUT] [NOLOOP]",
-            Difference = "SWAPDB invalidates all keys, and the keys that a script reads are tracked even if it does not declare them: "
-                + $"Redis leaves such copies stale. A client has {TrackingRequest.MaxPrefixes} prefixes at most",
+            Difference = "SWAPDB invalidates all keys, and the keys that a script reads are tracked even if it doesn't declare them. "
+                + $"Redis sends no invalidations in these cases. A client can have at most {TrackingRequest.MaxPrefixes} prefixes.",
         },
         new("client|trackinginfo", 2, Flags, KeySpecification.None, Describe)
         {
@@ -73,7 +74,7 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
         }
         else if (options.IsBroadcast && tracking.CacheOf(options.Redirect) is not null)
         {
-            context.Fail("ERR BCAST cannot redirect to a connection of RAFT.CACHE: leave BCAST out"u8);
+            context.Fail("ERR BCAST cannot redirect to a RAFT.CACHE connection. Remove the BCAST option"u8);
         }
         else
         {

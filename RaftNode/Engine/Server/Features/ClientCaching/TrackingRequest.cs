@@ -56,7 +56,7 @@ internal static class TrackingRequest
     };
 
     private static string? ProblemOf(IReadOnlyList<byte[]> added, SortedSet<byte[]> existing) => added.Count + existing.Count > MaxPrefixes
-        ? $"ERR CLIENT TRACKING takes {MaxPrefixes} prefixes for a client at most: use fewer and shorter ones"
+        ? $"ERR CLIENT TRACKING allows at most {MaxPrefixes} prefixes per client. Use fewer, shorter prefixes"
         : added
             .Select((prefix, i) => OverlapOf(prefix, existing, "an existing") ?? OverlapOf(prefix, added.Skip(i + 1), "another provided"))
             .FirstOrDefault(problem => problem is not null);

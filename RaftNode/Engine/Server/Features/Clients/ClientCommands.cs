@@ -84,7 +84,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
     [
         new("client", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for client connection commands", Since = "2.4.0", Complexity = "depends on the subcommand",
+            Summary = "A container for client connection commands", Since = "2.4.0", Complexity = "Depends on subcommand.",
             Subcommands = [.. Subcommands.Concat(ClientOptionCommands.Rows).OrderBy(row => row.Name, StringComparer.Ordinal)],
             Categories = AclCategories.None,
         },
@@ -112,14 +112,14 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         },
         new("client|kill", -3, AdminFlags, KeySpecification.None, Kill)
         {
-            Summary = "Kill the connection of a client", Since = "2.4.0", Complexity = "O(N) of the clients",
+            Summary = "Kill the connection of a client", Since = "2.4.0", Complexity = "O(N) where N is the number of clients",
             Arguments = $"(ip-port | ([ID client-id:integer...] | [TYPE ({KillTypes})] | {ClientFilter.Syntax(KillTypes, " | ")})...)",
         },
         new("client|list", -2, AdminFlags, KeySpecification.None, List)
         {
-            Summary = "Get the list of client connections", Since = "2.4.0", Complexity = "O(N) of the clients",
+            Summary = "Get the list of client connections", Since = "2.4.0", Complexity = "O(N) where N is the number of clients",
             Arguments = $"[TYPE ({ListTypes})] [ID client-id:integer...] {ClientFilter.Syntax(ListTypes, " ")}",
-            Difference = "a client whose ID is given twice is listed once, so that the reply is no longer than there are clients",
+            Difference = "Lists each client only once, even if its ID is specified more than once.",
             Tips = ["nondeterministic_output"],
         },
         new("client|pause", -3, AdminFlags, KeySpecification.None, Pause)
@@ -141,12 +141,13 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         new("client|unblock", -3, AdminFlags, KeySpecification.None, Unblock)
         {
             Summary = "Unblock a client blocked in a blocking command from a different connection", Since = "5.0.0",
-            Complexity = "O(log N) of the clients",
+            Complexity = "O(log N) where N is the number of clients",
             Arguments = "client-id:integer [TIMEOUT | ERROR]",
         },
         new("client|unpause", 2, AdminFlags, KeySpecification.None, Unpause)
         {
-            Summary = "Resume processing of clients that were paused", Since = "6.2.0", Complexity = "O(N) of the paused clients",
+            Summary = "Resume processing of clients that were paused", Since = "6.2.0",
+            Complexity = "O(N) where N is the number of paused clients",
         },
     ];
 

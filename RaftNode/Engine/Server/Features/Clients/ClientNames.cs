@@ -4,7 +4,7 @@ namespace RaftNode.Server.Features.Clients;
 internal static class ClientNames
 {
     /// <summary>The note that documents how the commands that set a client name differ from Redis.</summary>
-    public const string Difference = "a name has at most 1024 bytes";
+    public const string Difference = "Client names are limited to 1024 bytes.";
 
     /// <summary>
     /// The maximum length of a client name, in bytes. CLIENT LIST and log messages include client names, so unlimited names could exhaust

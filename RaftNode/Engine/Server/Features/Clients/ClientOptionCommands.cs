@@ -15,7 +15,7 @@ internal static class ClientOptionCommands
         {
             Summary = "Announce the capabilities of the client", Since = "8.0.0", Complexity = "O(1)",
             Arguments = "capability...",
-            Difference = "is a Valkey command. `redirect` is shown by CLIENT LIST, but the server never replies with `REDIRECT`.",
+            Difference = "This is a Valkey command. CLIENT LIST shows the `redirect` capability, but the server never sends `REDIRECT`.",
         },
         new("client|no-evict", 3, Flags | CommandFlags.Admin, KeySpecification.None,
             static context => Switch(context, isOn => OptionsOf(context).IsNeverEvicted = isOn))
@@ -28,14 +28,14 @@ internal static class ClientOptionCommands
         {
             Summary = "Choose whether the connection's commands update the LRU and LFU data of keys", Since = "7.2.0", Complexity = "O(1)",
             Arguments = "(ON | OFF)",
-            Difference = "doesn't apply to commands that a Raft follower forwards to the leader.",
+            Difference = "Doesn't apply to commands that a Raft follower forwards to the leader.",
         },
         new("client|setinfo", 4, Flags, KeySpecification.None, SetInfo)
         {
             Summary = "Set the name or version of the client library", Since = "7.2.0", Complexity = "O(1)",
             Arguments = "(LIB-NAME libname | LIB-VER libver)",
             Tips = ["request_policy:all_nodes", "response_policy:all_succeeded"],
-            Difference = $"a value has at most {ClientNames.MaxBytes} bytes",
+            Difference = $"Values are limited to {ClientNames.MaxBytes} bytes.",
         },
     ];
 

@@ -34,8 +34,8 @@ internal sealed class ConnectionCommands(ServerContext server)
         {
             Summary = "Handshake with Redis", Since = "6.0.0", Complexity = "O(1)",
             Arguments = "[protover:integer [AUTH (username password)] [SETNAME clientname]]",
-            Difference = $"{ClientNames.Difference}. It names a module `{ServerVersion.Module}`, "
-                + "by which clients know that they may send RAFT.TRACE",
+            Difference = $"{ClientNames.Difference} The reply lists a module named `{ServerVersion.Module}`, "
+                + "which tells clients that the server supports RAFT.TRACE.",
         },
         new("ping", -1, CommandFlags.Fast | CommandFlags.WhileSubscribed, KeySpecification.None, Ping)
         {

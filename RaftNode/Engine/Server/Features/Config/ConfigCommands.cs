@@ -37,7 +37,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
     [
         new("config", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for server configuration commands", Since = "2.0.0", Complexity = "depends on the subcommand",
+            Summary = "A container for server configuration commands", Since = "2.0.0", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
         },
     ];
@@ -47,7 +47,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         new("config|get", -3, Flags, KeySpecification.None, Get)
         {
             Summary = "Get the values of configuration parameters", Since = "2.0.0",
-            Complexity = "O(N) of the settings and of the patterns",
+            Complexity = "O(N*M) where N is the number of settings and M is the number of patterns",
             Arguments = "(parameter)...",
         },
         new("config|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
@@ -65,9 +65,10 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         },
         new("config|set", -4, Flags, KeySpecification.None, Set)
         {
-            Summary = "Set configuration parameters to the given values", Since = "2.0.0", Complexity = "O(N) of the settings given",
-            Difference = "proto-max-bulk-len is 1048576000 (1000mb) at most: a key and a value of this length are one block of memory, "
-                + "and a block is no longer than 2 GB.",
+            Summary = "Set configuration parameters to the given values", Since = "2.0.0",
+            Complexity = "O(N) where N is the number of parameters provided",
+            Difference = "`proto-max-bulk-len` is limited to 1048576000 (1000mb), because a key and its value share one memory block "
+                + "and a block can't exceed 2 GB.",
             Arguments = "(parameter value)...",
             Tips = ["request_policy:all_nodes", "response_policy:all_succeeded"],
         },
@@ -225,7 +226,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
             catch (SettingException problem)
             {
                 log.SettingNotSetBack(setting.Name, problem.Message);
-                failures.Append($" And '{setting.Name}' stays changed: {problem.Message}");
+                failures.Append($" The change to '{setting.Name}' could not be rolled back: {problem.Message}");
             }
         }
 

@@ -12,8 +12,8 @@ internal sealed class DebugCommand(ServerContext server)
     [
         new("debug", -2, Flags, KeySpecification.None, Debug)
         {
-            Summary = "A container for debugging commands", Since = "1.0.0", Complexity = "depends on the subcommand",
-            Difference = "has the subcommands that DEBUG HELP lists, which are those that tests of data and clients need",
+            Summary = "A container for debugging commands", Since = "1.0.0", Complexity = "Depends on subcommand.",
+            Difference = "Supports only the subcommands that are needed to test data and clients. DEBUG HELP lists them.",
         },
     ];
 

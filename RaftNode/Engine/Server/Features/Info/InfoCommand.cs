@@ -21,8 +21,8 @@ internal sealed class InfoCommand(ServerContext server)
         new("info", -1, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, Answer)
         {
             Summary = "Get information and statistics about the server", Since = "1.0.0", Complexity = "O(1)",
-            Difference = "has no lines about the program that redis-server is, such as its compiler and its allocator's figures. "
-                + "Absent features, such as forks and defragmentation, count 0",
+            Difference = "Omits the fields that are specific to redis-server, such as its compiler version and allocator statistics. "
+                + "Fields for unsupported features, such as forks and defragmentation, are 0.",
             Arguments = "[section...]",
             Categories = AclCategories.Dangerous,
             Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],

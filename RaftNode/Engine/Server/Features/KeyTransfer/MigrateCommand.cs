@@ -30,11 +30,11 @@ internal sealed class MigrateCommand(ServerCore server)
 
     public Command Row => new("migrate", -6, CommandFlags.Write, MigrateRequest.KeySpecification, Migrate)
     {
-        Summary = "Move keys to another server", Since = "2.6.0", Complexity = "O(N) of the size of the values",
+        Summary = "Move keys to another server", Since = "2.6.0", Complexity = "O(N) where N is the total size of the values",
         Arguments = "host port:integer (key | \"\") destination-db:integer timeout:integer [COPY] [REPLACE] "
             + "[AUTH password | AUTH2 (username password)] [KEYS key...]",
         Categories = AclCategories.Keyspace | AclCategories.Dangerous, Tips = ["nondeterministic_output"],
-        Difference = "opens a new connection for each call. In a Raft group, it fails with `IOERR` after three quarters of "
+        Difference = "Opens a new connection for each call. In a Raft group, it fails with `IOERR` after three quarters of "
             + "`raft.election-timeout`. See [Move keys with MIGRATE](raftnode.md#move-keys-with-migrate).",
     };
 

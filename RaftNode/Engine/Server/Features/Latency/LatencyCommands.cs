@@ -38,7 +38,7 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
     [
         new("latency", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for latency diagnostics commands", Since = "2.8.13", Complexity = "depends on the subcommand",
+            Summary = "A container for latency diagnostics commands", Since = "2.8.13", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
         },
     ];
@@ -48,7 +48,7 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         new("latency|doctor", 2, Flags, KeySpecification.None, AnswerReport)
         {
             Summary = "Return a human readable latency analysis report.", Since = "2.8.13", Complexity = "O(1)",
-            Difference = "says what it finds in words of its own",
+            Difference = "The wording of the report differs from Redis.",
             Tips = Tips,
         },
         new("latency|graph", 3, Flags, KeySpecification.None, AnswerGraph)
@@ -65,7 +65,7 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         new("latency|histogram", -2, Flags, KeySpecification.None, AnswerHistograms)
         {
             Summary = "Return the cumulative distribution of latencies of a subset of commands or all.", Since = "7.0.0",
-            Complexity = "O(N) of the commands",
+            Complexity = "O(N) where N is the number of commands",
             Arguments = "[command...]",
             Tips = Tips,
         },
@@ -78,8 +78,8 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         new("latency|latest", 2, Flags, KeySpecification.None, AnswerLatest)
         {
             Summary = "Return the latest latency samples for all events.", Since = "2.8.13", Complexity = "O(1)",
-            Difference = "the events are command, fast-command, expire-cycle, eviction-cycle, eviction-del, aof-write, "
-                + "aof-fsync-always, and snapshot where redis-server has fork",
+            Difference = "The supported events are command, fast-command, expire-cycle, eviction-cycle, eviction-del, aof-write, "
+                + "aof-fsync-always and snapshot. The snapshot event replaces the fork event of Redis.",
             Tips = Tips,
         },
         new("latency|reset", -2, Flags, KeySpecification.None, Reset)

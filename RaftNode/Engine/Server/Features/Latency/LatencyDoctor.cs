@@ -13,20 +13,20 @@ internal static class LatencyDoctor
 {
     private static readonly (string Name, string Advice)[] Advices =
     [
-        (LatencyMonitor.Command, "Look at SLOWLOG GET for the commands that took long: large values read or written as a whole, KEYS, "
-            + "SORT. Ask for parts of them (SCAN, ranges), or split the values."),
-        (LatencyMonitor.FastCommand, "Commands that take microseconds were held up by the machine: too little processor time for this "
-            + "process, swapping, or very long strings. `redis-cli --intrinsic-latency 100` on this machine tells what it can do."),
-        (LatencyMonitor.ExpireCycle, "Many keys ended at once. Spread their times to live."),
-        (LatencyMonitor.EvictionCycle, "Keys had to make room for others. "
-            + "A lower maxmemory-eviction-tenacity has clients wait for less of it at a time; a higher maxmemory needs less of it."),
-        (LatencyMonitor.EvictionDelete, "A key that made room was large. Split the values."),
-        (LatencyMonitor.Snapshot, "A snapshot was being taken and had to copy something large that changed meanwhile. "
-            + "Split very long strings, or save when less is written."),
-        (LatencyMonitor.LogWrite, "Writing the append-only log took long: the disk has other work, or is far away. Use a local disk, "
+        (LatencyMonitor.Command, "Use SLOWLOG GET to find slow commands, such as KEYS, SORT, or reads and writes of entire large "
+            + "values. Use SCAN or range commands instead, or split the values."),
+        (LatencyMonitor.FastCommand, "Commands that normally take microseconds were slow. Possible causes are a shortage of CPU time, "
+            + "swapping and very long strings. Run `redis-cli --intrinsic-latency 100` on this machine to measure its baseline latency."),
+        (LatencyMonitor.ExpireCycle, "Many keys expired at the same time. Add random jitter to their TTLs."),
+        (LatencyMonitor.EvictionCycle, "Keys were evicted to free memory. "
+            + "Lower maxmemory-eviction-tenacity to shorten each eviction cycle, or raise maxmemory to evict fewer keys."),
+        (LatencyMonitor.EvictionDelete, "A large key was evicted. Split large values into smaller ones."),
+        (LatencyMonitor.Snapshot, "A large value was modified during a snapshot and had to be copied. "
+            + "Split very long strings, or take snapshots when write traffic is low."),
+        (LatencyMonitor.LogWrite, "Writing to the AOF was slow. The disk may be busy or network-attached. Use a local disk, "
             + "and consider `no-appendfsync-on-rewrite yes`."),
-        (LatencyMonitor.LogSync, "With `appendfsync always` every round of commands waits for the disk. `everysec` does not; "
-            + "a faster disk waits less."),
+        (LatencyMonitor.LogSync, "With `appendfsync always`, every batch of writes waits for an fsync. "
+            + "Use `appendfsync everysec` or a faster disk."),
     ];
 
     public static string ReportOf(LatencyMonitor monitor, SlowThreshold slow, long now)
@@ -34,19 +34,19 @@ internal static class LatencyDoctor
         if (monitor.Events.Count == 0)
         {
             return monitor.ThresholdMilliseconds == 0
-                ? "Latency is not monitored. CONFIG SET latency-monitor-threshold <milliseconds> turns it on: "
-                    + "what takes as long is kept then.\n"
-                : $"Nothing has taken {monitor.ThresholdMilliseconds} ms or more so far.\n";
+                ? "Latency monitoring is disabled. Use CONFIG SET latency-monitor-threshold <milliseconds> "
+                    + "to record events that take at least that long.\n"
+                : $"No latency spikes of {monitor.ThresholdMilliseconds} ms or more have been recorded.\n";
         }
 
-        var report = new StringBuilder("Events that held clients up:\n\n");
+        var report = new StringBuilder("Events that delayed clients:\n\n");
         var number = 0;
         foreach (var (name, events) in monitor.Events)
         {
             report.Append(CultureInfo.InvariantCulture, $"{++number}. {name}: {Describe(events, now)}\n");
         }
 
-        report.Append("\nWhat can be done about it:\n\n");
+        report.Append("\nRecommendations:\n\n");
         foreach (var (_, advice) in Advices.Where(advice => monitor.Events.ContainsKey(advice.Name)))
         {
             report.Append("- ").Append(advice).Append('\n');
@@ -56,7 +56,7 @@ internal static class LatencyDoctor
         {
             report.Append(
                 CultureInfo.InvariantCulture,
-                $"- SLOWLOG does not have all of these commands: "
+                $"- The slow log doesn't record all of these commands. To record them, run "
                 + $"CONFIG SET slowlog-log-slower-than {monitor.ThresholdMilliseconds * 1000}.\n");
         }
 

@@ -20,10 +20,11 @@ internal static class LolwutCommand
     [
         new("lolwut", -1, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.None, Answer)
         {
-            Summary = "Display some computer art and the Redis version", Since = "5.0.0", Complexity = "O(N) of the picture",
+            Summary = "Display some computer art and the Redis version", Since = "5.0.0",
+            Complexity = "O(N) where N is the size of the picture",
             Arguments = "[VERSION version:integer]",
-            Difference = "versions 5 and 6 draw a maze of as many columns and rows as the numbers after the version say, "
-                + "and not Redis's pictures, which are Redis's.",
+            Difference = "Versions 5 and 6 draw a maze instead of the Redis artwork. "
+                + "The arguments after the version set the number of columns and rows.",
         },
     ];
 

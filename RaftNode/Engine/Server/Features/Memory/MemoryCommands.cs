@@ -33,7 +33,7 @@ internal sealed class MemoryCommands(ServerContext server)
     [
         new("memory", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for memory diagnostics commands", Since = "4.0.0", Complexity = "depends on the subcommand",
+            Summary = "A container for memory diagnostics commands", Since = "4.0.0", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
         },
     ];
@@ -43,8 +43,8 @@ internal sealed class MemoryCommands(ServerContext server)
         new("memory|doctor", 2, CommandFlags.None, KeySpecification.None,
             context => AnswerText(context, MemoryDoctor.ReportOf(MemoryReport.Of(server))))
         {
-            Summary = "Outputs memory problems report", Since = "4.0.0", Complexity = "O(N) of the clients",
-            Difference = "says what it finds in words of its own",
+            Summary = "Outputs memory problems report", Since = "4.0.0", Complexity = "O(N) where N is the number of clients",
+            Difference = "The wording of the report differs from Redis.",
             Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
         },
         new("memory|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
@@ -55,24 +55,24 @@ internal sealed class MemoryCommands(ServerContext server)
         new("memory|malloc-stats", 2, CommandFlags.None, KeySpecification.None, context => AnswerText(context, AllocatorReport()))
         {
             Summary = "Show allocator internal stats", Since = "4.0.0", Complexity = "O(1)",
-            Difference = "tells of the blocks of the C library and of the garbage collector, which is what there is",
+            Difference = "Reports native memory usage and .NET garbage collector statistics.",
             Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
         },
         new("memory|purge", 2, CommandFlags.None, KeySpecification.None, Purge)
         {
             Summary = "Ask the allocator to release memory", Since = "4.0.0",
-            Complexity = "depends on how much memory is allocated, could be slow",
+            Complexity = "Depends on how much memory is allocated, could be slow",
             Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
         },
         new("memory|stats", 2, CommandFlags.None, KeySpecification.None, AnswerStatistics)
         {
-            Summary = "Show memory usage details", Since = "4.0.0", Complexity = "O(N) of the clients",
+            Summary = "Show memory usage details", Since = "4.0.0", Complexity = "O(N) where N is the number of clients",
             Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
         },
         new("memory|usage", -3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly), AnswerUsage)
         {
-            Summary = "Estimate the memory usage of a key", Since = "4.0.0", Complexity = "O(N) of the samples",
-            Difference = "the figure is that of this server's own memory",
+            Summary = "Estimate the memory usage of a key", Since = "4.0.0", Complexity = "O(N) where N is the number of samples",
+            Difference = "The result reflects this server's memory layout, so it can differ from Redis.",
             Arguments = "key [SAMPLES count:integer]",
         },
     ];
@@ -128,10 +128,10 @@ internal sealed class MemoryCommands(ServerContext server)
         return string.Create(
             CultureInfo.InvariantCulture,
             $"""
-            data, in blocks of the C library: {UsedMemory.DataBytes} bytes
-            everything else, after the last collection: {server.Memory.ManagedBytes} bytes
-            heap of the garbage collector: {heap} bytes, {gaps} of them between objects, {committed} committed
-            collections of generation 0, 1, 2: {collections}, pauses {GC.GetTotalPauseDuration().TotalMilliseconds:F1} ms altogether
+            native memory (dataset): {UsedMemory.DataBytes} bytes
+            managed memory after the last collection: {server.Memory.ManagedBytes} bytes
+            GC heap: {heap} bytes, {gaps} fragmented, {committed} committed
+            GC collections (generation 0, 1, 2): {collections}, total pause time {GC.GetTotalPauseDuration().TotalMilliseconds:F1} ms
 
             """);
     }

@@ -22,13 +22,13 @@ internal static class MemoryDoctor
     {
         if (now.UsedBytes < LeastBytes)
         {
-            return "The server is empty or nearly so: there is too little in memory to say anything about it.\n";
+            return "The server is empty or uses too little memory for a meaningful diagnosis.\n";
         }
 
         var findings = Findings(now).ToList();
         return findings.Count == 0
-            ? "Nothing about the memory in use looks wrong.\n"
-            : $"Findings about the memory in use:\n\n{string.Concat(findings.Select(finding => $" * {finding}\n\n"))}";
+            ? "No memory issues were detected.\n"
+            : $"The following memory issues were detected:\n\n{string.Concat(findings.Select(finding => $" * {finding}\n\n"))}";
     }
 
     private static IEnumerable<string> Findings(MemoryReport now)
@@ -36,26 +36,26 @@ internal static class MemoryDoctor
         if (now.LimitBytes > 0 && now.UsedBytes > now.LimitBytes)
         {
             yield return Text($"Limit: {now.UsedBytes} bytes are in use, and maxmemory allows {now.LimitBytes}. ")
-                + "Commands that need more are refused unless keys make room for them: maxmemory-policy says which ones may.";
+                + "Commands that need more memory are rejected unless maxmemory-policy allows keys to be evicted.";
         }
 
         if (now.PeakBytes > now.UsedBytes * MostPeakRatio)
         {
-            yield return Text($"Peak: {now.PeakBytes} bytes were in use once, {now.UsedBytes} are now. ")
-                + "Freed memory may still belong to the process; MEMORY PURGE gives back what can be, and new data uses the rest.";
+            yield return Text($"Peak: memory usage peaked at {now.PeakBytes} bytes and is now {now.UsedBytes} bytes. ")
+                + "The process may still hold the freed memory. MEMORY PURGE releases as much as possible, and new data reuses the rest.";
         }
 
         if (now.FragmentationRatio > MostFragmentationRatio && now.FragmentationBytes > LeastFragmentationBytes)
         {
-            yield return Text($"Fragmentation: the process has {now.FragmentationRatio:F2} times the memory that is in use, ")
-                + Text($"{now.FragmentationBytes} bytes more. ")
-                + "After a peak that is to be expected; else the lengths of values change a lot, and a restart packs them anew.";
+            yield return Text($"Fragmentation: resident memory is {now.FragmentationRatio:F2} times the used memory, ")
+                + Text($"a difference of {now.FragmentationBytes} bytes. ")
+                + "This is expected after a peak. Otherwise, value sizes are changing frequently, and a restart will compact the data.";
         }
 
         if (now.Clients > 0 && now.ClientBytes / now.Clients > MostBytesPerClient)
         {
-            yield return Text($"Clients: their requests and replies take {now.ClientBytes / now.Clients} bytes each on average. ")
-                + "CLIENT LIST tells whose they are: subscribers that do not read what is published, or long pipelines.";
+            yield return Text($"Clients: buffers use an average of {now.ClientBytes / now.Clients} bytes per client. ")
+                + "Use CLIENT LIST to find the clients with large buffers. Common causes are slow subscribers and long pipelines.";
         }
     }
 

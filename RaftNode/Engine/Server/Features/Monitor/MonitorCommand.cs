@@ -12,9 +12,9 @@ internal sealed class MonitorCommand(Monitors monitors)
             Begin)
         {
             Summary = "Listen for all requests received by the server in real time", Since = "1.0.0",
-            Complexity = "O(N) of what others ask for",
-            Difference = "a follower shows the commands of its own clients, and the changes from the log with the source `raft:0`. "
-                + "Only the member that runs a script marks its commands `lua`",
+            Complexity = "O(N) where N is the number of commands executed",
+            Difference = "A Raft follower shows the commands of its own clients, and shows replicated writes with the source `raft:0`. "
+                + "A script's commands have the source `lua` only on the node that runs the script.",
         },
     ];
 

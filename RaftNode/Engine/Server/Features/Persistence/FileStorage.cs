@@ -107,7 +107,7 @@ internal sealed class FileStorage : IStorage
         if (_configuration.Aof.IsOn)
         {
             throw new ConfigurationException(
-                "appendonly yes has no place beside raft.enabled yes: the log of the group keeps the data. Leave one of them out");
+                "appendonly can't be combined with raft.enabled because the Raft log already persists the data. Disable one of them");
         }
 
         _formerData.CheckNewMember();
@@ -116,7 +116,7 @@ internal sealed class FileStorage : IStorage
         {
             if (isOn)
             {
-                throw new SettingException("the log of the Raft group keeps the data");
+                throw new SettingException("the AOF can't be enabled because the Raft log already persists the data");
             }
         };
     }

@@ -27,9 +27,9 @@ internal sealed class FormerData(
         if (IsEmpty && IsOfMember)
         {
             throw new ConfigurationException(
-                $"{configuration.Snapshots.Folder} has the data of a member of a Raft group, "
-                + $"in the folder {configuration.Group.FolderName}, and raft.enabled is no. "
-                + "Start the server with --raft.enabled yes to go on as that member, or with another folder (--dir)");
+                $"{configuration.Snapshots.Folder} contains the data of a Raft node "
+                + $"in the {configuration.Group.FolderName} subdirectory, but raft.enabled is no. "
+                + "Start the server with --raft.enabled yes to resume as that node, or use a different directory (--dir)");
         }
     }
 
@@ -46,10 +46,10 @@ internal sealed class FormerData(
         }
 
         throw new ConfigurationException(
-            $"{configuration.Snapshots.Folder} has the data of a server that was in no Raft group "
+            $"{configuration.Snapshots.Folder} contains the data of a standalone server "
             + $"({(log.IsThere ? configuration.Aof.FileName : configuration.Snapshots.FileName)}), "
-            + "and a new member of a group begins without any. Start the server with another folder (--dir); "
-            + "docs/reference/raftnode.md says how the data comes into the group");
+            + "but a new Raft node must start empty. Use a different directory (--dir). "
+            + "To import the data into the Raft group, see docs/reference/raftnode.md");
     }
 
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed class ShutdownCommand(ServerShutdown shutdown)
         new("shutdown", -1, Flags, KeySpecification.None, Shutdown)
         {
             Summary = "Synchronously save the dataset to disk and then shut down the server", Since = "1.0.0",
-            Complexity = "O(N) of all keys when saving, else O(1)",
+            Complexity = "O(N) when saving, where N is the total number of keys. Otherwise O(1)",
             Arguments = "[NOSAVE | SAVE] [NOW] [FORCE] [ABORT]",
         },
     ];

@@ -43,56 +43,60 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
             context => Subscribe(context, publisher.Patterns, "psubscribe"u8, publisher.CountOf))
         {
             Summary = "Listen for messages published to channels matching the given patterns", Since = "2.0.0",
-            Complexity = "O(N) of the patterns",
+            Complexity = "O(N) where N is the number of patterns",
             Arguments = "(pattern:pattern)...",
         },
         new("publish", 3, Flags | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.MayReplicate, KeySpecification.None,
             context => Publish(context, publisher.Publish))
         {
-            Summary = "Post a message to a channel", Since = "2.0.0", Complexity = "O(N+M) of the subscribers and of all patterns",
+            Summary = "Post a message to a channel", Since = "2.0.0",
+            Complexity = "O(N+M) where N is the number of subscribers and M is the total number of subscribed patterns",
             Arguments = "channel message",
         },
         new("pubsub", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for Pub/Sub commands", Since = "2.8.0", Complexity = "depends on the subcommand",
+            Summary = "A container for Pub/Sub commands", Since = "2.8.0", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
         },
         new("punsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None,
             context => Unsubscribe(context, publisher.Patterns, "punsubscribe"u8, publisher.CountOf))
         {
             Summary = "Stop listening for messages posted to channels matching the given patterns", Since = "2.0.0",
-            Complexity = "O(N) of the patterns",
+            Complexity = "O(N) where N is the number of patterns",
             Arguments = "[pattern:pattern...]",
         },
         new("spublish", 3, Flags | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.MayReplicate,
             KeySpecification.One.For(KeyUse.NotKey), context => Publish(context, publisher.PublishToShard))
         {
-            Summary = "Post a message to a shard channel", Since = "7.0.0", Complexity = "O(N) of the subscribers",
+            Summary = "Post a message to a shard channel", Since = "7.0.0", Complexity = "O(N) where N is the number of subscribers",
             Arguments = "shardchannel message",
         },
         new("ssubscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey),
             context => Subscribe(context, publisher.ShardChannels, "ssubscribe"u8, publisher.ShardChannels.CountOf))
         {
-            Summary = "Listen for messages published to the given shard channels", Since = "7.0.0", Complexity = "O(N) of the channels",
+            Summary = "Listen for messages published to the given shard channels", Since = "7.0.0",
+            Complexity = "O(N) where N is the number of channels",
             Arguments = "shardchannel...",
         },
         new("subscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.None,
             context => Subscribe(context, publisher.Channels, "subscribe"u8, publisher.CountOf))
         {
-            Summary = "Listen for messages published to the given channels", Since = "2.0.0", Complexity = "O(N) of the channels",
+            Summary = "Listen for messages published to the given channels", Since = "2.0.0",
+            Complexity = "O(N) where N is the number of channels",
             Arguments = "channel...",
         },
         new("sunsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey),
             context => Unsubscribe(context, publisher.ShardChannels, "sunsubscribe"u8, publisher.ShardChannels.CountOf))
         {
             Summary = "Stop listening for messages posted to the given shard channels", Since = "7.0.0",
-            Complexity = "O(N) of the channels",
+            Complexity = "O(N) where N is the number of channels",
             Arguments = "[shardchannel...]",
         },
         new("unsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None,
             context => Unsubscribe(context, publisher.Channels, "unsubscribe"u8, publisher.CountOf))
         {
-            Summary = "Stop listening for messages posted to the given channels", Since = "2.0.0", Complexity = "O(N) of the channels",
+            Summary = "Stop listening for messages posted to the given channels", Since = "2.0.0",
+            Complexity = "O(N) where N is the number of channels",
             Arguments = "[channel...]",
         },
     ];
@@ -101,7 +105,7 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
     [
         new("pubsub|channels", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => AnswerNames(context, publisher.Channels))
         {
-            Summary = "List active channels", Since = "2.8.0", Complexity = "O(N) of all channels",
+            Summary = "List active channels", Since = "2.8.0", Complexity = "O(N) where N is the number of active channels",
             Arguments = "[pattern:pattern]",
         },
         new("pubsub|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
@@ -116,19 +120,20 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
         },
         new("pubsub|numsub", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => AnswerCounts(context, publisher.Channels))
         {
-            Summary = "Get the count of subscribers for channels", Since = "2.8.0", Complexity = "O(N) of the channels",
+            Summary = "Get the count of subscribers for channels", Since = "2.8.0", Complexity = "O(N) where N is the number of channels",
             Arguments = "[channel...]",
         },
         new("pubsub|shardchannels", -2, Flags | CommandFlags.Stale, KeySpecification.None,
             context => AnswerNames(context, publisher.ShardChannels))
         {
-            Summary = "List active shard channels", Since = "7.0.0", Complexity = "O(N) of all shard channels",
+            Summary = "List active shard channels", Since = "7.0.0", Complexity = "O(N) where N is the number of active shard channels",
             Arguments = "[pattern:pattern]",
         },
         new("pubsub|shardnumsub", -2, Flags | CommandFlags.Stale, KeySpecification.None,
             context => AnswerCounts(context, publisher.ShardChannels))
         {
-            Summary = "Get the count of subscribers for shard channels", Since = "7.0.0", Complexity = "O(N) of the channels",
+            Summary = "Get the count of subscribers for shard channels", Since = "7.0.0",
+            Complexity = "O(N) where N is the number of channels",
             Arguments = "[shardchannel...]",
         },
     ];

@@ -63,7 +63,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
     }
 
     /// <summary>Returns the SHA-1 hash that identifies a script, as lowercase hexadecimal.</summary>
-    [SuppressMessage("Security", "CA5350", Justification = "Clients name scripts by it. It protects nothing.")]
+    [SuppressMessage("Security", "CA5350", Justification = "Redis clients identify scripts by SHA-1. The hash isn't used for security.")]
     public static string HashOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA1.HashData(text));
 
     /// <summary>Returns the script with the given hash, ignoring case, or null if it isn't cached.</summary>
@@ -137,7 +137,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
             if (!isAccepted && texts.Bytes + text.Length > ProgramTexts.MaxBytes)
             {
                 throw new ScriptException(
-                    $"ERR the scripts that were loaded would take more than {ProgramTexts.MaxBytes >> 20} MB. SCRIPT FLUSH forgets them");
+                    $"ERR the loaded scripts would exceed the limit of {ProgramTexts.MaxBytes >> 20} MB. Use SCRIPT FLUSH to remove them");
             }
 
             script = isAccepted ? new Script(hash, text.ToArray()) : Script.Compile(hash, text);

@@ -16,12 +16,12 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     public const CommandFlags ReadFlags =
         CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.SkipMonitor | CommandFlags.ReadOnly | CommandFlags.NoMandatoryKeys;
     public const string Difference =
-        "a script that runs for longer than busy-reply-threshold is ended, where redis-server answers BUSY to others until it is killed.";
+        "A script that exceeds `busy-reply-threshold` is aborted. Redis instead replies `BUSY` to other clients until it is killed.";
 
     public const string DifferenceOfKill =
-        "never finds one: no client is served while a script runs, and one that runs for too long is ended.";
+        "Always replies `NOTBUSY`, because no other commands run during a script. A script that runs too long is aborted automatically.";
 
-    private const string Complexity = "that of the script";
+    private const string Complexity = "Depends on the script that is executed.";
     private const string RunArguments = "numkeys:integer [key...] [arg...]";
 
     /// <summary>The argument index of the first key, which follows the script and <c>numkeys</c>.</summary>
@@ -82,13 +82,13 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
                 Row("exists", -3, Exists) with
                 {
                     Flags = CommandFlags.NoScript | _readsAtLeader, Summary = "Check existence of scripts in the script cache.",
-                    Complexity = "O(N) of the hashes", Arguments = "sha1:string...",
+                    Complexity = "O(N) where N is the number of scripts to check", Arguments = "sha1:string...",
                     Tips = ["request_policy:all_shards", "response_policy:agg_logical_and"],
                 },
                 Row("flush", -2, Flush) with
                 {
                     Flags = CommandFlags.NoScript | _changesAtLeader, Summary = "Remove all the scripts from the script cache.",
-                    Complexity = "O(N) of the scripts", Arguments = "[ASYNC | SYNC]", Tips = OnAllNodes,
+                    Complexity = "O(N) where N is the number of cached scripts", Arguments = "[ASYNC | SYNC]", Tips = OnAllNodes,
                 },
                 Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
                 {
@@ -103,14 +103,16 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
                 },
                 Row("load", 3, Load) with
                 {
-                    Summary = "Load the specified Lua script into the script cache.", Complexity = "O(N) of the script's bytes",
+                    Summary = "Load the specified Lua script into the script cache.",
+                    Complexity = "O(N) where N is the length of the script in bytes",
                     Arguments = "script:string", Flags = CommandFlags.NoScript | CommandFlags.Stale | _changesAtLeader, Tips = OnAllNodes,
-                    Difference = "is a write in a Raft group, as SCRIPT FLUSH is: the leader executes it, and CLIENT PAUSE WRITE holds it",
+                    Difference = "In a Raft group, this command and SCRIPT FLUSH are writes that run on the leader. "
+                        + "CLIENT PAUSE WRITE delays them.",
                 },
                 Row("show", 3, Show) with
                 {
                     Summary = "Get the source of a script in the script cache.", Since = "8.0.0", Arguments = "sha1:string",
-                    Flags = CommandFlags.NoScript | CommandFlags.Stale | _readsAtLeader, Difference = "is a Valkey command.",
+                    Flags = CommandFlags.NoScript | CommandFlags.Stale | _readsAtLeader, Difference = "This is a Valkey command.",
                 },
             ],
         },

@@ -280,7 +280,7 @@ internal sealed class ScriptEngine
         if (HasTakenTooMuch(isCollected: false) && HasTakenTooMuch(isCollected: true))
         {
             throw new ScriptException(
-                $"ERR the script was ended: it took more than {MaxMemoryBytes >> 20} MB of memory. Its earlier changes stay");
+                $"ERR the script was aborted because it used over {MaxMemoryBytes >> 20} MB of memory. Its writes were not rolled back");
         }
 
         if (_longestLoad > 0)
@@ -293,8 +293,8 @@ internal sealed class ScriptEngine
         else if (_settings.LongestMilliseconds > 0 && _time.GetElapsedTime(_startedAt).TotalMilliseconds > _settings.LongestMilliseconds)
         {
             throw new ScriptException(
-                $"ERR the script was ended: it ran for longer than busy-reply-threshold, {_settings.LongestMilliseconds} ms. "
-                + "Its earlier changes stay");
+                $"ERR the script was aborted because it ran longer than busy-reply-threshold ({_settings.LongestMilliseconds} ms). "
+                + "Its writes were not rolled back");
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class ScriptsFeature : Feature
             [
                 new DebugSubcommand(
                     "SET-DISABLE-DENY-SCRIPTS", 3, 3,
-                    ["SET-DISABLE-DENY-SCRIPTS <0|1>", "    Whether scripts may call commands that are not for them."], AllowAllCommands),
+                    ["SET-DISABLE-DENY-SCRIPTS <0|1>", "    Setting it to 1 allows scripts to call noscript commands."], AllowAllCommands),
             ],
             Info =
             [

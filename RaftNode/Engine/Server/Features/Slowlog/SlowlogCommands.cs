@@ -29,7 +29,7 @@ internal sealed class SlowlogCommands(SlowCommands slow)
     [
         new("slowlog", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for slow log commands", Since = "2.2.12", Complexity = "depends on the subcommand",
+            Summary = "A container for slow log commands", Since = "2.2.12", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
         },
     ];
@@ -38,7 +38,7 @@ internal sealed class SlowlogCommands(SlowCommands slow)
     [
         new("slowlog|get", -2, Flags, KeySpecification.None, Get)
         {
-            Summary = "Get the slow log's entries", Since = "2.2.12", Complexity = "O(N) of the entries",
+            Summary = "Get the slow log's entries", Since = "2.2.12", Complexity = "O(N) where N is the number of entries",
             Arguments = "[count:integer]",
             Tips = ["request_policy:all_nodes", "nondeterministic_output"],
         },
@@ -54,7 +54,7 @@ internal sealed class SlowlogCommands(SlowCommands slow)
         },
         new("slowlog|reset", 2, Flags, KeySpecification.None, Reset)
         {
-            Summary = "Clear all entries from the slow log", Since = "2.2.12", Complexity = "O(N) of the entries",
+            Summary = "Clear all entries from the slow log", Since = "2.2.12", Complexity = "O(N) where N is the number of entries",
             Tips = ["request_policy:all_nodes", "response_policy:all_succeeded"],
         },
     ];

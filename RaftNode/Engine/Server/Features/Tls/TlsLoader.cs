@@ -92,7 +92,7 @@ internal sealed class TlsLoader(ServerCore server)
         var dialsMembers = configuration.Group.IsOn && configuration.Server.PrefersTls;
         if (settings.Port == 0 && dialsMembers)
         {
-            throw new TlsException("tls-cluster and tls-replication need tls-port, at which followers reach their leader");
+            throw new TlsException("tls-cluster and tls-replication require tls-port, which followers use to connect to the leader");
         }
 
         if (settings.Port == 0 && configuration.Http is not { UsesTls: true, Port: > 0 })
@@ -104,7 +104,7 @@ internal sealed class TlsLoader(ServerCore server)
         var verifies = dialsMembers || settings is { Port: > 0, ClientCertificates: not ClientCertificates.NotAsked };
         return verifies && files.Authorities.Count == 0
             ? throw new TlsException("Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or "
-                + $"tls-auth-clients are enabled{(dialsMembers ? ", or a member of a group has port 0" : "")}!")
+                + $"tls-auth-clients are enabled{(dialsMembers ? ", or when a Raft node has port set to 0" : "")}!")
             : new TlsContext(files, server.Time.GetUtcNow());
     }
 

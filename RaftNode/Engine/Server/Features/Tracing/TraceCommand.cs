@@ -19,8 +19,8 @@ internal sealed class TraceCommand(CommandSpans spans)
     [
         new("raft.trace", 2, Flags, KeySpecification.None, Trace)
         {
-            Summary = "Say to which trace the next request of this connection belongs", Since = "7.0.0", Complexity = "O(1)",
-            Arguments = "traceparent", Difference = "is RaftNode's own",
+            Summary = "Set the trace context for the next request on this connection", Since = "7.0.0", Complexity = "O(1)",
+            Arguments = "traceparent", Difference = "This command is specific to RaftNode.",
         },
     ];
 

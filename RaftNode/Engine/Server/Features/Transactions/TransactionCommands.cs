@@ -14,19 +14,20 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
     [
         new(Transaction.DiscardName, 1, Flags | CommandFlags.Stale | CommandFlags.AllowBusy, KeySpecification.None, Discard)
         {
-            Summary = "Discard all commands issued after MULTI", Since = "2.0.0", Complexity = "O(N) of the queued commands",
+            Summary = "Discard all commands issued after MULTI", Since = "2.0.0",
+            Complexity = "O(N) where N is the number of queued commands",
         },
         new(
             Transaction.ExecName, 1,
             CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.SkipSlowlog | CommandFlags.NoQueue,
             KeySpecification.None, Exec)
         {
-            Summary = "Execute all commands issued after MULTI", Since = "1.2.0", Complexity = "that of the commands",
+            Summary = "Execute all commands issued after MULTI", Since = "1.2.0", Complexity = "Depends on the commands in the transaction",
         },
         new("multi", 1, Flags | CommandFlags.Stale | CommandFlags.AllowBusy, KeySpecification.None, Multi)
         {
             Summary = "Mark the start of a transaction block", Since = "1.2.0", Complexity = "O(1)",
-            Difference = "what is queued counts for client-query-buffer-limit; redis-server 7.0 lets a queue grow without bounds.",
+            Difference = "Queued commands count toward `client-query-buffer-limit`. Redis 7.0 doesn't limit the queue.",
         },
         new("unwatch", 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.AllowBusy,
             KeySpecification.None, Unwatch)

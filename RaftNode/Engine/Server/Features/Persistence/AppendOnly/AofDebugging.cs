@@ -12,7 +12,7 @@ internal sealed class AofDebugging(AppendOnlyLog log, ILogger logger)
     [
         new(
             "LOADAOF", 2, 2,
-            ["LOADAOF", "    Flush the AOF buffers on disk and reload the AOF in memory. The server ends", "    if it cannot be loaded."],
+            ["LOADAOF", "    Flush the AOF buffers on disk and reload the AOF in memory. The server exits", "    if it cannot be loaded."],
             Load),
     ];
 
@@ -36,7 +36,7 @@ internal sealed class AofDebugging(AppendOnlyLog log, ILogger logger)
         }
         else
         {
-            context.Fail("ERR There is no AOF that could be loaded, or it is being rewritten"u8);
+            context.Fail("ERR There is no AOF to load, or an AOF rewrite is in progress"u8);
         }
     }
 

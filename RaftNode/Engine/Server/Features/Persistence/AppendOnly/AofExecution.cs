@@ -10,8 +10,8 @@ namespace RaftNode.Server.Features.Persistence.AppendOnly;
 /// <summary>Executes the commands in one AOF file. An unsupported command aborts startup because skipping it would lose data.</summary>
 internal sealed class AofExecution(ServerContext server, string fileName)
 {
-    private const string WayOut = "If another server wrote the file, have it run BGREWRITEAOF with aof-use-rdb-preamble yes "
-        + "while no client writes, and bring the files again";
+    private const string WayOut = "If another server wrote the file, run BGREWRITEAOF on that server with aof-use-rdb-preamble yes "
+        + "while no clients are writing, and then copy the files again";
 
     /// <summary>
     /// The prefixes of errors that are caused by the state of the data rather than by an invalid command. Redis also ignores these errors
@@ -82,5 +82,5 @@ internal sealed class AofExecution(ServerContext server, string fileName)
 
     private AofException Refusal(long offset, string problem) =>
         new($"The request at offset {offset} of the append only file {fileName} cannot be executed: {problem.TrimEnd()}. "
-            + (problem.StartsWith("ERR DB index", StringComparison.Ordinal) ? "Raise the setting databases" : WayOut));
+            + (problem.StartsWith("ERR DB index", StringComparison.Ordinal) ? "Increase the 'databases' setting" : WayOut));
 }

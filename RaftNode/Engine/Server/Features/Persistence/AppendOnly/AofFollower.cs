@@ -12,7 +12,7 @@ internal sealed class AofFollower(AofAppender appender) : IEffectFollower
     {
         if (effects.IsOverflowed)
         {
-            throw new AofException("A command or transaction has changed more than 2 GB, which the AOF cannot take");
+            throw new AofException("A command or transaction produced more than 2 GB of changes, which is too large to write to the AOF");
         }
 
         var count = 0;

@@ -49,7 +49,7 @@ internal sealed class AofReplay(ServerContext server)
         if (!isLast || !server.Configuration.Aof.LoadsTruncated)
         {
             throw new AofException(
-                $"Unexpected end of file reading the append only file {name}: what begins at offset {offset} is not complete. You can: "
+                $"Unexpected end of file reading the append only file {name}: the command at offset {offset} is incomplete. You can: "
                 + "1) Make a backup of your AOF file, then use redis-check-aof --fix <filename.manifest>. "
                 + "2) If it is the last file, set the 'aof-load-truncated' configuration option to yes and restart the server");
         }

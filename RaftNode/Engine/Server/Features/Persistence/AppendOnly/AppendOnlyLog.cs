@@ -114,7 +114,7 @@ internal sealed class AppendOnlyLog : IDisposable
     private long CurrentBytes => _closedBytes + _appender.Length;
 
     private AofFolder Folder =>
-        _folder ?? throw new InvalidOperationException("The folder of the log was not opened: this is a defect of the server.");
+        _folder ?? throw new InvalidOperationException("The AOF directory has not been opened. This is a bug in the server.");
 
     /// <summary>
     /// Loads the AOF and starts appending to it. If no AOF exists, one is created from the existing RDB snapshot, if any.
@@ -172,7 +172,7 @@ internal sealed class AppendOnlyLog : IDisposable
             if (_isUnread)
             {
                 _log.AofNotLoaded(
-                    _settings.FolderName, hasSnapshot ? $"{_snapshotSettings.FileName} is there" : "no snapshots are taken either");
+                    _settings.FolderName, hasSnapshot ? $"{_snapshotSettings.FileName} exists" : "snapshots are also disabled");
             }
         }
         else

@@ -15,7 +15,7 @@ internal sealed class SnapshotCommands(Saver saver, SnapshotTaker taker)
         new("bgsave", -1, Flags, KeySpecification.None, SaveInBackground)
         {
             Summary = "Asynchronously save the dataset to disk", Since = "1.0.0",
-            Complexity = "O(1), and O(N) of all keys between the commands that follow",
+            Complexity = "O(1) to start. The save is O(N) where N is the total number of keys, and runs between commands",
             Arguments = "[SCHEDULE]",
         },
         new("lastsave", 1, CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None,
@@ -26,7 +26,7 @@ internal sealed class SnapshotCommands(Saver saver, SnapshotTaker taker)
         },
         new("save", 1, Flags | CommandFlags.NoMulti, KeySpecification.None, Save)
         {
-            Summary = "Synchronously save the dataset to disk", Since = "1.0.0", Complexity = "O(N) of all keys",
+            Summary = "Synchronously save the dataset to disk", Since = "1.0.0", Complexity = "O(N) where N is the total number of keys",
         },
     ];
 

@@ -19,9 +19,9 @@ internal sealed class SnapshotDebugging(Saver saver, ILogger log)
                 "    Save the RDB on disk and reload it back to memory. Valid <option> values:",
                 "    * MERGE: conflicting keys will be loaded from RDB.",
                 "    * NOFLUSH: the existing database will not be removed before load, but",
-                "      conflicting keys are an error after which there is no data.",
+                "      conflicting keys cause an error that leaves the database empty.",
                 "    * NOSAVE: the database will be loaded from an existing RDB file. The AOF is",
-                "      not told.",
+                "      not updated.",
                 "    Examples:",
                 "    * DEBUG RELOAD: verify that the server is able to persist, flush and reload",
                 "      the database.",
@@ -82,7 +82,7 @@ internal sealed class SnapshotDebugging(Saver saver, ILogger log)
                 return;
             }
 
-            log.ReloadFailed("there is no file");
+            log.ReloadFailed("the RDB file does not exist");
         }
         catch (Exception problem) when (problem is RdbException or IOException)
         {

@@ -27,21 +27,21 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
     [
         "FUNCTION <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
         "DELETE <library>",
-        "    Remove a library with its functions.",
+        "    Delete a library and its functions.",
         "DUMP",
-        "    Answer all libraries as a payload for FUNCTION RESTORE.",
+        "    Return all libraries as a serialized payload for FUNCTION RESTORE.",
         "FLUSH [ASYNC|SYNC]",
-        "    Remove all libraries.",
+        "    Delete all libraries.",
         "KILL",
-        "    End the function that is running.",
+        "    Kill the currently running function.",
         "LIST [LIBRARYNAME <pattern>] [WITHCODE]",
-        "    Tell of the libraries and their functions, and of their code if it is wanted.",
+        "    List the libraries and their functions. WITHCODE includes the source code.",
         "LOAD [REPLACE] <code>",
-        "    Add a library, or put it in place of the one of its name.",
+        "    Load a library. REPLACE overwrites an existing library with the same name.",
         "RESTORE <payload> [FLUSH|APPEND|REPLACE]",
-        "    Add the libraries of a payload: in place of all, to the others, or in place of those of their names.",
+        "    Restore libraries from a payload. FLUSH deletes all libraries first, and REPLACE overwrites those with the same name.",
         "STATS",
-        "    Tell which function is running, and how many there are.",
+        "    Return the running function and the number of libraries and functions.",
         "HELP",
         "    Print this help.",
     ];
@@ -53,64 +53,68 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         new("fcall", -3, ScriptCommands.RunFlags, ScriptCommands.Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
             context => Run(context, isReadOnly: false))
         {
-            Summary = "Run a function of a library", Since = "7.0.0", Complexity = "that of the function", Arguments = RunArguments,
+            Summary = "Invoke a function", Since = "7.0.0",
+            Complexity = "Depends on the function that is executed.", Arguments = RunArguments,
             Difference = ScriptCommands.Difference,
             OnlyReads = OnlyReads,
         },
         new("fcall_ro", -3, ScriptCommands.ReadFlags, ScriptCommands.Keys(KeyUse.ReadOnly | KeyUse.Access),
             context => Run(context, isReadOnly: true))
         {
-            Summary = "Run a function that changes nothing", Since = "7.0.0", Complexity = "that of the function", Arguments = RunArguments,
+            Summary = "Invoke a read-only function", Since = "7.0.0",
+            Complexity = "Depends on the function that is executed.", Arguments = RunArguments,
             Difference = ScriptCommands.Difference,
         },
         new("function", -2, CommandFlags.None, KeySpecification.None, static context => context.FailSubcommand())
         {
-            Summary = "Commands on libraries of functions", Since = "7.0.0", Complexity = "that of the subcommand",
+            Summary = "A container for function commands", Since = "7.0.0", Complexity = "Depends on subcommand.",
             Categories = AclCategories.None,
             Subcommands =
             [
                 Row("delete", 3, WriteFlags, Delete) with
                 {
-                    Summary = "Remove a library", Arguments = "library-name:string", Tips = OnAllShards,
+                    Summary = "Delete a library and its functions", Arguments = "library-name:string", Tips = OnAllShards,
                 },
                 Row("dump", 2, _readFlags, Dump) with
                 {
-                    Summary = "Answer all libraries as a payload", Complexity = "O(N) of the libraries' bytes",
+                    Summary = "Dump all libraries into a serialized payload",
+                    Complexity = "O(N) where N is the total size of the libraries",
                 },
                 Row("flush", -2, WriteFlags, Flush) with
                 {
-                    Summary = "Remove all libraries", Complexity = "O(N) of the functions", Arguments = "[ASYNC | SYNC]",
+                    Summary = "Delete all libraries", Complexity = "O(N) where N is the number of functions", Arguments = "[ASYNC | SYNC]",
                     Tips = OnAllShards,
                 },
                 Row("help", 2, CommandFlags.Loading | CommandFlags.Stale, static context => context.Reply.WriteHelp(HelpText)) with
                 {
-                    Summary = "Tell what FUNCTION can do",
+                    Summary = "Show helpful text about the different subcommands",
                 },
                 Row(
                     "kill", 2, CommandFlags.NoScript | CommandFlags.AllowBusy,
                     static context => context.Fail("NOTBUSY No scripts in execution right now."u8)) with
                 {
-                    Summary = "End the function that is running", Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
+                    Summary = "Kill the currently running function", Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
                     Difference = ScriptCommands.DifferenceOfKill,
                 },
                 Row("list", -2, _readFlags, List) with
                 {
-                    Summary = "Tell of the libraries", Complexity = "O(N) of the functions",
+                    Summary = "List the libraries and their functions", Complexity = "O(N) where N is the number of functions",
                     Arguments = "[LIBRARYNAME library-name-pattern:string] [WITHCODE]", Tips = ["nondeterministic_output_order"],
                 },
                 Row("load", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Load) with
                 {
-                    Summary = "Add a library", Complexity = "O(N) of the library's bytes", Arguments = "[REPLACE] function-code:string",
+                    Summary = "Load a library",
+                    Complexity = "O(N) where N is the size of the library", Arguments = "[REPLACE] function-code:string",
                     Tips = OnAllShards,
                 },
                 Row("restore", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Restore) with
                 {
-                    Summary = "Add the libraries of a payload", Complexity = "O(N) of the payload's bytes",
+                    Summary = "Restore libraries from a serialized payload", Complexity = "O(N) where N is the size of the payload",
                     Arguments = "serialized-value:string [FLUSH | APPEND | REPLACE]", Tips = OnAllShards,
                 },
                 Row("stats", 2, CommandFlags.NoScript | CommandFlags.AllowBusy, Stats) with
                 {
-                    Summary = "Tell how many functions there are",
+                    Summary = "Get the number of libraries and functions",
                     Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
                 },
             ],

@@ -152,7 +152,7 @@ internal sealed class FunctionLibraries
         if (_texts.Bytes + bytes > ProgramTexts.MaxBytes)
         {
             throw new ScriptException(
-                $"ERR all libraries would take more than {ProgramTexts.MaxBytes >> 20} MB. FUNCTION DELETE and FUNCTION FLUSH make room");
+                $"ERR the libraries would exceed {ProgramTexts.MaxBytes >> 20} MB. Use FUNCTION DELETE or FUNCTION FLUSH to free space");
         }
     }
 
