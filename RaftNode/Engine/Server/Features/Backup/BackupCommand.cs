@@ -7,10 +7,14 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Backup;
 
-/// <summary>RAFT.BACKUP waits until the backup has all writes acknowledged so far, and answers the moment that it reaches.</summary>
+/// <summary>
+/// Implements RAFT.BACKUP, which waits until the backup contains all acknowledged writes and then returns the latest restorable time.
+/// </summary>
 internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
 {
-    /// <summary>The longest wait, in milliseconds. A first snapshot may need longer, and a hanging mount never answers.</summary>
+    /// <summary>
+    /// The maximum time to wait for the backup, in milliseconds. The first snapshot can take longer, and a hung mount may never respond.
+    /// </summary>
     private const long Patience = 60_000;
 
     private const CommandFlags Flags =
@@ -24,7 +28,7 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
         Difference = "is RaftNode's own; it is unknown unless raft.enabled is yes",
     };
 
-    /// <summary>Answers the clients whose wait is over.</summary>
+    /// <summary>Unblocks and replies to the clients whose backup has completed or failed.</summary>
     public void Answer() => _waits.RemoveAll(wait => !ReferenceEquals(wait.Session.Blocked, wait.Request)
         || (wait.IsOver() && server.Blocked.TryUnblock(wait.Session, withError: false)));
 

@@ -6,7 +6,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Backup;
 
-/// <summary>Copies the log and the snapshots of a group to a store.</summary>
+/// <summary>The server feature that continuously backs up the Raft log and snapshots to a backup store.</summary>
 internal sealed class BackupFeature(CloudStoreFactory? cloudStores) : Feature
 {
     private readonly BackupSettings _settings = new();

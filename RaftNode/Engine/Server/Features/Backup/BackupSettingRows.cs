@@ -5,7 +5,9 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Backup;
 
-/// <summary>The settings of the backup. Only the start sets them, so that no client can redirect the backup or have it deleted.</summary>
+/// <summary>
+/// Defines the backup settings. They can only be set at startup, so that a client can't redirect the backup or cause it to be deleted.
+/// </summary>
 internal static class BackupSettingRows
 {
     private static readonly (string Name, long Milliseconds)[] Units =
@@ -16,7 +18,7 @@ internal static class BackupSettingRows
 
     public static IEnumerable<Setting> Of(BackupSettings settings) => new[]
     {
-        // A mistaken location may have credentials in it.
+        // Treat the location as a secret, because a misconfigured URL may contain credentials.
         Setting.Of("raft.backup", () => $"{settings.Location}", Location, value => settings.Location = value) with { IsSecret = true },
         Setting.Memory("raft.backup-backlog", () => settings.BacklogBytes, value => settings.BacklogBytes = value),
         Duration("raft.backup-interval", () => settings.Interval, value => settings.Interval = value),
@@ -28,7 +30,9 @@ internal static class BackupSettingRows
         : StoreLocation.Parse(text) is { } location && (location.Scheme.Length > 0 || Path.IsPathFullyQualified(text)) ? location
         : throw new SettingException($"argument must be the absolute path of a folder, {StoreLocation.Forms}");
 
-    /// <summary>The unit is required: a retention of 7, meant as days, must not be taken for milliseconds.</summary>
+    /// <summary>
+    /// Defines a duration setting. The unit is required so that, for example, a retention of 7 days isn't mistaken for 7 milliseconds.
+    /// </summary>
     private static Setting Duration(string name, Func<long> read, Action<long> write) => Setting.Of(
         name,
         () => Units.Where(unit => read() % unit.Milliseconds == 0).Select(unit => $"{read() / unit.Milliseconds}{unit.Name}").First(),

@@ -7,22 +7,31 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Backup;
 
-/// <summary>Runs the backup while this member leads, and reports its state.</summary>
+/// <summary>Runs the backup while this node is the leader, and reports the backup's status.</summary>
 internal sealed class GroupBackup(ServerContext server, BackupSettings settings, CloudStoreFactory? cloudStores) : IDisposable
 {
-    /// <summary>The milliseconds between steps while objects are under way. One object a tick would be 40 MB a second at most.</summary>
+    /// <summary>
+    /// The interval between steps while objects are being transferred, in milliseconds. One object per server tick would limit throughput
+    /// to 40 MB/s.
+    /// </summary>
     private const long BusyInterval = 10;
 
-    /// <summary>A lasting problem is logged again after this many milliseconds.</summary>
+    /// <summary>The interval at which a persistent error is logged again, in milliseconds.</summary>
     private const long LogInterval = 60_000;
 
-    /// <summary>A successor has taken over the backup after leading for this many milliseconds.</summary>
+    /// <summary>The time, in milliseconds, after which a new leader is assumed to have taken over the backup.</summary>
     private const long TakeoverTime = 60_000;
 
-    /// <summary>The longest wait of a shutdown for the store: half of the ten seconds after which orchestrators kill a process.</summary>
+    /// <summary>
+    /// The maximum time that shutdown waits for the backup store. This is half of the 10 seconds that orchestrators wait before killing a
+    /// process.
+    /// </summary>
     private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The latest term, until a successor has taken over. In a group that shuts down, the leader steps down without one.</summary>
+    /// <summary>
+    /// The backup state of this node's latest term as leader, kept until a successor has taken over. When the whole group shuts down, the
+    /// leader steps down without a successor and must still finish the backup.
+    /// </summary>
     private BackupTerm? _responsible;
     private long _withoutSuccessorAt;
     private Archive? _archive;
@@ -32,7 +41,7 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings,
 
     public bool IsOn => settings.Location is not null;
 
-    /// <summary>Null unless this member leads.</summary>
+    /// <summary>Gets the backup state for the current term, or null if this node isn't the leader.</summary>
     public BackupTerm? Term { get; private set; }
 
     public Alarm Alarm => field ??= new Alarm(Step);
@@ -41,14 +50,16 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings,
 
     private long Now => server.State.Now;
 
-    /// <summary>Creates the store's client and checks its credentials, so that a follower reports a problem before it leads.</summary>
+    /// <summary>
+    /// Creates the backup store client and checks its credentials, so that a follower reports errors before it becomes the leader.
+    /// </summary>
     public void Open()
     {
         var archive = _archive = new Archive(settings.Location!, StoreVariables.OfProcess, cloudStores);
         _authentication = Task.Run(archive.AuthenticateAsync);
     }
 
-    /// <summary>Begins or ends <see cref="Term"/> with the member's lead.</summary>
+    /// <summary>Creates or disposes <see cref="Term"/> when this node gains or loses leadership.</summary>
     public void FollowLead()
     {
         var (node, group) = (server.Services.Group.Lifecycle.Node, server.Services.Group.Lifecycle.Identity);

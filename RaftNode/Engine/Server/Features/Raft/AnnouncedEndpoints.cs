@@ -7,10 +7,12 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>The endpoints that a server announces to its group, from its settings.</summary>
+/// <summary>Computes the endpoints that this node advertises to its Raft group from the server's settings.</summary>
 internal static class AnnouncedEndpoints
 {
-    /// <summary>The distance of the port for members from that for clients, as in Redis Cluster.</summary>
+    /// <summary>
+    /// The default offset between the client port and the Raft peer port. Redis Cluster uses the same offset for its bus port.
+    /// </summary>
     private const int PortOffset = 10_000;
 
     public static MemberEndpoints Of(GroupSettings group, ServerSettings server)
@@ -35,11 +37,11 @@ internal static class AnnouncedEndpoints
         server.AnnouncedPort != 0 ? server.AnnouncedPort : server.Port,
         server.AnnouncedTlsPort != 0 ? server.AnnouncedTlsPort : server.Tls.Port);
 
-    /// <summary>The first bound address that is no wildcard, or null.</summary>
+    /// <summary>Returns the first bind address that is not a wildcard, or null if there is none.</summary>
     private static string? BoundHostOf(ServerSettings server) => server.Bind.Select(bind => bind.Address)
         .FirstOrDefault(address => !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any))?.ToString();
 
-    /// <summary>Leaves out optional addresses on a machine without IPv6.</summary>
+    /// <summary>Returns an endpoint for each bind address. Optional addresses are skipped if the machine doesn't support IPv6.</summary>
     private static IEnumerable<IPEndPoint> EndpointsOf(ServerSettings server, int port) =>
         from bind in server.Bind
         where !bind.IsOptional || Socket.OSSupportsIPv6

@@ -6,17 +6,20 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>
-/// Clients that are blocked until the group has done something. They are answered before <see cref="HeldReplies"/> takes the replies of a
-/// round, since a later reply would overtake the held ones.
-/// </summary>
+/// <summary>Tracks clients that are blocked until a Raft operation completes.</summary>
+/// <remarks>
+/// These clients are unblocked before <see cref="HeldReplies"/> collects the replies of an event loop iteration. A reply written later
+/// would overtake the held replies.
+/// </remarks>
 internal sealed class GroupBlockedClients(BlockedClients blocked)
 {
     private readonly List<(Session Session, BlockedRequest Waiting, Func<bool> IsOver)> _waits = [];
 
     public bool HasReady => _waits.Exists(static wait => wait.IsOver());
 
-    /// <summary>Blocks a client until a condition holds or the deadline passes. It is answered the same way in both cases.</summary>
+    /// <summary>
+    /// Blocks a client until a condition is met or the deadline passes. The same callback writes the reply in both cases.
+    /// </summary>
     public void Add(CommandContext context, long deadline, Func<bool> isOver, Action<RespWriter> answer)
     {
         context.Block(deadline, answer);
@@ -24,7 +27,10 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
         _waits.Add((session, session.Blocked!, isOver));
     }
 
-    /// <summary>Blocks a client until <paramref name="outcome"/> returns its reply: a status that begins with OK, or an error.</summary>
+    /// <summary>
+    /// Blocks a client until <paramref name="outcome"/> returns a reply. A reply that starts with OK is sent as a simple string, and any
+    /// other reply is sent as an error.
+    /// </summary>
     public void Await(CommandContext context, Func<string?> outcome) =>
         Add(context, BlockingTimeout.Never, () => outcome() is not null, reply =>
         {
@@ -40,10 +46,12 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
             }
         });
 
-    /// <summary>Blocks a client until some work is done and has taken effect.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="begin">Begins the work, which calls back with null or an error.</param>
-    /// <param name="outcome">Gets the milliseconds since the work succeeded, and returns the reply, or null to wait longer.</param>
+    /// <summary>Starts an operation and blocks the client until the operation has completed and taken effect.</summary>
+    /// <param name="context">The context of the current command.</param>
+    /// <param name="begin">Starts the operation, which invokes the callback with null on success or with an error message.</param>
+    /// <param name="outcome">
+    /// Receives the number of milliseconds since the operation succeeded, and returns the reply, or null to keep waiting.
+    /// </param>
     public void Await(CommandContext context, Action<Action<string?>> begin, Func<long, string?> outcome)
     {
         long? doneAt = null;
@@ -52,7 +60,7 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
         begin(result => (problem, doneAt) = (result, context.State.RealNow));
     }
 
-    /// <summary>Answers the clients whose wait is over, in order of arrival.</summary>
+    /// <summary>Unblocks and replies to the clients whose condition is met, in arrival order.</summary>
     public void Answer()
     {
         if (_waits.Count > 0)

@@ -16,22 +16,26 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>The keys of this server as the data that the members of a group have in common.</summary>
+/// <summary>The Raft state machine. Applies log entries to this server's keyspace, and saves and loads snapshots.</summary>
 internal sealed class GroupData(ServerContext server, RetryTable retries, GroupUsers users) : IGroupData
 {
-    /// <summary>The field of a snapshot with the time of the latest entry in it, in milliseconds of Unix time.</summary>
+    /// <summary>The name of the snapshot field that stores the timestamp of the latest applied entry, in Unix milliseconds.</summary>
     private const string TimeField = "raft-time";
 
-    /// <summary>The field with the replies to numbered requests.</summary>
+    /// <summary>The name of the snapshot field that stores the cached replies used to deduplicate retried requests.</summary>
     private const string RetriesField = "raft-retries";
 
-    /// <summary>The field with each user's retry sessions. Snapshots of older versions lack it.</summary>
+    /// <summary>
+    /// The name of the snapshot field that stores each user's retry sessions. Snapshots from older versions don't have this field.
+    /// </summary>
     private const string UserRetriesField = "raft-user-retries";
 
-    /// <summary>The field with the users that the group has changed. Snapshots of older versions lack it.</summary>
+    /// <summary>
+    /// The name of the snapshot field that stores the replicated ACL user changes. Snapshots from older versions don't have this field.
+    /// </summary>
     private const string UsersField = "raft-users";
 
-    /// <summary>So many bytes are copied in less than a millisecond.</summary>
+    /// <summary>The number of bytes of a large string to copy per step. Copying this amount takes less than a millisecond.</summary>
     private const int BytesAtOnce = 1 << 20;
 
     private readonly StoreState _state = server.State;
@@ -71,17 +75,17 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
     public void Execute(ReadOnlyMemory<byte> payload, bool isNews)
     {
-        // A subscriber that an earlier entry has revoked must not get the messages of this one.
+        // Apply committed ACL changes first, so that a subscriber whose access was revoked doesn't receive this entry's messages.
         users.ApplyCommitted();
 
-        // Entries always run as a replay, whatever role the server had when the round began.
+        // Always apply entries in replay mode, regardless of the node's role at the start of this event loop iteration.
         using var replay = new ReplayScope(_state);
         server.Services.Publisher.IsMuted = !isNews;
         _reader.Begin(payload);
         server.Meter.BeginBatch();
         _state.LeastNow = Math.Max(_state.LeastNow, _reader.Time);
 
-        // An entry does not show where its transactions end, so replicas get all of it as one.
+        // An entry doesn't record transaction boundaries, so propagate the whole entry to replicas as one transaction.
         server.Propagation.IsGathering = true;
         while (_reader.TryRead(out var request))
         {
@@ -129,7 +133,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         }
 
 
-        // Loading a snapshot raises no events for watched keys.
+        // Loading a snapshot doesn't signal changes to watched keys, so invalidate every active WATCH here.
         foreach (var session in server.Sessions.All.Where(session => session.Kept<KeyWatch>().IsOn))
         {
             session.Kept<KeyWatch>().IsBroken = true;
@@ -152,7 +156,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
             problem = Encoding.UTF8.GetString(_reply.Written.Span).TrimEnd();
         }
 
-        // The log of a group that has followed a newer master may have its commands.
+        // If the group imported data from a newer Redis master, the log may contain commands from that newer version.
         if (problem is not null
             && !NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, _session)))
         {
@@ -160,11 +164,11 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         }
     }
 
-    /// <summary>An RDB file that is read some entries at a time.</summary>
+    /// <summary>Loads an RDB snapshot incrementally, one batch of entries per step.</summary>
     private sealed class SnapshotLoad(Stream stream, RdbLoader loader, ServerContext server, RetryTable retries, GroupUsers users)
         : ISnapshotLoad
     {
-        /// <summary>The number of entries in a step: so many take about a tenth of a millisecond.</summary>
+        /// <summary>The number of entries to load per step. A batch of this size takes about 0.1 ms.</summary>
         private const int EntriesInStep = 256;
 
         public bool Step()

@@ -11,7 +11,7 @@ using RaftNode.Server.Features.Raft.Proxying;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>Keeps the data in common with the other members of a Raft group.</summary>
+/// <summary>The server feature that replicates data across the nodes of a Raft group.</summary>
 internal sealed class GroupFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
@@ -64,7 +64,7 @@ internal sealed class GroupFeature : Feature
             Info = always.Info.Append(roles.Section),
             Open = () =>
             {
-                // A member begins as a follower, whose keys expire by the log.
+                // A node starts as a follower. Followers expire keys only through log entries.
                 state.Role = state.Role with { IsRaftFollower = true };
                 lifecycle.Open();
                 users.Open(lifecycle);

@@ -14,7 +14,9 @@ using RedisLib.Slots;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>Decides once for each attempt of a command whether it runs here, waits, goes to the leader or is refused.</summary>
+/// <summary>
+/// Decides, for each attempt to run a command, whether the command runs locally, waits, is forwarded to the leader or is rejected.
+/// </summary>
 internal sealed class GroupGate(
     ServerCore server, GroupView group, Handover handover, LongRequests longRequests, FollowerProxy proxy, MaintenanceWindow maintenance)
     : IGroupGate
@@ -22,7 +24,9 @@ internal sealed class GroupGate(
     private const string Moved = "MOVED";
     private const int PayloadOfRestore = 3;
 
-    /// <summary>The time in which a client of Redis Cluster follows MOVED and stops writing here, in milliseconds.</summary>
+    /// <summary>
+    /// The time, in milliseconds, that a Redis Cluster client is given to follow a MOVED redirect and stop writing to this node.
+    /// </summary>
     private const int RedirectPatience = 500;
 
     private static readonly HashSet<string> DebugPastTheLog =
@@ -32,17 +36,24 @@ internal sealed class GroupGate(
     private readonly List<Session> _waitingForGroup = [];
     private readonly List<KeyPosition> _keys = [];
 
-    /// <summary>The transport is asked for this once a round, and not for each command.</summary>
+    /// <summary>
+    /// Whether this node is the leader of a group that includes a node running the first release. The value is refreshed once per event
+    /// loop iteration to avoid querying the transport for every command.
+    /// </summary>
     private bool _leadsOlderMember;
 
-    /// <summary>The term in which this server serves data, or null. <see cref="GroupRounds"/> sets it at the end of a round.</summary>
+    /// <summary>
+    /// Gets or sets the term in which this node is serving as leader, or null if it isn't serving. <see cref="GroupRounds"/> updates the
+    /// value at the end of each event loop iteration.
+    /// </summary>
     public LeaderTerm? Lead { get; set; }
 
     public bool TakesWrites => Lead is { MayWrite: true } && !handover.HoldsCommands;
 
     public Decision Decide(Session session, Command command, in RespRequest request)
     {
-        // A request that was sent ahead stays a write, even if it calls a function that has become read-only since.
+        // A request that was already replicated in chunks is still treated as a write, even if the function it calls has since become
+        // read-only.
         var lead = Lead;
         var isSentAhead = lead is not null && longRequests.IsSent(session);
         var flags = isSentAhead ? CommandFlags.Write : Transaction.FlagsOf(session, command);
@@ -139,7 +150,7 @@ internal sealed class GroupGate(
         }
     }
 
-    /// <summary>Resumes the clients whose wait is over, at the end of a round.</summary>
+    /// <summary>Resumes the suspended clients that can now proceed. Called at the end of each event loop iteration.</summary>
     public void Step()
     {
         _leadsOlderMember = Lead is not null && group.HasOlderMember;
@@ -174,14 +185,16 @@ internal sealed class GroupGate(
         GroupSession.Of(session).Proxy?.Close();
     }
 
-    /// <summary>Whether a command writes the files of a single server, or changes data without the log.</summary>
+    /// <summary>
+    /// Returns whether a command writes standalone persistence files (RDB or AOF) or modifies data without going through the Raft log.
+    /// </summary>
     private static bool BypassesLog(Command command, in RespRequest request) =>
         command.Name is "save" or "bgsave" or "bgrewriteaof"
         || (command.Name == "debug" && request.Count > 1 && DebugPastTheLog.Contains(Encoding.ASCII.GetString(request[1])));
 
     /// <summary>
-    /// Whether a request would put something into the log that ends a member of the first release. A running script is judged by the
-    /// commands that it calls.
+    /// Returns whether a request would write a log entry that a node running the first release can't apply, which would stop that node.
+    /// Scripts are checked through the individual commands that they call.
     /// </summary>
     private static bool IsNewToOlderMembers(Command command, in RespRequest request) =>
         CommandUse.MayChangeData(command.Flags)
@@ -217,7 +230,7 @@ internal sealed class GroupGate(
         return null;
     }
 
-    /// <summary>Determines whether a command that this node handles itself can run now, or what it must wait for.</summary>
+    /// <summary>Determines whether a command that this node handles locally can run now or must wait, and what it must wait for.</summary>
     private Route ChooseRoute(Session session, Command command, in RespRequest request, CommandFlags flags, bool isSentAhead)
     {
         if (OwesReplies(session))
@@ -264,8 +277,8 @@ internal sealed class GroupGate(
     };
 
     /// <summary>
-    /// Whether this follower answers a command itself. A client that watches keys at the leader reads there too, so that it sees every
-    /// change before its WATCH.
+    /// Returns whether this follower can serve a command locally. A client that is watching keys on the leader must also read from the
+    /// leader, so that it sees every change made before its WATCH.
     /// </summary>
     private bool MayReadHere(Session session, CommandFlags flags) =>
         (flags & (CommandUse.OfData | CommandFlags.Blocking)) == CommandFlags.ReadOnly
@@ -295,15 +308,17 @@ internal sealed class GroupGate(
         }
         else if (command.Flags.Has(CommandFlags.ChangesRole))
         {
-            // A write that is being sent ahead has passed the guards, and would run in a group that has become read-only.
+            // Cancel any write that is being replicated in chunks. That write has already passed the guards, so it would otherwise run
+            // after the group becomes read-only.
             longRequests.GiveUp();
         }
     }
 
-    /// <summary>
-    /// Disconnects a client that this server has served as the leader and that keeps writing to it, as Sentinel does: such clients look
-    /// for the master only when they connect. A client that came to a follower on purpose stays.
-    /// </summary>
+    /// <summary>Records a MOVED redirect, and disconnects a client that keeps writing to this node after it has lost leadership.</summary>
+    /// <remarks>
+    /// Sentinel also disconnects such clients, because they look up the master only when they connect. A client that deliberately connected
+    /// to a follower stays connected.
+    /// </remarks>
     private void NoteRedirected(Session session)
     {
         var client = GroupSession.Of(session);
@@ -314,13 +329,16 @@ internal sealed class GroupGate(
         else if (server.State.RealNow - client.RedirectedAt > RedirectPatience
             && session.Reader.UnreadBytes == 0 && !OwesReplies(session))
         {
-            // Its whole pipeline is answered by now. An unanswered request would have an unknown outcome for the client.
+            // Every pipelined request has been answered, so closing the connection leaves no request with an unknown outcome.
             client.RedirectedAt = null;
             server.Outputs.CloseAfterReply(session);
         }
     }
 
-    /// <summary>Returns the slot of the first key, by which clients of Redis Cluster update their map.</summary>
+    /// <summary>
+    /// Returns the hash slot of the request's first key, or 0 if it has no keys. Redis Cluster clients use the slot to update their slot
+    /// map.
+    /// </summary>
     private int SlotOf(Command command, in RespRequest request)
     {
         _keys.Clear();

@@ -4,7 +4,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>Collects the metrics of a server as a member of its group.</summary>
+/// <summary>Collects this node's Raft metrics.</summary>
 internal static class GroupMetricsCollector
 {
     public static GroupMetrics? Collect(GroupView group, HeldReplies held)

@@ -15,22 +15,25 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
+/// <summary>
+/// Connects Raft to the event loop. Proposes the writes of each loop iteration as a batch, and holds the replies until the batch is
+/// committed.
+/// </summary>
 internal sealed class GroupRounds(
     ServerCore server, GroupLifecycle lifecycle, GroupView group, GroupUsers users, GroupGate gate, ProxyConnections proxies,
     LongRequests longRequests, GroupBlockedClients waits, Handover handover, MaintenanceWindow maintenance,
     LeasedCaches caches, Action announceLeader) : IGroup, IEffectFollower
 {
     /// <summary>
-    /// The rounds that wait for agreement at a time. Requests that arrive meanwhile form the next one, so batches grow under load and a
-    /// single request does not wait.
+    /// The maximum number of batches that can be waiting to commit. Requests that arrive in the meantime form the next batch, so batches
+    /// grow under load while a single request is proposed immediately.
     /// </summary>
     private const int MaxOpenRounds = 1;
 
-    /// <summary>The time in which all members hear of a new leader, in milliseconds.</summary>
+    /// <summary>The time, in milliseconds, allowed for all nodes to learn about the new leader before this node shuts down.</summary>
     private const int NewsTime = 100;
 
-    /// <summary>The longest wait of a shutdown for replies to forwarded requests, in milliseconds.</summary>
+    /// <summary>The maximum time, in milliseconds, that shutdown waits for replies to forwarded requests.</summary>
     private const int LongestDrain = 1000;
 
     private readonly HeldReplies _held = server.Held;
@@ -79,7 +82,7 @@ internal sealed class GroupRounds(
     {
         if (_state.IsReplaying)
         {
-            // These changes come from the log. Proposed again, they would take effect twice.
+            // These changes were replayed from the log. Proposing them again would apply them twice.
             return;
         }
 
@@ -104,7 +107,7 @@ internal sealed class GroupRounds(
         TryPropose();
         lifecycle.Step();
 
-        // A term that has just ended still answers the rounds that it has committed.
+        // Release the replies of committed batches first, even if this node has just lost leadership.
         ReleaseAgreed();
         if (lifecycle.Node?.Lead != gate.Lead)
         {
@@ -116,7 +119,7 @@ internal sealed class GroupRounds(
         {
             lifecycle.Node!.Flush(lifecycle.Node.Now);
 
-            // A lease confirms reads at once.
+            // With a leader lease, reads are confirmed immediately, so their replies can be released now.
             ReleaseAgreed();
         }
 
@@ -156,7 +159,9 @@ internal sealed class GroupRounds(
         proxies.Dispose();
     }
 
-    /// <summary>Proposes the changes of the round, and gives its replies the list of what they wait for.</summary>
+    /// <summary>
+    /// Proposes the pending changes, and records the conditions that must be met before the current batch of replies is released.
+    /// </summary>
     private bool TryPropose()
     {
         if (gate.Lead is not { } lead || (_held.Count >= MaxOpenRounds && !lead.HasMemberChange)
@@ -167,7 +172,7 @@ internal sealed class GroupRounds(
 
         if (lead is { HasUnproposed: true, IsTransferring: true })
         {
-            // A key has expired during a transfer. Replies that may show this wait until the next leader is known.
+            // A key expired during a leadership transfer. Hold the replies that could reveal the expiration until the next leader is known.
             return false;
         }
 
@@ -179,14 +184,14 @@ internal sealed class GroupRounds(
             _held.EndRound(new Agreement(lead.ChangedIndex, read, lead.Leases.Awaited));
         }
 
-        // User changes must get the same log position that their replies wait for.
+        // Assign log positions to ACL user changes now, so that they get the same position that their replies wait for.
         users.ApplyCommitted();
         return true;
     }
 
     private void ReleaseAgreed()
     {
-        // A user change is in effect, and saved, before its client gets the reply.
+        // Apply and persist committed ACL user changes before their replies are sent.
         users.Step();
         if (gate.Lead is { } lead)
         {
@@ -194,13 +199,13 @@ internal sealed class GroupRounds(
         }
     }
 
-    /// <summary>Begins or ends the service of a term.</summary>
+    /// <summary>Starts serving as leader for the given term, or stops serving if <paramref name="lead"/> is null.</summary>
     private void Switch(LeaderTerm? lead)
     {
         gate.Lead = lead;
         _held.IsOn = lead is not null;
 
-        // A follower's keys expire by the log, not by its clock.
+        // A follower expires keys only through log entries, not by its own clock.
         _state.Role = _state.Role with { IsRaftFollower = lead is null };
         if (lead is not null)
         {

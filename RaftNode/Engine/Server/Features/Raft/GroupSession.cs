@@ -4,36 +4,50 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>The state that the group keeps for a client.</summary>
+/// <summary>Holds the Raft-related state of a client connection.</summary>
 internal sealed class GroupSession
 {
-    /// <summary>The greatest age of the data with <see cref="ReadMode.Stale"/>.</summary>
+    /// <summary>Gets or sets the maximum age of the data that can be read in <see cref="ReadMode.Stale"/> mode.</summary>
     public TimeSpan MaxStaleness { get; set; }
 
-    /// <summary>A follower may answer the reads within so many bytes of input, once it has executed the index.</summary>
+    /// <summary>
+    /// Gets or sets the read index confirmed by the leader and the input offset that it covers. A follower can serve reads received up to
+    /// that offset once it has applied the index.
+    /// </summary>
     public (long ReceivedBytes, long Index) ConfirmedReads { get; set; }
 
-    /// <summary>Whether the leader gave no read index for the next command, which a follower then must not answer.</summary>
+    /// <summary>
+    /// Gets or sets whether the read index request for the next command failed. If it did, a follower must not serve that command.
+    /// </summary>
     public bool IsReadRefused { get; set; }
 
-    /// <summary>The connection on which requests are forwarded to the leader, or null.</summary>
+    /// <summary>Gets or sets the connection used to forward this client's requests to the leader, or null if there is none.</summary>
     public ProxyConnection? Proxy { get; set; }
 
     public Forwarding Forwarding { get; set; }
 
-    /// <summary>The Unix time of the first MOVED, in milliseconds: 0 while this server serves the client, null if it never did.</summary>
+    /// <summary>
+    /// Gets or sets the time of the first MOVED reply since this node last served the client as leader, in Unix milliseconds. The value is
+    /// 0 while the client is being served, and null if it has never been served.
+    /// </summary>
     public long? RedirectedAt { get; set; }
 
-    /// <summary>The near cache whose leases this connection carries, or null.</summary>
+    /// <summary>Gets or sets the near cache whose leases use this connection, or null if there is none.</summary>
     public LeasedCache? Cache { get; set; }
 
-    /// <summary>Whether the client ever had a cache. The client id names the cache, so a second one could be taken for the first.</summary>
+    /// <summary>
+    /// Gets or sets whether this connection has ever opened a near cache. A cache is identified by its client ID, so a second cache on the
+    /// same connection could be mistaken for the first.
+    /// </summary>
     public bool HasOpenedCache { get; set; }
 
-    /// <summary>Whether the client has asked for INFO replication, by which StackExchange.Redis finds the master.</summary>
+    /// <summary>Gets or sets whether the client has sent INFO replication, which StackExchange.Redis uses to discover the master.</summary>
     public bool SeeksRole { get; set; }
 
-    /// <summary>Whether the client's requests are forwarded since a handover, even without <c>raft.follower-proxy</c>.</summary>
+    /// <summary>
+    /// Gets or sets whether this client's requests are forwarded to the new leader after a leadership transfer, even if
+    /// <c>raft.follower-proxy</c> is disabled.
+    /// </summary>
     public bool IsEscorted { get; set; }
 
     public static GroupSession Of(Session session) => session.Kept<GroupSession>();

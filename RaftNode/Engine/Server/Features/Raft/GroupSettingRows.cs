@@ -4,7 +4,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>The settings of a Raft group, as rows of the table.</summary>
+/// <summary>Defines the Raft configuration settings.</summary>
 internal static class GroupSettingRows
 {
     private const int MostMilliseconds = 3_600_000;
@@ -24,7 +24,7 @@ internal static class GroupSettingRows
         Setting.Flag("raft.quorum-reads", () => settings.HasQuorumReads, value => settings.HasQuorumReads = value),
     ];
 
-    /// <summary>The settings that only the start can set.</summary>
+    /// <summary>Returns the settings that can only be set at startup.</summary>
     private static IEnumerable<Setting> FixedOf(GroupSettings settings) =>
     [
         Setting.Text("cluster-service-name", () => settings.ServiceName, value => settings.ServiceName = ServiceName(value)),
@@ -49,7 +49,7 @@ internal static class GroupSettingRows
         ? value
         : throw new SettingException("argument must be host:port");
 
-    /// <summary>Sentinel events separate their fields with spaces.</summary>
+    /// <summary>Validates a service name. Spaces aren't allowed because Sentinel events use them as field separators.</summary>
     private static string ServiceName(string value) => value.All(character => character is > ' ' and <= '~')
         ? value
         : throw new SettingException("argument must consist of printable ASCII characters without spaces");

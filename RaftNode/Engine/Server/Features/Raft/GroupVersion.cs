@@ -7,10 +7,11 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>
-/// The protocol version that a node needs to apply this group's log. The first write that needs a newer version raises it with a
-/// <c>RAFT.VERSION</c> record, so that later leaders know it without having contacted every node.
-/// </summary>
+/// <summary>Tracks the minimum protocol version that a node needs to apply this group's log.</summary>
+/// <remarks>
+/// The first write that needs a newer version raises the version with a <c>RAFT.VERSION</c> record, so that future leaders know it without
+/// having to contact every node.
+/// </remarks>
 internal sealed class GroupVersion(StoreState state, Propagation propagation, GroupLifecycle lifecycle) : IGroupField, IGroupVersion
 {
     private long _version;
@@ -27,7 +28,10 @@ internal sealed class GroupVersion(StoreState state, Propagation propagation, Gr
 
     public bool IsDataPartial => false;
 
-    /// <summary>Whether every node is known to support the current version. A node that hasn't connected yet may be older.</summary>
+    /// <summary>
+    /// Gets whether every node is known to support the current protocol version. A node that hasn't connected yet may be running an older
+    /// version.
+    /// </summary>
     public bool IsSupportedByAll =>
         _version == ProtocolVersions.Newest
         || lifecycle.Node?.Peers is { OldestVersion: ProtocolVersions.Newest, AreAllVersionsKnown: true };
@@ -47,7 +51,7 @@ internal sealed class GroupVersion(StoreState state, Propagation propagation, Gr
 
         if (!IsSupportedByAll)
         {
-            // On a leader, replayed commands come from an import's replication stream. Older nodes can already apply those.
+            // On a leader, replayed commands come from an import's replication stream. Older nodes can already apply those commands.
             return isReplay;
         }
 
@@ -59,7 +63,7 @@ internal sealed class GroupVersion(StoreState state, Propagation propagation, Gr
         return true;
     }
 
-    /// <summary>Makes the transport reject nodes that can't apply the log.</summary>
+    /// <summary>Configures the transport to reject nodes whose protocol version is too old to apply the log.</summary>
     public void RejectOlderNodes() => lifecycle.Node?.Peers.RequireVersion((int)_version);
 
     private void Replay(CommandContext context)

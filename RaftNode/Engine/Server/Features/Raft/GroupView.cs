@@ -6,14 +6,16 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>The group as this server sees it and describes it to clients. It has answers in every phase, and changes nothing.</summary>
+/// <summary>
+/// A read-only view of the Raft group from this node, used to describe the group to clients. It can be queried in every lifecycle phase.
+/// </summary>
 internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings, CommandContext running)
 {
     public const string RemovedError = $"NOCLUSTER {WasRemoved}";
 
     private const string WasRemoved = "This server was removed from its Raft Cluster: end it and start it again, then it can join one";
 
-    // Clients recognise these errors by the text before the colon.
+    // Clients recognize these errors by the text before the colon.
     private const string NoGroup = "NOCLUSTER No Raft Cluster";
     private const string NoLeader = "CLUSTERDOWN No raft leader";
 
@@ -56,24 +58,30 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
 
     public MemberSet Members => Node?.Core.Members ?? MemberSet.Empty;
 
-    /// <summary>Whether this server executes commands on data, as the leader.</summary>
+    /// <summary>Gets whether this node is the leader and is ready to execute data commands.</summary>
     public bool IsServing => Node?.Lead is not null;
 
-    /// <summary>Whether clients see a replica. A server that has no group yet is one too, since it takes no writes.</summary>
+    /// <summary>
+    /// Gets whether this node reports itself to clients as a replica. This includes a node that hasn't joined a group yet, because it
+    /// doesn't accept writes.
+    /// </summary>
     public bool IsReplica => IsOn && !IsServing;
 
     public Member? Leader => Node?.Core is { Leader: not 0 } core ? core.Members.Find(core.Leader) : null;
 
-    /// <summary>The leader, unless that is this server and it does not serve yet.</summary>
+    /// <summary>
+    /// Gets the node to report as the master. This is the leader, or null if there is no leader or this node is the leader but isn't
+    /// serving yet.
+    /// </summary>
     public Member? Master => Leader is { } leader && (leader.Id != Id || IsServing) ? leader : null;
 
-    /// <summary>Whether the client of the running command uses TLS.</summary>
+    /// <summary>Gets whether the client that sent the current command uses TLS.</summary>
     public bool IsCallerEncrypted => running.Client is Session { Socket.IsEncrypted: true };
 
-    /// <summary>The master's address for the client of the running command, or null.</summary>
+    /// <summary>Gets the master's address to report to the client that sent the current command, or null if there is no master.</summary>
     public HostAndPort? MasterAddress => Master is { } master ? AddressOf(master) : null;
 
-    /// <summary>Whether the master takes writes and changes of members.</summary>
+    /// <summary>Gets whether the group has a leader that is ready to accept writes and membership changes.</summary>
     public bool HasReadyMaster => Master is not null && Node!.Core.HasEstablishedLeader;
 
     public bool ReachesMajority =>
@@ -81,13 +89,17 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
 
     public IEnumerable<Member> Replicas => Members.Members.Where(member => member.Id != Master?.Id);
 
-    /// <summary>Whether a member was last seen with the first release, which knows no chunks and fewer commands.</summary>
+    /// <summary>
+    /// Gets whether any node was last seen running the first release, which doesn't support chunked requests or newer commands.
+    /// </summary>
     public bool HasOlderMember => Node?.Peers.OldestVersion < ProtocolVersions.Chunks;
 
-    /// <summary>Whether all members honor near cache leases. Older releases can vote while a lease is active.</summary>
+    /// <summary>Gets whether all nodes honor near cache leases. Nodes running older releases can vote while a lease is active.</summary>
     public bool DoAllHonorLeases => Node?.Peers.OldestVersion >= ProtocolVersions.Users;
 
-    /// <summary>The reason why this member is useless to its group, if waiting will not change that; else null.</summary>
+    /// <summary>
+    /// Gets the error that prevents this node from participating in the group and won't clear by waiting, or null if there is none.
+    /// </summary>
     public string? LastingProblem =>
         Phase == GroupPhase.Removed ? WasRemoved : DiskProblem ?? (Leader is null ? Node?.Peers.Exclusion : null);
 
@@ -107,13 +119,13 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
     /// <inheritdoc cref="GroupLifecycle.ClientAddressOf"/>
     public HostAndPort AddressOf(Member member, bool isEncrypted) => lifecycle.ClientAddressOf(member, isEncrypted);
 
-    /// <summary>Returns a member's address for the client of the running command.</summary>
+    /// <summary>Returns a node's client address, using the TLS port if the client that sent the current command uses TLS.</summary>
     public HostAndPort AddressOf(Member member) => AddressOf(member, IsCallerEncrypted);
 
-    /// <summary>Returns a member's id as Redis Cluster has them: forty hexadecimal digits.</summary>
+    /// <summary>Formats a node ID in the Redis Cluster format of 40 hexadecimal digits.</summary>
     public string NodeIdOf(ulong id) => $"{ClusterId:x32}"[..ClusterDigits] + $"{id:x16}";
 
-    /// <summary>Returns the index up to which another member has the log. Only the leader knows it; elsewhere it is 0.</summary>
+    /// <summary>Returns another node's match index. Only the leader tracks match indexes, so this returns 0 on other nodes.</summary>
     public long MatchOf(ulong id) => Node?.Core.Progress.FirstOrDefault(other => other.Id == id)?.Match ?? 0;
 
     public bool IsConnected(ulong id) => Node is { } node && (id == Id || (node.Peers.IsConnected(id) && !node.Inbox.CutOff.Contains(id)));

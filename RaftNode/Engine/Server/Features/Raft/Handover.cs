@@ -4,16 +4,20 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>
-/// Hands the lead over without a failed request. This server stops serving data, answers the open rounds, and only then asks the other
-/// member to campaign. Requests that arrive meanwhile wait, and are redirected afterwards.
-/// </summary>
+/// <summary>Transfers leadership without failing any client request.</summary>
+/// <remarks>
+/// The leader stops serving data commands, replies to all pending batches, and only then asks the target to start an election. Requests
+/// that arrive in the meantime wait and are redirected afterward.
+/// </remarks>
 internal sealed class Handover(GroupView group, GroupSettings settings, StoreState state)
 {
     public const string TimedOut = "ERR transfer timed out";
     public const string InProgress = "ERR leader transfer is in progress";
 
-    /// <summary>The limit at a shutdown, in milliseconds: half of the ten seconds after which orchestrators kill a process.</summary>
+    /// <summary>
+    /// The maximum time, in milliseconds, for a leadership transfer during shutdown. This is half of the 10 seconds that orchestrators wait
+    /// before killing a process.
+    /// </summary>
     private const long LongestBeforeShutdown = 5000;
 
     private Action<string?>? _done;
@@ -22,15 +26,17 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
     private bool _isTransferring;
     private bool _isForShutdown;
 
-    /// <summary>Whether a handover is under way. Near caches get no leases meanwhile.</summary>
+    /// <summary>Gets whether a leadership transfer is in progress. Near caches aren't granted leases during a transfer.</summary>
     public bool IsOn => _done is not null;
 
-    /// <summary>Whether commands on data have to wait. They are served until the last lease has ended.</summary>
+    /// <summary>
+    /// Gets whether data commands must wait for the transfer. They continue to be served until the last near cache lease has expired.
+    /// </summary>
     public bool HoldsCommands => IsOn && group.Node is not { Core.IsBoundByPromise: true };
 
-    /// <summary>Begins a handover.</summary>
-    /// <param name="target">The next leader; 0 chooses the connected voter with the longest log.</param>
-    /// <param name="done">Gets null once the target leads, or the error.</param>
+    /// <summary>Starts a leadership transfer.</summary>
+    /// <param name="target">The ID of the next leader, or 0 to choose the most up-to-date connected voter.</param>
+    /// <param name="done">A callback that receives null once the target is the leader, or an error message if the transfer fails.</param>
     public void Begin(ulong target, Action<string?> done)
     {
         if (IsOn)
@@ -43,7 +49,10 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
         _giveUpAt = state.RealNow + settings.LeaderlessMilliseconds;
     }
 
-    /// <summary>Begins a handover before a shutdown, or waits for the one that is under way. It ends when the majority is gone.</summary>
+    /// <summary>
+    /// Starts a leadership transfer before shutdown, or waits for the transfer already in progress. The transfer is abandoned if a majority
+    /// becomes unreachable.
+    /// </summary>
     public void BeginForShutdown(Action<string?> done)
     {
         if (IsOn)
@@ -59,8 +68,8 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
         _giveUpAt = Math.Min(_giveUpAt, state.RealNow + LongestBeforeShutdown);
     }
 
-    /// <summary>Advances a handover that is on.</summary>
-    /// <param name="isQuiet">Whether this server serves and has no open round.</param>
+    /// <summary>Advances the leadership transfer in progress.</summary>
+    /// <param name="isQuiet">Whether this node is serving as leader and has no pending writes or held replies.</param>
     public void Step(bool isQuiet)
     {
         var core = group.Node?.Core;
@@ -81,7 +90,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
 
     private void Transfer(GroupNode node)
     {
-        // A dead member's log is as long as any if nothing was written since, so the connection counts first.
+        // Prefer connected voters. A dead node's log looks up to date if nothing has been written since it failed.
         var best = node.Core.Progress.Where(other => other.IsVoter).MaxBy(one => (group.IsConnected(one.Id), one.Match, one.Contact));
         _target = _target != 0 ? _target : best?.Id ?? 0;
         var refusal = node.Core.TransferTo(_target, node.Now);

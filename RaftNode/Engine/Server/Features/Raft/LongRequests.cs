@@ -8,30 +8,35 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>
-/// Sends long requests to the other members in chunks before they are executed, one request at a time. Other clients are served between the
-/// chunks. The entry with the changes refers to them, and so commits as quickly as any.
-/// </summary>
+/// <summary>Replicates large requests to the other nodes in chunks before executing them, one request at a time.</summary>
+/// <remarks>
+/// Other clients are served between chunks. The log entry with the request's changes only references the chunks, so it commits as quickly
+/// as any other entry.
+/// </remarks>
 internal sealed class LongRequests(GroupView group, GroupSettings settings, Propagation propagation, StoreState state, ClientHolds holds)
 {
-    /// <summary>The longest request that members can put together again: an array holds little more.</summary>
+    /// <summary>
+    /// The maximum size of a request that nodes can reassemble from chunks, in bytes. This is just below the maximum array length.
+    /// </summary>
     public const long MaxBytes = 2_000_000_000;
 
     private readonly List<Session> _waiting = [];
 
-    /// <summary>The request that is being sent, which is read anew in each round.</summary>
+    /// <summary>Holds the request that is being replicated. The request is parsed again in each event loop iteration.</summary>
     private readonly RespRequest[] _request = new RespRequest[1];
     private RequestStream _stream = new();
     private int _total;
     private int _sent;
 
-    /// <summary>The client whose request is being sent, or has been and is executed next.</summary>
+    /// <summary>The client whose request is being replicated, or has been fully replicated and is about to run.</summary>
     private Session? _session;
 
-    /// <summary>Whether the other members hold chunks.</summary>
+    /// <summary>Whether the other nodes are holding chunks that they haven't been told to discard yet.</summary>
     private bool _isOpen;
 
-    /// <summary>Begins to copy the string of a request that sets one: <c>SET key value</c>, and that as part of RAFT.ONCE.</summary>
+    /// <summary>
+    /// Starts an incremental copy of the value if the request is <c>SET key value</c>, either on its own or wrapped in RAFT.ONCE.
+    /// </summary>
     public static void BeginCopy(in RespRequest request, StringAhead ahead)
     {
         var name = request.Count > OnceCommands.FirstInner && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8)
@@ -43,30 +48,39 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         }
     }
 
-    /// <summary>Whether this leader has sent a client's next request. It must then run, or the next one would be taken for it.</summary>
+    /// <summary>
+    /// Returns whether this leader has replicated the client's next request in chunks. That request must then be executed, or the chunks
+    /// would be attributed to the request after it.
+    /// </summary>
     public bool IsSent(Session session) => session == _session;
 
-    /// <summary>Chunks have the request as it came, so those of ACL SETUSER would put passwords into the log.</summary>
+    /// <summary>
+    /// Returns whether a request should be replicated in chunks before it runs. Admin commands and requests with secrets are excluded,
+    /// because chunks contain the raw request and would write passwords (as in ACL SETUSER) to the log.
+    /// </summary>
     public bool NeedsChunks(Session session, Command command, in RespRequest request) =>
         IsLong(session, command, request) && !group.HasOlderMember
         && !Transaction.FlagsOf(session, command).Has(CommandFlags.Admin) && SecretArguments.Of(request, []).Count == 0;
 
-    /// <summary>Holds a client until its next request is in the log.</summary>
+    /// <summary>Suspends a client until the chunks of its next request have been appended to the log.</summary>
     public void Add(Session session)
     {
         ClientHolds.Hold(session, Hold.Group);
         _waiting.Add(session);
     }
 
-    /// <summary>Makes the changes of the request that was sent refer to its chunks.</summary>
+    /// <summary>
+    /// Prepares to execute a request that was replicated in chunks, so that its log entry references the chunks instead of repeating the
+    /// data.
+    /// </summary>
     public void BeginExecution(Session session, in RespRequest request)
     {
         propagation.SentAhead = new SentStrings(session.Transaction?.Requests ?? [request]);
         _session = null;
     }
 
-    /// <summary>Proposes the next chunks, as many as may wait to be agreed upon.</summary>
-    /// <returns>Whether anything was proposed.</returns>
+    /// <summary>Proposes the next chunks, up to the limit on uncommitted chunks.</summary>
+    /// <returns><see langword="true"/> if anything was proposed.</returns>
     public bool TryPropose()
     {
         if (_session is null && !_isOpen && _waiting.Count == 0)
@@ -101,7 +115,9 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         _session = session == _session ? null : _session;
     }
 
-    /// <summary>Whether a request is long. The cheap check comes first, since few are.</summary>
+    /// <summary>
+    /// Returns whether a request or transaction is large enough to be chunked. The cheap check runs first because large requests are rare.
+    /// </summary>
     private bool IsLong(Session session, Command command, in RespRequest request) => session.Transaction is { } transaction
         ? command.Name == Transaction.ExecName && !transaction.HasFailed && transaction.Bytes >= settings.LongRequestBytes
         : session.Reader.BufferBytes >= settings.LongRequestBytes && request.Bytes >= settings.LongRequestBytes;
@@ -157,7 +173,7 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         return true;
     }
 
-    /// <summary>Lets the members drop the chunks, once the entry that refers to them is proposed.</summary>
+    /// <summary>Tells the other nodes to discard the chunks, once the entry that references them has been proposed.</summary>
     private bool TryEnd(LeaderTerm lead)
     {
         if (lead.HasUnproposed)
@@ -170,7 +186,10 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         return true;
     }
 
-    /// <summary>Resumes the waiting clients: another server leads, a member knows no chunks, or the guards are to judge anew.</summary>
+    /// <summary>
+    /// Cancels chunked replication and resumes the waiting clients. This happens when leadership is lost, when a node doesn't support
+    /// chunks, or when the requests must be checked by the guards again.
+    /// </summary>
     public void GiveUp()
     {
         if (_session is { } session && _sent < _total)

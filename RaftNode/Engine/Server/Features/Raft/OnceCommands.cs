@@ -6,10 +6,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>RAFT.ONCE: a numbered request takes effect once, however often it is sent.</summary>
+/// <summary>Implements RAFT.ONCE, which deduplicates requests by sequence number so that a retried request is applied only once.</summary>
 internal sealed class OnceCommands(RetryTable retries, GroupVersion version, ServerContext server)
 {
-    /// <summary>The words before the request: the command's name, session, sequence, acknowledged.</summary>
+    /// <summary>
+    /// The index of the wrapped command's name. It follows four arguments: RAFT.ONCE, the session, the sequence number and the acknowledged
+    /// sequence number.
+    /// </summary>
     public const int FirstInner = 4;
 
     private const CommandFlags Flags = CommandFlags.Write | CommandFlags.NoScript | CommandFlags.NoMulti;
@@ -92,7 +95,8 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
 
         if (context.State.IsReadOnly && context.Reply.Written.Span[start..].StartsWith("-READONLY "u8))
         {
-            // A script was refused its first write. The client sends the same number again when the group takes writes.
+            // The script's first write was rejected, so don't cache the reply. The client retries with the same sequence number once the
+            // group accepts writes.
             return;
         }
 
@@ -112,7 +116,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
         }
     }
 
-    /// <summary>Returns the reply to remember. A very long one would not fit into a snapshot's field.</summary>
+    /// <summary>Returns the reply to cache for retries. A reply that is too large for a snapshot field is replaced with an error.</summary>
     private static byte[] KeptOf(ReadOnlySpan<byte> reply) => reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : NotKept.ToArray();
 
     private void Done(CommandContext context)

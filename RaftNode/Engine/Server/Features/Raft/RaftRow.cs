@@ -2,10 +2,12 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>Makes the rows of the RAFT.* commands for the command table.</summary>
+/// <summary>Creates command definitions for the RAFT.* commands.</summary>
 internal static class RaftRow
 {
-    /// <summary>The flags of a command that needs no data.</summary>
+    /// <summary>
+    /// The flags for a command that doesn't access data and can therefore run while the server is loading or its data is stale.
+    /// </summary>
     public const CommandFlags AnyTime = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
 
     public const CommandFlags Admin = AnyTime | CommandFlags.Admin | CommandFlags.NoMulti;

@@ -4,16 +4,22 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features.Raft;
 
 /// <summary>
-/// Clients whose reads wait at a follower. The follower asks the leader for the commit index once a round, and resumes them when it has
-/// executed that far. This makes the reads linearizable (Raft thesis 6.4).
+/// Suspends reads on a follower until they can be served linearizably, using the ReadIndex protocol (Raft thesis, section 6.4).
 /// </summary>
+/// <remarks>
+/// The follower requests the leader's commit index once per event loop iteration, and resumes the clients after applying the log up to that
+/// index.
+/// </remarks>
 internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
 {
     private readonly Dictionary<long, List<Reader>> _asked = [];
     private readonly Queue<(long Index, List<Reader> Readers, TimeSpan Deadline)> _confirmed = new();
     private List<Reader> _new = [];
 
-    /// <summary>Whether a client's next read arrived before the leader was asked, and the data has the index of the answer.</summary>
+    /// <summary>
+    /// Returns whether the client's next read was received before the read index was requested, and this follower has applied the log up to
+    /// that index.
+    /// </summary>
     public static bool IsConfirmed(Session session, Execution execution)
     {
         var (receivedBytes, index) = GroupSession.Of(session).ConfirmedReads;
@@ -52,14 +58,14 @@ internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
             Resume(_confirmed.Dequeue().Readers, next.Index);
         }
 
-        // The entries may never come. The reads then go to the leader.
+        // The missing entries may never arrive. After the deadline, the reads are routed to the leader instead.
         while (_confirmed.TryPeek(out var late) && late.Deadline <= node.Now)
         {
             Resume(_confirmed.Dequeue().Readers, index: null);
         }
     }
 
-    /// <summary>Resumes all clients unconfirmed, since this server is no follower any more.</summary>
+    /// <summary>Resumes all waiting clients without confirming their reads. Called when this node is no longer a follower.</summary>
     public void Cancel()
     {
         if (_new.Count + _asked.Count + _confirmed.Count > 0)
@@ -82,6 +88,8 @@ internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
         }
     }
 
-    /// <summary>A waiting client, and the bytes that it had sent by then: one answer confirms its whole pipeline.</summary>
+    /// <summary>
+    /// A waiting client and the number of bytes received from it so far. One read index confirms all the reads pipelined in those bytes.
+    /// </summary>
     private readonly record struct Reader(Session Session, long ReceivedBytes);
 }

@@ -4,7 +4,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>RAFT.READS and RAFT.PROXY choose how the requests of a connection are routed.</summary>
+/// <summary>Implements RAFT.READS and RAFT.PROXY, which control how a connection's requests are routed.</summary>
 internal sealed class SessionCommands(GroupView group)
 {
     private const long LongestMilliseconds = long.MaxValue / TimeSpan.TicksPerMillisecond;
@@ -60,7 +60,8 @@ internal sealed class SessionCommands(GroupView group)
         var session = (Session)context.Client;
         GroupSession.Of(session).Forwarding = chosen;
 
-        // A forwarded client may have written over an earlier connection, and its WAIT may come over this one.
+        // A forwarded client may have written over an earlier connection and then send WAIT over this one, so make WAIT cover all entries
+        // so far.
         session.Kept<AgreedEntry>().Index = group.Node?.Execution.Position.Index ?? 0;
         context.Reply.WriteOk();
     }

@@ -7,7 +7,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft;
 
 /// <summary>
-/// WAIT and WAITAOF count the other members that have a connection's last write on their disks.
+/// Implements WAIT and WAITAOF, which count the other nodes that have persisted the connection's last write. See
 /// https://redis.io/docs/latest/commands/wait/
 /// </summary>
 internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
@@ -54,7 +54,7 @@ internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
         (bool Local, int Replicas) Synced() => (node.Core.PersistedIndex >= index, node.Core.Progress.Count(other => other.Match >= index));
     }
 
-    /// <summary>Returns an index at or after a client's last write, which is proposed first if need be.</summary>
+    /// <summary>Returns a log index at or after the client's last write, proposing that write first if necessary.</summary>
     private static long ProposeLastWrite(Session session, GroupNode node)
     {
         if (session is { TellsOfData: false, IsHeld: false })

@@ -6,7 +6,7 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication;
 
-/// <summary>Redis's replication protocol: this server follows a master, and serves replicas.</summary>
+/// <summary>The server feature that implements the Redis replication protocol, both as a replica and as a master.</summary>
 internal sealed class ReplicationFeature : Feature
 {
     private readonly ReplicaSettings _settings = new();
@@ -21,7 +21,8 @@ internal sealed class ReplicationFeature : Feature
     {
         var history = new ReplicationHistory();
 
-        // A group follows a master only to migrate its data. An ordinary replica must keep following a restarted master, as in Redis.
+        // A Raft group replicates from a master only for migration, so it protects its data by default. A standalone replica must keep
+        // following a restarted master, as in Redis.
         _settings.ProtectsData ??= server.Configuration.Group.IsOn;
         if (server.Configuration.Group.IsOn)
         {

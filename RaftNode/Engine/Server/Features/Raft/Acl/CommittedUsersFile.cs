@@ -8,18 +8,24 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
-/// <summary>
-/// The file with the committed users, which a restarted node uses until it learns how much of its log is committed. Changes are
-/// appended, and the file is rewritten once it has doubled, so the average cost of a change doesn't depend on the number of users.
-/// </summary>
+/// <summary>Persists the committed ACL users. A restarted node uses this file until it learns how much of its log is committed.</summary>
+/// <remarks>
+/// Changes are appended, and the file is rewritten once it has doubled in size, so the amortized cost of a change doesn't depend on the
+/// number of users.
+/// </remarks>
 internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
 {
     private const string Name = "users";
 
-    /// <summary>The growth that is always allowed, so that a small file isn't rewritten for every other change.</summary>
+    /// <summary>
+    /// The extra number of bytes that can be appended before the file is rewritten. This prevents frequent rewrites of a small file.
+    /// </summary>
     private const int SpareBytes = 64 << 10;
 
-    /// <summary>More than any valid file: UTF-8 can double the size of the users, and appended changes can double it again.</summary>
+    /// <summary>
+    /// The maximum file size to read, in bytes. No valid file is this large: UTF-8 encoding can double the size of the users, and appended
+    /// changes can double it again.
+    /// </summary>
     private const int MaxBytes = 5 * GroupUsers.MaxBytes;
 
     /// <summary>The delay before a failed write is retried, in milliseconds.</summary>
@@ -27,12 +33,15 @@ internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
 
     private readonly HashSet<string> _unsaved = new(StringComparer.Ordinal);
 
-    /// <summary>The number of bytes that may still be appended. It's 0 while the file may be of version 1 or have a torn end.</summary>
+    /// <summary>
+    /// The number of bytes that can still be appended before the file must be rewritten. It is 0 if the file might use format version 1 or
+    /// end in a torn write.
+    /// </summary>
     private long _room;
     private long _retriesAt;
 
     /// <inheritdoc cref="UserJournal.Parse"/>
-    /// <exception cref="IOException">The file is damaged or unreadable.</exception>
+    /// <exception cref="IOException">The file is corrupt or can't be read.</exception>
     public (UserChanges Users, LogPosition? Position) Read()
     {
         try
@@ -49,7 +58,9 @@ internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
 
     public void NoteChanged(string[] names) => _unsaved.UnionWith(names);
 
-    /// <summary>Writes and syncs the changed users, if there are any. A failure is logged, and a later call retries.</summary>
+    /// <summary>
+    /// Writes any changed users to the file and fsyncs it. A failure is logged, and the write is retried on a later call.
+    /// </summary>
     public void Flush(UserChanges users, LogPosition position, long now)
     {
         if (_unsaved.Count == 0 || now < _retriesAt)

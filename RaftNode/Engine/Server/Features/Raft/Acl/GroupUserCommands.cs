@@ -7,7 +7,10 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
-/// <summary>Puts changes of users into the log as RAFT.USER, and lets a follower act for a client by RAFT.AS.</summary>
+/// <summary>
+/// Implements RAFT.USER, which replicates ACL user changes through the log, and RAFT.AS, which lets a follower forward commands as a
+/// client's user.
+/// </summary>
 internal sealed class GroupUserCommands(ServerCore server, GroupView group, GroupUsers users) : IUserLog
 {
     public UserChanges Latest => users.Executed;
@@ -29,7 +32,7 @@ internal sealed class GroupUserCommands(ServerCore server, GroupView group, Grou
 
     public void Propose(CommandContext context, IReadOnlyList<UserChange> changes)
     {
-        // A change of the default user's rights leaves its password to requirepass.
+        // Changing only the default user's permissions keeps its password under the control of requirepass.
         var keepsPasswords = users.Executed.Find(User.DefaultName) is null or { KeepsPasswords: true };
         var passwords = server.Users.Resolve(User.DefaultName, users.Executed)!.Passwords;
         UserChange[] stored =
@@ -50,7 +53,9 @@ internal sealed class GroupUserCommands(ServerCore server, GroupView group, Grou
 
     private static string[] NamesOf(UserChange[] changes) => Array.ConvertAll(changes, change => change.Name);
 
-    /// <summary>Either command could give a user more rights than it has.</summary>
+    /// <summary>
+    /// Rejects the command unless the user has all permissions. RAFT.AS and RAFT.USER could otherwise be used to escalate privileges.
+    /// </summary>
     private static bool RequireAllRights(CommandContext context)
     {
         if (!((Session)context.Client).User.IsUnrestricted)
@@ -134,7 +139,7 @@ internal sealed class GroupUserCommands(ServerCore server, GroupView group, Grou
         group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
     }
 
-    /// <summary>Checks whether the group may have these users, and replies with an error if not.</summary>
+    /// <summary>Validates the resulting set of ACL users, and replies with an error if the group can't accept it.</summary>
     private bool IsAllowed(CommandContext context, UserChanges next)
     {
         if (ProblemOf(next) is { } problem)

@@ -8,17 +8,20 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
-/// <summary>
-/// Puts the group's user changes into effect when they commit. A leader executes its entries before that, so later changes build on
-/// <see cref="Executed"/>, while clients are checked against the committed users in the server's user table.
-/// </summary>
+/// <summary>Applies replicated ACL user changes when they commit.</summary>
 /// <remarks>
-/// The data goes back to a snapshot at startup and after a lost leadership, but revoked permissions must not come back. So the latest
-/// committed users stay in effect until the data has caught up with them, and <see cref="CommittedUsersFile"/> covers restarts.
+/// <para>A leader executes entries before they commit, so later changes build on <see cref="Executed"/>, while clients are authorized
+/// against the committed users in the server's user table.</para>
+/// <para>The data is rolled back to a snapshot at startup and after losing leadership, but revoked permissions must not be restored. The
+/// latest committed users therefore stay in effect until the data has caught up, and <see cref="CommittedUsersFile"/> preserves them across
+/// restarts.</para>
 /// </remarks>
 internal sealed class GroupUsers
 {
-    /// <summary>The maximum size of all changes, enough for about 20,000 users. Each snapshot holds them in one field.</summary>
+    /// <summary>
+    /// The maximum total size of the ACL user changes, in bytes, which is enough for about 20,000 users. Each snapshot stores all changes
+    /// in one field.
+    /// </summary>
     public const int MaxBytes = 4 << 20;
 
     private readonly ServerCore _server;
@@ -26,13 +29,16 @@ internal sealed class GroupUsers
     private GroupLifecycle? _lifecycle;
     private CommittedUsersFile? _file;
 
-    /// <summary>The node that produced <see cref="Executed"/>. One that a full disk has just closed may still have committed.</summary>
+    /// <summary>
+    /// The node instance that produced <see cref="Executed"/>. The reference is kept after a full disk closes the node, because the node
+    /// may have committed changes just before.
+    /// </summary>
     private GroupNode? _node;
 
-    /// <summary>The log position of the users that are in effect.</summary>
+    /// <summary>The log position of the ACL users that are currently in effect.</summary>
     private LogPosition _committedAt;
 
-    /// <summary>Whether the data went back and hasn't reached <see cref="_committedAt"/> again.</summary>
+    /// <summary>Whether the data was rolled back and hasn't yet caught up to <see cref="_committedAt"/>.</summary>
     private bool _isBehind;
 
     public GroupUsers(ServerCore server)
@@ -43,13 +49,13 @@ internal sealed class GroupUsers
 
     public PendingUsersGuard Guard { get; }
 
-    /// <summary>The changes in the entries that were executed so far, whether or not they are committed.</summary>
+    /// <summary>Gets the ACL user changes from all entries executed so far, including uncommitted entries.</summary>
     public UserChanges Executed { get; private set; } = UserChanges.None;
 
-    /// <summary>Whether the log or a snapshot has users, which older versions cannot read.</summary>
+    /// <summary>Gets whether the log or a snapshot contains ACL users, which older versions can't read.</summary>
     public bool AreInLog => Executed != UserChanges.None || _server.Users.OfGroup != UserChanges.None;
 
-    /// <summary>Records a change that a client has made at this leader.</summary>
+    /// <summary>Records an ACL user change that a client made on this leader.</summary>
     public void Propose(UserChanges next, string[] names, Session author)
     {
         Executed = next;
@@ -57,7 +63,7 @@ internal sealed class GroupUsers
         Guard.NoteChange(author);
     }
 
-    /// <summary>Records a change from the log.</summary>
+    /// <summary>Records an ACL user change replayed from the log.</summary>
     public void Replay(UserChanges next, string[] names)
     {
         Executed = next;
@@ -67,10 +73,10 @@ internal sealed class GroupUsers
         }
     }
 
-    /// <summary>Sets the users of a snapshot, which is loaded after <see cref="Clear"/>.</summary>
+    /// <summary>Restores the ACL users from a snapshot. Called after <see cref="Clear"/>.</summary>
     public void Load(UserChanges changes) => Executed = changes;
 
-    /// <summary>Drops the executed changes. The committed ones take effect, or stay in effect.</summary>
+    /// <summary>Discards the executed ACL user changes. Committed changes are applied first and remain in effect.</summary>
     public void Clear()
     {
         AdoptCommitted();
@@ -78,22 +84,22 @@ internal sealed class GroupUsers
         _pending.Clear();
     }
 
-    /// <summary>Starts with the users that were in effect when the node stopped.</summary>
-    /// <exception cref="IOException">The file of users is damaged or unreadable.</exception>
+    /// <summary>Restores the ACL users that were in effect when the node last stopped.</summary>
+    /// <exception cref="IOException">The users file is corrupt or can't be read.</exception>
     public void Open(GroupLifecycle lifecycle)
     {
         _lifecycle = lifecycle;
         _file = new CommittedUsersFile(lifecycle.Disk!, _server.Log);
         if (lifecycle.Node is { } node)
         {
-            // A file of version 1 has no position. Its users come from some entry up to the end of the log.
+            // A version 1 file doesn't store a log position. Its users could come from any entry, so assume the last one.
             var (users, position) = _file.Read();
             _committedAt = position ?? node.Core.Last;
             _server.Users.Adopt(users, users.Names);
         }
         else
         {
-            // Without a log, the file is left over from another group, and its position means nothing in the next one.
+            // There is no log, so any users file is left over from another group and its log position is meaningless.
             _file.Delete();
         }
 
@@ -109,7 +115,7 @@ internal sealed class GroupUsers
         }
     }
 
-    /// <summary>Puts committed changes into effect and saves them. Call it before replies are released.</summary>
+    /// <summary>Applies committed ACL user changes and persists them. Call this method before releasing replies.</summary>
     public void Step()
     {
         ApplyCommitted();
@@ -121,7 +127,9 @@ internal sealed class GroupUsers
         }
     }
 
-    /// <summary>Assigns log positions to new changes, and puts the committed ones into effect. Call it between commands.</summary>
+    /// <summary>
+    /// Assigns log positions to new ACL user changes and applies the committed changes. Call this method only between commands.
+    /// </summary>
     public void ApplyCommitted()
     {
         _node = _lifecycle?.Node ?? _node;
@@ -139,14 +147,17 @@ internal sealed class GroupUsers
 
         if (node.Lead is not { HasUnproposed: true })
         {
-            // A leader's replies don't wait for entries without changes, so the users must not wait for them either.
+            // A leader's replies don't wait for entries that contain no changes, so ACL user changes must not wait for those entries
+            // either.
             _pending.Place(executed with { Index = node.Lead?.ChangedIndex ?? executed.Index });
         }
 
         AdoptCommitted();
     }
 
-    /// <summary>Applies changes one by one, so that a user that is deleted and created again loses its connections.</summary>
+    /// <summary>
+    /// Applies committed changes one at a time, so that deleting and re-creating a user still closes that user's connections.
+    /// </summary>
     private void AdoptCommitted()
     {
         while (_pending.NextPosition is { } position && position.Index <= _node!.Core.Commit && _node.Core.Has(position))

@@ -4,7 +4,10 @@ using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
-/// <summary>Members sign in at each other's client ports to join, to announce an address and to forward commands.</summary>
+/// <summary>
+/// Defines and validates the credentials that nodes use on each other's client ports to join the group, announce addresses and forward
+/// commands.
+/// </summary>
 internal static class MemberAccess
 {
     private const string Advice = "set raft.user and raft.password on all members to a user with ~* &* +@all";
@@ -15,7 +18,9 @@ internal static class MemberAccess
         Setting.Text("raft.password", () => server.MemberPassword, value => server.MemberPassword = value) with { IsSecret = true },
     ];
 
-    /// <summary>Returns the reason why members could not sign in if the group had these users, or null.</summary>
+    /// <summary>
+    /// Returns an error message if the given ACL user changes would prevent nodes from authenticating with each other, or null otherwise.
+    /// </summary>
     public static string? ProblemWith(ServerCore server, UserChanges changes)
     {
         var (name, password) = server.Settings.MemberCredentials;

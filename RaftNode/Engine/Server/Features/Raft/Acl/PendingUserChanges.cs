@@ -3,38 +3,47 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
-/// <summary>The user changes that are executed but not known to be committed, numbered in log order.</summary>
+/// <summary>
+/// A queue of ACL user changes that have been executed but aren't yet known to be committed. Changes are numbered in log order.
+/// </summary>
 internal sealed class PendingUserChanges
 {
     private readonly Queue<(UserChanges Users, string[] Names)> _changes = new();
 
-    /// <summary>The log positions of the oldest changes. The newest have none until they are in the log.</summary>
+    /// <summary>
+    /// The log positions of the pending changes, oldest first. The newest changes have no position until they are appended to the log.
+    /// </summary>
     private readonly Queue<LogPosition> _positions = new();
 
-    /// <summary>The number of each user's latest pending change.</summary>
+    /// <summary>Maps each user name to the sequence number of that user's latest pending change.</summary>
     private readonly Dictionary<string, long> _latest = new(StringComparer.Ordinal);
     private long _lastInherited;
 
     public bool IsEmpty => _changes.Count == 0;
 
-    /// <summary>The number of the latest change.</summary>
+    /// <summary>Gets the sequence number of the latest change.</summary>
     public long Last { get; private set; }
 
-    /// <summary>The number up to which changes are committed or dropped.</summary>
+    /// <summary>Gets the sequence number up to which all changes have been committed or discarded.</summary>
     public long Settled => Last - _changes.Count;
 
-    /// <summary>Whether a change comes from an earlier term, whose leader may have committed and acknowledged it.</summary>
+    /// <summary>
+    /// Gets whether any pending change comes from an earlier term. The previous leader may already have committed and acknowledged such a
+    /// change.
+    /// </summary>
     public bool HasInherited => _lastInherited > Settled;
 
-    /// <summary>The log position of the oldest change, or null if there is none or it isn't in the log yet.</summary>
+    /// <summary>
+    /// Gets the log position of the oldest pending change, or null if there is no such change or it isn't in the log yet.
+    /// </summary>
     public LogPosition? NextPosition => _positions.TryPeek(out var position) ? position : null;
 
     public bool Affect(string name) => _latest.ContainsKey(name);
 
-    /// <summary>Adds a change.</summary>
-    /// <param name="users">The group's users after the change.</param>
-    /// <param name="names">The users that it changes.</param>
-    /// <param name="isProposed">Whether this node has proposed it, as opposed to having read it from the log.</param>
+    /// <summary>Adds a pending change.</summary>
+    /// <param name="users">The group's ACL users after the change.</param>
+    /// <param name="names">The names of the changed users.</param>
+    /// <param name="isProposed">Whether this node proposed the change instead of replaying it from the log.</param>
     public void Add(UserChanges users, string[] names, bool isProposed)
     {
         _changes.Enqueue((users, names));
@@ -43,7 +52,7 @@ internal sealed class PendingUserChanges
         Array.ForEach(names, name => _latest[name] = Last);
     }
 
-    /// <summary>Records that all changes so far are in the log, at or before a position.</summary>
+    /// <summary>Assigns the given log position to every pending change that doesn't have a position yet.</summary>
     public void Place(LogPosition position)
     {
         while (_positions.Count < _changes.Count)
@@ -52,7 +61,7 @@ internal sealed class PendingUserChanges
         }
     }
 
-    /// <summary>Removes the oldest change.</summary>
+    /// <summary>Removes and returns the oldest pending change.</summary>
     public (UserChanges Users, string[] Names) Take()
     {
         _positions.Dequeue();

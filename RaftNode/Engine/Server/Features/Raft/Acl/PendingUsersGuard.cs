@@ -6,25 +6,25 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft.Acl;
 
 /// <summary>
-/// Delays the requests at a leader whose result depends on an uncommitted user change. Without it, a user could write behind its own
-/// revocation in the log, and even undo that revocation.
+/// Delays requests on the leader whose result depends on an uncommitted ACL user change. Otherwise, a user could append writes to the log
+/// after the entry that revokes its permissions, and could even undo the revocation.
 /// </summary>
 internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds holds) : Guard
 {
-    /// <summary>The held clients, each with the number of the change that it waits for.</summary>
+    /// <summary>Maps each suspended client to the sequence number of the change that it is waiting for.</summary>
     private readonly Dictionary<Session, long> _waiting = [];
 
-    /// <summary>Whether a client has made a change that isn't committed yet.</summary>
+    /// <summary>Returns whether the client has made an ACL user change that isn't committed yet.</summary>
     public bool HasPendingChange(Session session) => session.Kept<LatestChange>().Number > pending.Settled;
 
-    /// <summary>Records that a client has made the latest change.</summary>
+    /// <summary>Records that the given client made the latest ACL user change.</summary>
     public void NoteChange(Session author)
     {
         IsOn = true;
         author.Kept<LatestChange>().Number = pending.Last;
 
-        // Permissions are checked before guards, so a client that has changed its own user must not even start its next request.
-        // A hold would carry a span or CLIENT REPLY SKIP over to that request. In those cases it waits in Delays instead.
+        // Permissions are checked before guards run, so suspend a client that changed its own user before it starts its next request.
+        // Suspending it here would carry a trace span or CLIENT REPLY SKIP over to that request, so Delays handles those two cases instead.
         if (pending.Affect(author.User.Name) && author is { Span: null, Replies: not ReplyMode.Skip })
         {
             HoldClient(author);
@@ -33,7 +33,7 @@ internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds 
 
     public override bool Delays(Session session, Command command, in RespRequest request)
     {
-        // Further changes don't wait, so that a pipeline of them commits in one batch.
+        // Additional ACL changes aren't delayed, so that pipelined changes commit in one batch.
         if (HasPendingChange(session) && command.Name is not ("acl|setuser" or "acl|deluser" or "acl|load" or "raft.user"))
         {
             return true;
@@ -50,7 +50,10 @@ internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds 
         _waiting[session] = pending.Last;
     }
 
-    /// <summary>Resumes the clients whose changes are settled, and all clients once this node no longer leads.</summary>
+    /// <summary>
+    /// Resumes the clients whose awaited changes have been committed or discarded. Resumes all clients if this node is no longer the
+    /// leader.
+    /// </summary>
     public void Step(bool isLeader)
     {
         if (IsOn != (isLeader && !pending.IsEmpty))

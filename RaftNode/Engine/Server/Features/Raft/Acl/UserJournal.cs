@@ -4,10 +4,11 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Server.Features.Raft.Acl;
 
-/// <summary>
-/// The format of the file of committed users: a header, then batches. A batch has a <see cref="UserChange.Line"/> or
-/// <c>forgotten name</c> for each changed user, and ends with <c>commit term index checksum</c>. The first batch has all users.
-/// </summary>
+/// <summary>Reads and writes the format of the committed users file, which consists of a header followed by batches.</summary>
+/// <remarks>
+/// A batch has a <see cref="UserChange.Line"/> or <c>forgotten name</c> line for each changed user, and ends with <c>commit term index
+/// checksum</c>. The first batch contains all users.
+/// </remarks>
 internal static class UserJournal
 {
     private const string Header = "raftnode-users 2";
@@ -22,8 +23,10 @@ internal static class UserJournal
         return string.Join('\n', [.. lines, CommitLine(lines, position)]);
     }
 
-    /// <summary>Reads the users and their log position, which is null for a file of version 1. A torn last batch is ignored.</summary>
-    /// <exception cref="RuleException">The text is damaged, or of a later version.</exception>
+    /// <summary>
+    /// Reads the ACL users and their log position. The position is null for a version 1 file. A partially written last batch is ignored.
+    /// </summary>
+    /// <exception cref="RuleException">The text is corrupt or uses a newer format version.</exception>
     public static (UserChanges Users, LogPosition? Position) Parse(string text)
     {
         if (text.Split('\n') is not [Header, .. var lines])
@@ -40,7 +43,7 @@ internal static class UserJournal
             }
             else if (end < lines.Length - 1)
             {
-                // Each batch is synced before the next is written, so a crash can tear only the last one.
+                // Each batch is fsynced before the next one is written, so only the last batch can be torn by a crash.
                 throw new RuleException($"The checksum in line {end + 2} is wrong");
             }
         }

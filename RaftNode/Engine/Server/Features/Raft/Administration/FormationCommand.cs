@@ -6,11 +6,16 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Raft.Administration;
 
-/// <summary>RAFT.CLUSTER founds a group or joins one. The reply waits until the next command of a set-up script can succeed.</summary>
+/// <summary>
+/// Implements RAFT.CLUSTER, which creates or joins a Raft group. The reply is delayed until the group is ready for the next command of a
+/// setup script.
+/// </summary>
 internal sealed class FormationCommand(
     GroupLifecycle lifecycle, GroupView group, GroupSettings settings, GroupBlockedClients waits, StoreState state)
 {
-    /// <summary>The time in which running members connect to each other or refuse to, in milliseconds. It mostly takes a few.</summary>
+    /// <summary>
+    /// The time, in milliseconds, allowed for running nodes to connect to or reject each other. This usually takes only a few milliseconds.
+    /// </summary>
     private const long ConnectTime = 1000;
 
     public Command Row => RaftRow.OfRedisRaft("raft.cluster", -2, Cluster) with
@@ -95,7 +100,8 @@ internal sealed class FormationCommand(
 
     private void Join(CommandContext context)
     {
-        // A member without a leader may have moved, and the others too. A sole voter is about to lead.
+        // A node without a leader may rejoin, because its address and those of its peers may have changed. A sole voter is excluded because
+        // it is about to become the leader.
         var isMember = group is { Phase: GroupPhase.Up or GroupPhase.Loading, Node: not null, Leader: null } && !IsSoleVoter;
         if (!isMember && group.Phase != GroupPhase.Joining && !RequireNoGroup(context))
         {
@@ -113,7 +119,7 @@ internal sealed class FormationCommand(
             addresses.Add(address);
         }
 
-        // Set-up scripts mostly give each server the same list.
+        // Ignore this node's own address, because setup scripts usually pass the same list to every node.
         addresses.RemoveAll(lifecycle.Endpoints.IsOwn);
         if (addresses.Count == 0)
         {
@@ -132,13 +138,15 @@ internal sealed class FormationCommand(
     }
 
     /// <summary>
-    /// Whether a leader serves, or none can be expected yet. Members get their commands one after the other, so the first ones must not
-    /// wait for a majority.
+    /// Returns whether a leader is ready or the wait for one has timed out. Setup scripts configure nodes one at a time, so the first nodes
+    /// must not wait for a majority.
     /// </summary>
     private bool IsElectionOver(long waited) =>
         group.HasReadyMaster || waited >= ConnectTime + (group.ReachesMajority ? 2L * settings.LeaderlessMilliseconds : 0);
 
-    /// <summary>The reply for a server that the group has taken in; null until its vote counts.</summary>
+    /// <summary>
+    /// Returns the reply to JOIN after the group has accepted this node, or null to keep waiting for the node to become a voter.
+    /// </summary>
     private string? OutcomeOfJoin(long waited) =>
         group is { HasReadyMaster: true, Node.Core.AreMembersCommitted: true } && group.Members.IsVoter(group.Id) ? "OK"
         : waited >= ConnectTime && ExclusionError() is { } error ? error

@@ -5,7 +5,7 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Server.Features.Raft.Administration;
 
-/// <summary>Reads ids and addresses from a request. A wrong argument fails the command.</summary>
+/// <summary>Parses IDs and addresses from command arguments. An invalid argument fails the command with an error reply.</summary>
 internal static class MemberArguments
 {
     private const int ClusterIdLength = 32;

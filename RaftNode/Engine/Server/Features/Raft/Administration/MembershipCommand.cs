@@ -6,7 +6,9 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft.Administration;
 
-/// <summary>RAFT.NODE adds, removes and moves members. The reply waits until the change is committed.</summary>
+/// <summary>
+/// Implements RAFT.NODE, which adds a node, removes a node or changes a node's address. The reply is sent after the change commits.
+/// </summary>
 internal sealed class MembershipCommand(GroupView group)
 {
     public Command Row => RaftRow.OfRedisRaft("raft.node", -3, Node) with
@@ -49,7 +51,8 @@ internal sealed class MembershipCommand(GroupView group)
             return;
         }
 
-        // A server whose reply was lost asks again, and keeps its id: a second member at its address would be missing for ever.
+        // A joining node retries if the reply was lost. Reuse its ID, because a second node at the same address would be permanently
+        // unreachable.
         var members = group.Members.Members;
         var awaited = members.FirstOrDefault(
             member => member.Role == MemberRole.Learner && member.Peer == peer && member.Client == client && group.MatchOf(member.Id) == 0);
@@ -69,7 +72,10 @@ internal sealed class MembershipCommand(GroupView group)
         }
     }
 
-    /// <summary>Removes the member that had a newcomer's address and has lost its data. The newcomer then asks again.</summary>
+    /// <summary>
+    /// Removes the node that previously used a joining node's address and has lost its data, unless that node is still connected. The
+    /// joining node then retries.
+    /// </summary>
     private void MakeRoom(CommandContext context, Member former)
     {
         if (group.IsConnected(former.Id))
@@ -90,7 +96,7 @@ internal sealed class MembershipCommand(GroupView group)
         }
     }
 
-    /// <summary>Takes a member's new address. Without a leader it is only a hint for the transport.</summary>
+    /// <summary>Updates a node's address. If there is no leader, the address is only used as a connection hint for the transport.</summary>
     private void Move(CommandContext context)
     {
         if (!context.TryReadMemberId(2, out var id) || !context.TryReadAddress(3, out var peer)

@@ -4,7 +4,7 @@ using RaftNode.Raft.Host.Snapshots;
 
 namespace RaftNode.Server.Features.Raft.Administration;
 
-/// <summary>The commands that inspect and maintain a running group.</summary>
+/// <summary>Implements the commands for inspecting and maintaining a running Raft group.</summary>
 internal sealed class OperatorCommands(
     GroupView group, GroupSettings settings, Handover handover, GroupBlockedClients waits, RaftSection info)
 {
@@ -12,7 +12,7 @@ internal sealed class OperatorCommands(
     [
         RaftRow.OfRedisRaft("raft.info", 1, Info) with
         {
-            // Clients find the leader by it, so it is not for administrators alone.
+            // Clients use this command to find the leader, so it isn't restricted to administrators.
             Flags = RaftRow.AnyTime | CommandFlags.NoMulti | CommandFlags.SkipMonitor, Categories = AclCategories.Connection,
             Summary = "This server's view of its group, as INFO raft has it",
         },

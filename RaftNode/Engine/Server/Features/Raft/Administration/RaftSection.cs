@@ -9,7 +9,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft.Administration;
 
-/// <summary>INFO raft, with the names that RedisRaft has.</summary>
+/// <summary>Builds the raft section of INFO, using the same field names as RedisRaft.</summary>
 internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnections proxies, LeasedCaches caches)
 {
     public InfoSection Section => new("Raft", Lines) { IsUsual = false };

@@ -5,7 +5,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Caches;
 
-/// <summary>RAFT.CACHE: the leases and acknowledgements of an exact near cache. docs/design/near-cache.md has the protocol.</summary>
+/// <summary>
+/// Implements RAFT.CACHE, which handles leases and invalidation acknowledgments for strongly consistent near caches. See
+/// docs/design/near-cache.md for the protocol.
+/// </summary>
 internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSettings settings, Handover handover)
 {
     public Command Row => RaftRow.Own("raft.cache", -2, RaftRow.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, Execute) with
@@ -40,7 +43,10 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
         }
     }
 
-    /// <summary>Takes the acknowledgement of a request and returns its cache, or answers an error and returns null.</summary>
+    /// <summary>
+    /// Acknowledges the number of invalidations given in the request and returns the connection's cache. On failure, replies with an error
+    /// and returns null.
+    /// </summary>
     private LeasedCache? TakeCount(CommandContext context)
     {
         if (FindCache(context) is not { } cache || !context.TryReadAtLeast(2, 0, WrongCount, out var count))

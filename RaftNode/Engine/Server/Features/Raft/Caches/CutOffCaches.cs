@@ -4,10 +4,11 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Raft.Caches;
 
-/// <summary>
-/// Empties the caches of tracking clients while this member hears of no leader. Their keys may change elsewhere, and their connections
-/// still look healthy. It repeats that, since stale reads can fill the caches again.
-/// </summary>
+/// <summary>Invalidates the caches of CLIENT TRACKING clients while this node has no contact with a leader.</summary>
+/// <remarks>
+/// The cached keys may change on other nodes while the clients' connections still appear healthy. The invalidation is repeated because
+/// stale reads can repopulate the caches.
+/// </remarks>
 internal sealed class CutOffCaches(KeyTracking tracking, StoreState state, GroupSettings settings, GroupView group)
 {
     private TimeSpan? _contact;

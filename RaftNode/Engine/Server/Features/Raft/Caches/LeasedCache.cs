@@ -6,12 +6,15 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Caches;
 
-/// <summary>A near cache that the group waits for. Its invalidations are never held, so they travel while the members replicate.</summary>
+/// <summary>
+/// Represents a client's near cache whose acknowledgments writes must wait for. Invalidations are sent immediately, in parallel with log
+/// replication.
+/// </summary>
 internal sealed class LeasedCache(Session owner, GroupNode node, Outputs outputs, LeasePenalty penalty) : IKeyCache
 {
     private readonly ClientLeases _leases = node.Lead!.Leases;
 
-    /// <summary>The connection for leases and invalidations; null once it is lost.</summary>
+    /// <summary>Gets or sets the connection that carries the leases and invalidations, or null if the connection has been lost.</summary>
     public Session? Owner { get; set; } = owner;
 
     public ClientLease Lease { get; } = new(penalty);

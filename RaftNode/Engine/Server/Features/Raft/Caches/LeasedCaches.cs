@@ -5,7 +5,9 @@ using RaftNode.Server.Tracking;
 
 namespace RaftNode.Server.Features.Raft.Caches;
 
-/// <summary>The near caches of this leader's term. A cache outlives its connection by the rest of its lease.</summary>
+/// <summary>
+/// Tracks the near caches opened during this leader's term. When a cache's connection closes, the cache is kept until its lease expires.
+/// </summary>
 internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupSettings settings)
 {
     private readonly List<LeasedCache> _caches = [];
@@ -15,7 +17,10 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupS
 
     public int LeaseCount => _caches.Count(static cache => cache.HasLease);
 
-    /// <summary>Notes that a connection has ended or was reset. Its client may not know that yet, and go on reading its cache.</summary>
+    /// <summary>
+    /// Detaches the near cache from a connection that was closed or reset. The cache is kept because the client may not have noticed yet
+    /// and may still be reading from it.
+    /// </summary>
     public static void Forget(Session session)
     {
         var client = GroupSession.Of(session);
@@ -23,7 +28,10 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupS
         client.Cache = null;
     }
 
-    /// <summary>Whether a connection gets plain invalidations. They look like those of a cache, but no write waits for them.</summary>
+    /// <summary>
+    /// Returns whether a connection receives ordinary CLIENT TRACKING invalidations. These look the same as leased cache invalidations, but
+    /// writes don't wait for them.
+    /// </summary>
     public bool HasPlainTracking(Session session) => tracking.SendsTo(session);
 
     public void Open(Session owner, GroupNode node)
@@ -37,7 +45,7 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupS
         tracking.Add(client.Cache, owner);
     }
 
-    /// <summary>Removes the caches that have neither a connection nor a lease.</summary>
+    /// <summary>Removes the caches that have no connection and no active lease.</summary>
     public void RemoveEnded()
     {
         for (var i = _caches.Count - 1; i >= 0; i--)
@@ -50,7 +58,9 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupS
         }
     }
 
-    /// <summary>Closes all caches at the end of the term, since they would miss the changes of the next leader.</summary>
+    /// <summary>
+    /// Closes all near caches when the leader's term ends, because they wouldn't receive invalidations for the next leader's writes.
+    /// </summary>
     public void CloseAll()
     {
         foreach (var cache in _caches)

@@ -11,7 +11,7 @@ using static RaftNode.Commands.NestedReply;
 namespace RaftNode.Server.Features.Raft.Discovery;
 
 /// <summary>
-/// CLUSTER: clients of Redis Cluster find in a Raft group one shard with all slots, whose master is the leader.
+/// Implements CLUSTER by presenting the Raft group as a single shard that owns all slots, with the leader as its master. See
 /// https://redis.io/docs/latest/commands/cluster-slots/
 /// </summary>
 internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> databases)
@@ -129,7 +129,10 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
 
     private void KeySlot(CommandContext context) => context.Reply.WriteInteger(HashSlot.Of(context[2]));
 
-    /// <summary>Returns the only database of a cluster. A leader's keys may be uncommitted, so the reply is held like a read.</summary>
+    /// <summary>
+    /// Returns database 0, the only database in cluster mode. The leader's keys may be uncommitted, so the reply is held like the reply to
+    /// any other read.
+    /// </summary>
     private Keyspace ReadDatabase(CommandContext context)
     {
         ((Session)context.Client).TellsOfData = true;
@@ -239,7 +242,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
 
     private NestedReply ShardsNodeOf(Member member)
     {
-        // Clients with TLS differ in which of the two fields they read.
+        // Report both fields over TLS, because some clients read "port" and others read "tls-port".
         var port = group.AddressOf(member).Port;
         (string, NestedReply)[] ports = group.IsCallerEncrypted ? [("port", port), ("tls-port", port)] : [("port", port)];
         return Map(

@@ -5,7 +5,7 @@ using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features.Raft.Discovery;
 
-/// <summary>ROLE and INFO replication: the leader is the master, and the other members are its replicas.</summary>
+/// <summary>Implements ROLE and INFO replication by reporting the leader as the master and the other nodes as its replicas.</summary>
 internal sealed class RoleReport(GroupView group, ServerIdentity identity)
 {
     public Command Row => ReplicationRows.Role(() => group.IsReplica

@@ -6,8 +6,8 @@ using static RaftNode.Commands.NestedReply;
 namespace RaftNode.Server.Features.Raft.Discovery;
 
 /// <summary>
-/// SENTINEL, for clients that find their master that way: each member of a group knows the leader, whatever the group is called there.
-/// https://redis.io/docs/latest/develop/reference/sentinel-clients/
+/// Implements SENTINEL for clients that use Sentinel to discover the master. Every node reports the leader as the master, for any service
+/// name. See https://redis.io/docs/latest/develop/reference/sentinel-clients/
 /// </summary>
 internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
 {
@@ -79,7 +79,7 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
         ("slave-priority", "100"),
         ("slave-repl-offset", $"{group.MatchOf(replica.Id)}"));
 
-    /// <summary>A sentinel sends numbers as text too.</summary>
+    /// <summary>Returns the SENTINEL fields that describe a node. Numbers are sent as strings, as Sentinel does.</summary>
     private NestedReply FieldsOf(Member member, string name, string kind, params (string Name, NestedReply Value)[] more) => Map(
     [
         ("name", name),

@@ -6,32 +6,39 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features.Raft.Discovery;
 
 /// <summary>
-/// Publishes <c>+switch-master</c> and <c>+slave</c> after a change of the leader, as a sentinel does.
+/// Publishes the Sentinel <c>+switch-master</c> and <c>+slave</c> events when the leader changes. See
 /// https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/
 /// </summary>
 internal sealed class SentinelEvents(GroupView group, ServerContext server)
 {
-    /// <summary>The default name in clients and in sentinel.conf.</summary>
+    /// <summary>The default service name used by clients and by sentinel.conf.</summary>
     private const string UsualName = "mymaster";
 
     /// <summary>
-    /// A message here makes StackExchange.Redis look for the master again. Its writes would fail until it is disconnected otherwise.
-    /// https://stackexchange.github.io/StackExchange.Redis/Configuration
+    /// The pub/sub channel that makes StackExchange.Redis rediscover the master. Without a message on this channel, its writes would fail
+    /// until it is disconnected. See https://stackexchange.github.io/StackExchange.Redis/Configuration
     /// </summary>
     private const string ConfigurationChannel = "__Booksleeve_MasterChanged";
     private const string AllServers = "*";
 
-    /// <summary>An application has one name for a group. Clients must not fill the memory with more.</summary>
+    /// <summary>
+    /// The maximum number of service names to remember. An app needs only one name, and the limit prevents clients from exhausting memory.
+    /// </summary>
     private const int MaxNames = 16;
     private const int MaxNameBytes = 256;
 
     private readonly HashSet<string> _names = new(ListedNamesOf(server.Configuration.Group), StringComparer.Ordinal);
     private Member? _master;
 
-    /// <summary>The names in SENTINEL MASTERS. Some clients, such as redis-py, look for theirs in that list.</summary>
+    /// <summary>
+    /// Gets the service names listed by SENTINEL MASTERS. Some clients, such as redis-py, search that list for their service name.
+    /// </summary>
     public IEnumerable<string> ListedNames => ListedNamesOf(server.Configuration.Group);
 
-    /// <summary>Remembers and returns a client's name for the group. The client ignores events with another name.</summary>
+    /// <summary>
+    /// Records and returns the service name that a client uses for the group. Events are published under each recorded name because clients
+    /// ignore events for other names.
+    /// </summary>
     public string RememberName(ReadOnlySpan<byte> name)
     {
         var text = Encoding.UTF8.GetString(name);
@@ -43,10 +50,12 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
         return text;
     }
 
-    /// <summary>Publishes a change of the leader; once a round, before replies are held.</summary>
+    /// <summary>
+    /// Publishes the events for a leader change, if there was one. Called once per event loop iteration, before replies are held.
+    /// </summary>
     public void Step()
     {
-        // A leader that does not serve yet would tell the clients that it is a replica.
+        // Wait until the new leader is serving. Until then, it would report itself to clients as a replica.
         if (group.Master is not { } master || master.Id == _master?.Id || !group.HasReadyMaster)
         {
             return;
@@ -65,7 +74,9 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
     private static string[] ListedNamesOf(GroupSettings settings) =>
         settings.ServiceName is "" or UsualName ? [UsualName] : [settings.ServiceName, UsualName];
 
-    /// <summary>Publishes to the subscribers with TLS, or to those without, with the ports of their kind.</summary>
+    /// <summary>
+    /// Publishes the failover events to either the TLS subscribers or the plaintext subscribers, with the matching ports.
+    /// </summary>
     private void PublishSwitch(string name, Member former, Member master, bool isEncrypted)
     {
         string Words(Member member) => $"{member.Client.Host} {group.AddressOf(member, isEncrypted).Port}";
@@ -78,7 +89,7 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
         }
     }
 
-    /// <summary>Makes StackExchange.Redis ask all members for their roles.</summary>
+    /// <summary>Prompts StackExchange.Redis clients to query the role of every node again.</summary>
     public void PromptSearch() => Publish(ConfigurationChannel, AllServers);
 
     private void Publish(string channel, string message, Func<Session, bool>? only = null) =>

@@ -7,19 +7,19 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Maintenance;
 
-/// <summary>CLIENT MAINT_NOTIFICATIONS and its pushes, in the form that clients know from Redis Enterprise.</summary>
+/// <summary>Implements CLIENT MAINT_NOTIFICATIONS and its push messages, in the format used by Redis Enterprise.</summary>
 /// <remarks>
 /// <code>
-/// FAILING_OVER number seconds shards   clients lengthen their timeouts
-/// FAILED_OVER number shards            they restore them
-/// MOVING number seconds host:port      they connect there, await their replies here, and disconnect
+/// FAILING_OVER number seconds shards   Clients extend their timeouts.
+/// FAILED_OVER number shards            Clients restore their timeouts.
+/// MOVING number seconds host:port      Clients connect to the new address, wait for pending replies, and then disconnect.
 /// </code>
 /// </remarks>
 internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state, GroupView group)
 {
     public const string Name = "client|maint_notifications";
 
-    /// <summary>A list in JSON. A group is one shard.</summary>
+    /// <summary>The list of affected shards, as a JSON array. A Raft group is reported as a single shard.</summary>
     private const string Shards = "[\"1\"]";
     private const string NoAddress = "none";
 
@@ -36,7 +36,7 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
         Difference = "is Redis Enterprise's; it is unknown unless raft.enabled is yes",
     };
 
-    /// <summary>Whether a client that was sent MOVING is still connected.</summary>
+    /// <summary>Gets whether any client that was sent a MOVING notification is still connected.</summary>
     public bool HasMovingClient => _listeners.Values.Any(listener => listener.IsMoving);
 
     private IEnumerable<Listener> Reachable =>
@@ -50,7 +50,10 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
 
     public void SendFailedOver() => Send(NestedReply.Push("FAILED_OVER", NextNumber(), Shards));
 
-    /// <summary>Begins a new move. All its pushes have one number, so that a pool acts on it once.</summary>
+    /// <summary>
+    /// Starts a new round of MOVING notifications. They all share one sequence number, so that a connection pool handles the move only
+    /// once.
+    /// </summary>
     public void BeginMove()
     {
         _numberOfMove = NextNumber();
@@ -60,11 +63,12 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
         }
     }
 
-    /// <summary>Sends MOVING to the clients that can use it and have not had it.</summary>
+    /// <summary>Sends a MOVING notification to each client that can act on it and hasn't received it yet.</summary>
     public void SendMoving(Member leader, long milliseconds, bool isEnding)
     {
-        // Without an address a client connects anew as it is configured, which may lead here. Some parsers fail on an IPv6 address.
-        // A role seeker has a connection to the leader already.
+        // Send MOVING without an address only on shutdown, because the client reconnects to its configured address, which may be this node.
+        // Skip IPv6 addresses, which some clients can't parse. Also skip clients that discover the master through INFO, because they are
+        // already connected to the leader.
         var moving = Reachable.Where(listener => !listener.IsMoving && !GroupSession.Of(listener.Session).SeeksRole
             && (listener.WantsAddress ? !leader.Client.Host.Contains(':') : isEnding));
         foreach (var listener in moving)
@@ -77,7 +81,10 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
 
     private static long SecondsOf(long milliseconds) => (long)Math.Ceiling(TimeSpan.FromMilliseconds(milliseconds).TotalSeconds);
 
-    /// <summary>Clients drop a number that they have seen. The clock keeps the numbers rising across members and restarts.</summary>
+    /// <summary>
+    /// Returns the next notification sequence number. Clients ignore numbers that they have already seen, so the number is based on the
+    /// clock to keep it increasing across nodes and restarts.
+    /// </summary>
     private long NextNumber() => _number = Math.Max(_number + 1, state.RealNow);
 
     private void Send(RespValue push)

@@ -8,29 +8,33 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Maintenance;
 
-/// <summary>
-/// Escorts clients that do not follow MOVED through a handover or a shutdown. Their requests wait until the next leader serves, and are
-/// forwarded to it from then on. Meanwhile the clients are told to go there.
-/// </summary>
+/// <summary>Keeps clients that don't follow MOVED redirects working during a leadership transfer or shutdown.</summary>
+/// <remarks>
+/// Their requests wait until the next leader is serving and are then forwarded to it. In the meantime, the clients are notified to connect
+/// to the new leader.
+/// </remarks>
 internal sealed class MaintenanceWindow(
     ServerCore server, GroupView group, Handover handover, MaintenanceNotifications notifications, RoleSeekers seekers)
 {
     private readonly GroupSettings _settings = server.Configuration.Group;
     private readonly List<Session> _waiting = [];
 
-    /// <summary>The end of the wait for the next leader; null outside a handover.</summary>
+    /// <summary>The deadline for the next leader to start serving, or null if no leadership transfer is in progress.</summary>
     private long? _givesUpAt;
     private long _graceEndsAt;
     private bool _isEnding;
 
-    /// <summary>Whether this server can end without failing a request of an escorted client, or waiting would not help.</summary>
+    /// <summary>
+    /// Gets whether this node can shut down, either because no forwarded client's request would fail or because waiting longer wouldn't
+    /// help.
+    /// </summary>
     public bool IsDrained => _givesUpAt is null
         ? Successor is null || (!notifications.HasMovingClient && seekers.HaveMoved)
         : !server.Sessions.All.Any(NeedsEscort);
 
     private Member? Successor => group is { IsServing: false, HasReadyMaster: true } ? group.Master : null;
 
-    /// <summary>Whether a command at this former leader has to wait.</summary>
+    /// <summary>Returns whether a command must wait because this node is transferring leadership or has just transferred it.</summary>
     public bool Delays(Session session, Command command, in RespRequest request) => _givesUpAt is null
         ? seekers.IsUnaware(session) && RoleSeekers.IsRoleQuestion(command, request)
         : NeedsEscort(session);
@@ -48,17 +52,22 @@ internal sealed class MaintenanceWindow(
         }
     }
 
-    /// <summary>Takes note of a command about this server or connection. Returns true if it has answered the command.</summary>
+    /// <summary>Inspects a command that doesn't access data, and updates the client's forwarding state.</summary>
+    /// <returns><see langword="true"/> if this method replied to the command.</returns>
     public bool TryAnswer(Session session, Command command, in RespRequest request, RespWriter reply)
     {
         GroupSession.Of(session).SeeksRole |= RoleSeekers.IsRoleQuestion(command, request);
 
-        // Pools go on connecting to the former leader: redis-py returns to its configured address when the time of MOVING is over.
+        // Also forward new connections, because pools keep connecting to the former leader. For example, redis-py returns to its configured
+        // address when the MOVING period ends.
         GroupSession.Of(session).IsEscorted |= command.Name == MaintenanceNotifications.Name && _graceEndsAt > 0;
         return seekers.TryAnswerReadOnly(session, command, request, reply);
     }
 
-    /// <summary>Sends clients away before this server ends. A leader does so once it has handed over.</summary>
+    /// <summary>
+    /// Starts moving clients to the leader before this node shuts down. If this node is the leader, clients are moved after the leadership
+    /// transfer.
+    /// </summary>
     public void BeginEnding()
     {
         _isEnding = true;
@@ -69,7 +78,9 @@ internal sealed class MaintenanceWindow(
         }
     }
 
-    /// <summary>Follows the handover, at the end of each round.</summary>
+    /// <summary>
+    /// Tracks the progress of a leadership transfer and notifies clients. Called at the end of each event loop iteration.
+    /// </summary>
     public void Step()
     {
         var now = server.State.RealNow;
@@ -96,7 +107,10 @@ internal sealed class MaintenanceWindow(
         seekers.Forget(session);
     }
 
-    /// <summary>A connection of another member may carry a client that an earlier leader escorts.</summary>
+    /// <summary>
+    /// Returns whether a client's requests must be forwarded after a leadership transfer. This includes connections from other nodes, which
+    /// may be forwarding a client's requests after an earlier transfer.
+    /// </summary>
     private bool NeedsEscort(Session session) =>
         notifications.Has(session) || GroupSession.Of(session) is { SeeksRole: true, RedirectedAt: 0 }
         || (!_settings.IsProxy && GroupSession.Of(session).Forwarding == Forwarding.Once);
@@ -125,7 +139,7 @@ internal sealed class MaintenanceWindow(
 
     private void BeginGrace()
     {
-        // A shutdown often follows a handover at once. A second MOVING would disturb the move that is under way.
+        // A shutdown often immediately follows a leadership transfer. Don't send a second MOVING, which would disrupt the move in progress.
         if (_graceEndsAt <= server.State.RealNow)
         {
             notifications.BeginMove();

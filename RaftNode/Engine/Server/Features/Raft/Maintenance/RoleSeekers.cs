@@ -7,15 +7,18 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft.Maintenance;
 
 /// <summary>
-/// The former leader's clients that find the master by asking all members for INFO replication, as StackExchange.Redis does. Such a client
-/// fails writes while it knows no master. So the former leader answers last, when the client has heard the new one.
+/// Tracks the former leader's clients that discover the master by sending INFO replication to every node, as StackExchange.Redis does.
 /// </summary>
+/// <remarks>
+/// These clients fail writes while they know of no master. The former leader therefore delays its reply, so that the client hears from the
+/// new leader first.
+/// </remarks>
 /// <param name="holds">Resumes suspended clients.</param>
 /// <param name="state">Provides the current time.</param>
-/// <param name="prompt">Makes the clients ask.</param>
+/// <param name="prompt">Prompts the clients to query the node roles again.</param>
 internal sealed class RoleSeekers(ClientHolds holds, StoreState state, Action prompt)
 {
-    /// <summary>The time in which a busy client gets a reply and acts on it, in milliseconds.</summary>
+    /// <summary>The time, in milliseconds, allowed for a busy client to receive a reply and act on it.</summary>
     private const int ReactionTime = 200;
 
     private readonly HashSet<Session> _unaware = [];
@@ -23,13 +26,13 @@ internal sealed class RoleSeekers(ClientHolds holds, StoreState state, Action pr
     private long _answeredAt;
     private long _promptedAt;
 
-    /// <summary>Whether all clients have learnt this server's role, and have had time to act on it.</summary>
+    /// <summary>Gets whether all tracked clients have learned this node's new role and have had time to act on it.</summary>
     public bool HaveMoved => _unaware.Count == 0 && _asking.Count == 0 && state.RealNow - _answeredAt >= ReactionTime;
 
     public static bool IsRoleQuestion(Command command, in RespRequest request) =>
         command.Name == "info" && request.Count == 2 && Ascii.EqualsIgnoreCase(request[1], "replication"u8);
 
-    /// <summary>Adds a client that takes this server for the master still.</summary>
+    /// <summary>Starts tracking a client that still considers this node the master.</summary>
     public void Add(Session session)
     {
         _unaware.Add(session);
@@ -40,7 +43,7 @@ internal sealed class RoleSeekers(ClientHolds holds, StoreState state, Action pr
 
     public void Forget(Session session) => _unaware.Remove(session);
 
-    /// <summary>Delays the answer to a held client's question for the role.</summary>
+    /// <summary>Schedules a delayed reply to a suspended client's INFO replication request.</summary>
     public void Delay(Session session)
     {
         _unaware.Remove(session);
@@ -48,8 +51,8 @@ internal sealed class RoleSeekers(ClientHolds holds, StoreState state, Action pr
     }
 
     /// <summary>
-    /// Answers CONFIG GET replica-read-only with "no", which is true of a forwarded client. The client would else fail the writes that it
-    /// has queued for this server at the moment when it learns the role.
+    /// Replies "no" to CONFIG GET replica-read-only, which is accurate for a client whose writes are forwarded. Otherwise, the client would
+    /// fail the writes queued for this node as soon as it learns that the node is a replica.
     /// </summary>
     public bool TryAnswerReadOnly(Session session, Command command, in RespRequest request, RespWriter reply)
     {
@@ -71,7 +74,7 @@ internal sealed class RoleSeekers(ClientHolds holds, StoreState state, Action pr
             holds.Release(_asking.Dequeue().Session, Hold.Group);
         }
 
-        // A client ignores the prompt while an earlier search of its own is under way.
+        // Repeat the prompt, because a client ignores it while an earlier discovery is still in progress.
         if (mayPrompt && _unaware.Count > 0 && now - _promptedAt >= ReactionTime)
         {
             _promptedAt = now;

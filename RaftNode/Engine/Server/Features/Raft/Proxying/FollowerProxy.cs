@@ -7,9 +7,11 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft.Proxying;
 
 /// <summary>
-/// Forwards commands on data to the leader (<c>raft.follower-proxy</c>), and publications in any case. A transaction stays here until EXEC,
-/// so that no part of it is lost with a leader. The leader watches the client's keys.
+/// Forwards data commands to the leader when <c>raft.follower-proxy</c> is enabled. PUBLISH is forwarded regardless of that setting.
 /// </summary>
+/// <remarks>
+/// A transaction is queued locally until EXEC, so that no part of it is lost if the leader fails. WATCH is handled by the leader.
+/// </remarks>
 internal sealed class FollowerProxy(ProxyConnections connections, GroupView group, ServerContext server)
 {
     private readonly GroupSettings _settings = server.Configuration.Group;
@@ -17,26 +19,26 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     private readonly StoreState _state = server.State;
     private long _leaderSeenAt;
 
-    /// <summary>Whether another server leads.</summary>
+    /// <summary>Gets whether another node is the leader.</summary>
     private bool HasLeader => group.Leader is { } leader && leader.Id != group.Id;
 
-    /// <summary>Whether there is no leader just now, and one may be elected any moment: requests wait for it.</summary>
+    /// <summary>Gets whether requests should wait because there is currently no leader but one is likely to be elected soon.</summary>
     public bool AwaitsLeader =>
         _settings.IsProxy && group is { IsServing: false, Phase: GroupPhase.Up } && !HasLeader
             && _state.RealNow - _leaderSeenAt < _settings.LeaderlessMilliseconds;
 
-    /// <summary>Whether forwarding is available to a client for a command.</summary>
+    /// <summary>Returns whether this node can forward the given client's command to the leader.</summary>
     public bool Serves(Session session, Command command) =>
         (_settings.IsProxy || ForwardsWithoutProxy(session, command))
             && GroupSession.Of(session).Forwarding != Forwarding.No
             && group is { IsServing: false, Phase: GroupPhase.Up } && (HasLeader || AwaitsLeader);
 
-    /// <summary>Whether a command goes to the leader, given that <see cref="Serves"/> holds.</summary>
+    /// <summary>Returns whether a command must be forwarded to the leader. Assumes that <see cref="Serves"/> returned true.</summary>
     public static bool IsForLeader(Session session, Command command, bool needsLeadersData) => session.Transaction is null
         ? needsLeadersData || command.Name is "watch" or WaitCommand.Name or WaitAofRequest.Name
         : command.Name == Transaction.ExecName && (needsLeadersData || GroupSession.Of(session).Proxy is { Watches: true });
 
-    /// <summary>Drops a client's failed connection, so that its next request tries the leader again.</summary>
+    /// <summary>Closes a client's proxy connection if it has failed, so that the next request reconnects to the leader.</summary>
     public void DropFailedConnection(Session session)
     {
         if (GroupSession.Of(session).Proxy is { Problem: not null } connection)
@@ -46,7 +48,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         }
     }
 
-    /// <summary>Sends the requests of this round.</summary>
+    /// <summary>Sends the requests that were queued for the leader during this event loop iteration.</summary>
     public void Step()
     {
         var leader = group.Leader;
@@ -54,7 +56,10 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         connections.Step(leader);
     }
 
-    /// <summary>Closes a connection before a local command if it has failed, this server leads, or the client stops watching.</summary>
+    /// <summary>
+    /// Closes a proxy connection before a local command runs if the connection has failed, this node is now the leader, or the command ends
+    /// the client's WATCH.
+    /// </summary>
     public void CloseIfUnneeded(ProxyConnection connection, Command command)
     {
         if (group.IsServing || connection.Problem is not null || (connection.Watches && command.Name is "discard" or "unwatch" or "reset"))
@@ -63,8 +68,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         }
     }
 
-    /// <summary>Forwards a request, or answers why the leader cannot be reached.</summary>
-    /// <returns>False if the client is held until its connection can take the request.</returns>
+    /// <summary>Forwards a request to the leader, or replies with an error if the leader can't be reached.</summary>
+    /// <returns><see langword="false"/> if the client was suspended until its proxy connection can accept the request.</returns>
     public bool TryForward(Session session, Command command, in RespRequest request, RespWriter reply)
     {
         var (client, leader) = (GroupSession.Of(session), group.Leader!);
@@ -87,7 +92,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
             return false;
         }
 
-        // Later reads at this follower have to see this write.
+        // Discard the confirmed read index, because later reads on this follower must observe this write.
         (client.IsReadRefused, client.ConfirmedReads) = (false, default);
         if (session.Transaction is { } transaction)
         {
@@ -101,10 +106,12 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         return true;
     }
 
-    /// <summary>
-    /// Whether the client is escorted, or sends PUBLISH or REPLICAOF, which clients expect any node to take. It gets MOVED if this server
-    /// cannot reach the leader, since the client may still be able to.
-    /// </summary>
+    /// <summary>Returns whether a command is forwarded even when <c>raft.follower-proxy</c> is disabled.</summary>
+    /// <remarks>
+    /// This applies to clients that are forwarded after a leadership transfer, and to PUBLISH and REPLICAOF, which clients expect every
+    /// node to accept. If this node can't reach the leader, the client receives MOVED, because it may still be able to reach the leader
+    /// itself.
+    /// </remarks>
     private static bool ForwardsWithoutProxy(Session session, Command command) =>
         GroupSession.Of(session) is { Proxy: null or { Problem: null } } client
             && (client.IsEscorted || command.Flags.Has(CommandFlags.ChangesRole) || (Publishes(command) && session.Transaction is null));
@@ -113,10 +120,13 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     private static ReplyUse UseOfReply(Session session) => session.Replies == ReplyMode.On ? ReplyUse.Client : ReplyUse.None;
 
-    /// <summary>Whether a command is about this server or connection, so that the leader cannot answer it.</summary>
+    /// <summary>Returns whether a command applies to this node or connection and therefore can't be executed by the leader.</summary>
     private static bool IsLocal(Command command) => !command.UsesData && command.Name is not ("echo" or "ping" or "time");
 
-    /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
+    /// <summary>
+    /// Returns a function that counts this node's subscribers to a channel. The count is added to the leader's PUBLISH reply, because
+    /// clients often publish and subscribe on the same node.
+    /// </summary>
     private Func<int> SubscribersOf(byte[] channel, bool isOfShard) => () => server.Services.Publisher.CountSubscribers(channel, isOfShard);
 
     private void Forward(Session session, ProxyConnection connection, Command command, in RespRequest request)
@@ -131,7 +141,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     private void Forward(Session session, ProxyConnection connection, Transaction transaction, RespWriter reply)
     {
-        // Keys that were watched while this server led may have changed elsewhere.
+        // Treat keys that were watched while this node was the leader as modified, because they may have changed on the new leader.
         var hasChanged = session.Kept<KeyWatch>().IsBroken || session.Kept<KeyWatch>().IsOn;
         session.EndTransaction();
         if (transaction.HasFailed)
@@ -156,7 +166,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
             NoteAsked(connection, watches: false);
         }
 
-        // The leader would go on watching keys for a transaction that has ended here.
+        // Close the proxy connection. Otherwise, the leader would keep watching keys for a transaction that has already ended on this node.
         if (GroupSession.Of(session).Proxy is { Watches: true })
         {
             connection.Close();
@@ -171,7 +181,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         connection.NoteAsked();
     }
 
-    /// <summary>Answers with the problem of a failed connection. The next request tries the leader again.</summary>
+    /// <summary>Replies with an error if the proxy connection has failed. The next request reconnects to the leader.</summary>
     private bool TryRefuse(Session session, ProxyConnection connection, RespWriter reply)
     {
         if (connection.Problem is not { } problem)

@@ -1,14 +1,14 @@
 namespace RaftNode.Server.Features.Raft.Proxying;
 
-/// <summary>The treatment of a connection's requests where another server leads.</summary>
+/// <summary>Specifies how a connection's requests are handled when another node is the leader.</summary>
 internal enum Forwarding
 {
-    /// <summary>The requests are forwarded, if <c>raft.follower-proxy</c> is on.</summary>
+    /// <summary>Requests are forwarded to the leader if <c>raft.follower-proxy</c> is enabled.</summary>
     Yes,
 
-    /// <summary>The requests come from a follower. They are forwarded one more time at most.</summary>
+    /// <summary>Requests were already forwarded by a follower, and can be forwarded at most one more time.</summary>
     Once,
 
-    /// <summary>The client gets MOVED.</summary>
+    /// <summary>Requests are not forwarded. The client receives a MOVED redirect.</summary>
     No,
 }

@@ -1,28 +1,30 @@
 namespace RaftNode.Server.Features.Raft.Proxying;
 
-/// <summary>A reply that the leader owes.</summary>
-/// <param name="Use">The use of the reply.</param>
-/// <param name="HiddenBefore">The number of replies to hide before it: those to MULTI and the queued commands.</param>
-/// <param name="MayTakeLong">Whether the leader may wait for something before it answers, as with BLPOP.</param>
-/// <param name="RequestEnd">The offset at which the request ends. The leader cannot execute it before that is sent.</param>
+/// <summary>Describes a pending reply from the leader to a forwarded request.</summary>
+/// <param name="Use">Specifies how the reply is handled.</param>
+/// <param name="HiddenBefore">The number of preceding replies to discard, which are the replies to MULTI and the queued commands.</param>
+/// <param name="MayTakeLong">Whether the leader may block before replying, as it does for BLPOP.</param>
+/// <param name="RequestEnd">
+/// The stream offset of the end of the request. The leader can't execute the request until all bytes up to this offset are sent.
+/// </param>
 internal readonly record struct OwedReply(ReplyUse Use, int HiddenBefore, bool MayTakeLong, long RequestEnd)
 {
-    /// <summary>The part of the number that this server adds to the leader's answer, or null.</summary>
+    /// <summary>Gets an optional function that returns a local count to add to the leader's integer reply.</summary>
     public Func<int>? Addend { get; init; }
 
-    /// <summary>Runs once the client has the reply or an error in its place; may be null.</summary>
+    /// <summary>Gets an optional callback that is invoked after the client has been given the reply or an error.</summary>
     public Action? Answered { get; init; }
 }
 
-/// <summary>The use of a reply from the leader.</summary>
+/// <summary>Specifies how a reply from the leader is handled.</summary>
 internal enum ReplyUse
 {
-    /// <summary>The client gets the reply.</summary>
+    /// <summary>The reply is relayed to the client.</summary>
     Client,
 
-    /// <summary>The client wants no reply, after CLIENT REPLY.</summary>
+    /// <summary>The reply is discarded because the client disabled replies with CLIENT REPLY.</summary>
     None,
 
-    /// <summary>The reply answers this server's own set-up of the connection. An error ends the connection.</summary>
+    /// <summary>The reply belongs to this node's own connection handshake. An error reply closes the connection.</summary>
     Own,
 }

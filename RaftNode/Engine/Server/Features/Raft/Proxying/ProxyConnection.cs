@@ -10,19 +10,25 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Raft.Proxying;
 
-/// <summary>A follower's connection to the leader for one client, with that client's protocol, database and watched keys.</summary>
+/// <summary>
+/// A follower's connection to the leader on behalf of one client. It mirrors that client's protocol version, database and watched keys.
+/// </summary>
 internal sealed class ProxyConnection(Session session, Member leader, ServerCore server, ProxyStatistics statistics)
 {
-    /// <summary>The replies that may be owed to a client: as many as the leader gives in one round trip.</summary>
+    /// <summary>The maximum number of pending replies per client. This is about as many as the leader sends in one round trip.</summary>
     private const int MaxOwed = 4096;
 
-    /// <summary>A client waits while more than this is unsent, which bounds the memory behind a slow leader.</summary>
+    /// <summary>
+    /// The maximum number of unsent bytes before the client is suspended. This bounds memory use when the leader is slow.
+    /// </summary>
     private const int MaxUnsentBytes = 1 << 20;
 
-    /// <summary>The bytes sent for one client in one round, so that others have their turn.</summary>
+    /// <summary>The maximum number of bytes sent for one client per event loop iteration, so that other clients aren't starved.</summary>
     private const int MaxRoundBytes = 1 << 20;
 
-    /// <summary>A deposed leader finds out within two election timeouts, and has sent its last replies by then.</summary>
+    /// <summary>
+    /// The number of election timeouts to wait for replies from a deposed leader. By then, it has stepped down and sent its last replies.
+    /// </summary>
     private const int ElectionTimeouts = 2;
 
     private readonly GroupSettings _settings = server.Configuration.Group;
@@ -33,46 +39,50 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     private bool _isConnected;
     private bool _isBlocked;
 
-    /// <summary>The Unix time since which the next reply is awaited, in milliseconds.</summary>
+    /// <summary>The time when the wait for the next reply started, in Unix milliseconds.</summary>
     private long _waitsSince = server.State.RealNow;
 
-    /// <summary>The number of owed replies at which the client resumes; null while it is not held here.</summary>
+    /// <summary>The pending reply count at which the client is resumed, or null if this connection hasn't suspended the client.</summary>
     private int? _resumesAt;
 
     public ProxyExchange Exchange { get; } = new(
         () => server.Outputs.WriterOf(session), server.Outputs.Fail, isLast: GroupSession.Of(session).Forwarding == Forwarding.Once);
 
-    /// <summary>The leader's address for this kind of connection.</summary>
+    /// <summary>Gets the leader's address, with the TLS or plaintext port that this connection uses.</summary>
     public required HostAndPort Address { get; init; }
 
-    /// <summary>The certificates; null for clear text.</summary>
+    /// <summary>Gets the TLS context, or null for a plaintext connection.</summary>
     public required TlsContext? Tls { get; init; }
 
-    /// <summary>The addresses of the leader's name, as soon as they are known.</summary>
+    /// <summary>Gets a task that resolves the leader's host name to IP addresses.</summary>
     public required Task<IPAddress[]> Addresses { get; init; }
 
-    /// <summary>Whether the connection still needs <see cref="Step"/> and <see cref="Tick"/>.</summary>
+    /// <summary>Gets whether the connection is still active and needs calls to <see cref="Step"/> and <see cref="Tick"/>.</summary>
     public bool IsOpen { get; private set; } = true;
 
-    /// <summary>The reason why the leader cannot be reached, or null. The client's waiting request gets it as its error.</summary>
+    /// <summary>Gets the reason why the leader can't be reached, or null. The client's waiting request fails with this error.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Whether no reply is awaited.</summary>
+    /// <summary>Gets whether the connection has failed, or is connected and has no pending replies.</summary>
     public bool IsQuiet => Problem is not null || (_isConnected && Exchange.OwedCount == 0);
 
-    /// <summary>Whether the leader watches keys for the client.</summary>
+    /// <summary>Gets or sets whether the client has an active WATCH on the leader.</summary>
     public bool Watches { get; set; }
 
-    /// <summary>Whether receiving pauses, because the client does not read its replies.</summary>
+    /// <summary>Gets whether reading from the leader is paused because the client isn't reading its replies.</summary>
     private bool Rests => !_watched.HasFlag(Readiness.Read);
 
     private long Now => server.State.RealNow;
 
-    /// <summary>Whether the connection still has the right leader, encryption and user for its client.</summary>
+    /// <summary>
+    /// Returns whether the connection can be reused, which requires the same leader, the same ACL user, and TLS if TLS is needed.
+    /// </summary>
     public bool Suits(Member member, bool needsTls) => LeadsTo(member) && (Tls is not null || !needsTls) && _user == session.User.Name;
 
-    /// <summary>Takes the next step towards the client's protocol and database.</summary>
-    /// <returns>True if the connection can take a request or has failed. Otherwise the client is held until then.</returns>
+    /// <summary>Advances connection setup until the protocol version and database match the client's.</summary>
+    /// <returns>
+    /// <see langword="true"/> if the connection can accept a request or has failed. Otherwise, the client is suspended until then.
+    /// </returns>
     public bool TryPrepare()
     {
         var isPrepared = _isConnected && Exchange.IsPreparedFor(session.Version, session.Database);
@@ -91,17 +101,17 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         return false;
     }
 
-    /// <summary>Begins the wait for a reply, unless an earlier one is awaited.</summary>
+    /// <summary>Starts the reply timeout for a request that was just queued, unless an earlier reply is still pending.</summary>
     public void NoteAsked() => _waitsSince = Exchange.OwedCount == 1 ? Now : _waitsSince;
 
-    /// <summary>Holds the client's next request until at most so many replies are owed.</summary>
+    /// <summary>Suspends the client until the number of pending replies is at most <paramref name="untilOwed"/>.</summary>
     public void HoldClient(int untilOwed)
     {
         _resumesAt = untilOwed;
         ClientHolds.Hold(session, Hold.Group);
     }
 
-    /// <summary>Sends the requests of this round, or begins to connect. The leader's name has been resolved.</summary>
+    /// <summary>Sends the queued requests, or starts connecting. The leader's host name must already be resolved.</summary>
     public void Step(NameResolver resolver)
     {
         if (_isConnected)
@@ -139,9 +149,11 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
     }
 
-    /// <summary>Ends the connection if its leader does not answer, and resumes it after a rest.</summary>
-    /// <param name="current">The present leader, or null.</param>
-    /// <param name="latest">The last leader that was known, and the time since which it is.</param>
+    /// <summary>
+    /// Fails the connection if the leader's reply has timed out, and resumes reading if it was paused and the client has caught up.
+    /// </summary>
+    /// <param name="current">The current leader, or null if there is none.</param>
+    /// <param name="latest">The ID of the last known leader and the time when it was first seen.</param>
     public void Tick(Member? current, (ulong Id, long Since) latest)
     {
         if (Problem is not null)
@@ -163,7 +175,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
     }
 
-    /// <summary>Ends a busy connection. The client gets errors for the owed replies, and resumes.</summary>
+    /// <summary>Aborts the connection. The client receives an error for each pending reply and is resumed.</summary>
     public void Fail(string problem)
     {
         var wasPrepared = _isConnected && Exchange is { IsPreparing: false, Refusal: null };
@@ -173,11 +185,12 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         Close();
         if (!wasPrepared)
         {
-            // The client's request still waits, and gets the reason.
+            // The client's request hasn't been forwarded yet. Store the error so that the request can fail with it.
             Problem = problem;
             GroupSession.Of(session).Proxy = this;
 
-            // An unreachable leader may be dead, and another one elected soon. Without the proxy, clients look for it themselves.
+            // An unreachable leader may be down, so keep waiting for a new one. If the proxy is disabled, clients find the leader
+            // themselves.
             IsOpen = !_isConnected && _settings.IsProxy;
         }
 
@@ -187,7 +200,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
     }
 
-    /// <summary>Closes a connection on which nothing is under way, or whose client has gone.</summary>
+    /// <summary>Closes the connection. Call this method only if there are no pending replies or the client has disconnected.</summary>
     public void Close()
     {
         if (_socket is not null)
@@ -200,7 +213,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         IsOpen = false;
         GroupSession.Of(session).Proxy = null;
 
-        // Changes of the watched keys would go unnoticed from now on.
+        // Changes to the watched keys can no longer be detected, so invalidate the client's WATCH.
         session.Kept<KeyWatch>().IsBroken |= Watches;
     }
 
@@ -217,7 +230,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
             var socket = server.Machine.Network.Connecting(new IPEndPoint(resolver.TakeAddress(Addresses), Address.Port));
             socket = Tls is null ? socket : new TlsSocket(socket, Tls, TlsRole.DialsMember, Address.Host);
 
-            // BLPOP has no deadline, so only keep-alives find a leader that has vanished.
+            // Blocking commands such as BLPOP have no reply timeout, so only TCP keepalives can detect a dead leader.
             socket.KeepAlive(Math.Max(1, _settings.ProxyMilliseconds / 1000));
             (_socket, _isBlocked) = (socket, true);
             server.Poller.Add(socket, _token);
@@ -243,7 +256,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
     }
 
-    /// <summary>Sends what there is room for; the rest follows when the poller reports more.</summary>
+    /// <summary>Sends as much as the socket accepts. The rest is sent when the poller reports that the socket is writable.</summary>
     private void Send(INetworkSocket socket)
     {
         for (var total = 0; !_isBlocked && !Exchange.Unsent.IsEmpty;)
@@ -259,7 +272,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
             total += sent;
             _isBlocked = sent == 0;
 
-            // A leader that takes bytes is alive.
+            // Progress in sending shows that the leader is alive, so restart the timeout.
             _waitsSince = sent > 0 ? Now : _waitsSince;
         }
 
@@ -288,7 +301,9 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
     }
 
-    /// <summary>Feeds bytes to the exchange. Returns the reason to end the connection, or null.</summary>
+    /// <summary>
+    /// Passes received bytes to the protocol handler. Returns an error message if the connection must be closed, or null otherwise.
+    /// </summary>
     private string? TakeIn(ReadOnlySpan<byte> bytes)
     {
         try
@@ -319,10 +334,12 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
     }
 
-    /// <summary>Updates the poller. Receiving pauses while the client's output is full.</summary>
+    /// <summary>
+    /// Updates the events that the poller watches on the socket. Reading is paused while the client's output buffer is full.
+    /// </summary>
     private void Watch()
     {
-        // A client that is held may be unable to read before it has sent its whole pipeline.
+        // A suspended client may not read any replies until it has sent its whole pipeline, so keep buffering for it if the budget allows.
         var isSlow = session.IsWriteBlocked && session.OutputBytes > server.Budget.ClientBytes(server.Sessions.Count)
             && (session.Holds == Hold.None || !server.Pipelines.TryAcquire(session));
         var reads = isSlow || session.OutputBytes > server.Budget.PipelineBytes ? Readiness.None : Readiness.Read;

@@ -6,10 +6,14 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft.Proxying;
 
-/// <summary>A follower's connections to the leader, one for each client. They run on the event loop and never block.</summary>
+/// <summary>
+/// Manages a follower's proxy connections to the leader, one per client. The connections use non-blocking I/O on the event loop.
+/// </summary>
 internal sealed class ProxyConnections(ServerCore server) : IDisposable
 {
-    /// <summary>All connections receive into one buffer of this size, which stays in the processor's cache.</summary>
+    /// <summary>
+    /// The size of the receive buffer shared by all proxy connections, in bytes. It is small enough to stay in the CPU cache.
+    /// </summary>
     private const int ReceiveBytes = 64 * 1024;
 
     private readonly NameResolver _resolver = new(server.Poller.Wake);
@@ -28,7 +32,7 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
         return _open[^1];
     }
 
-    /// <summary>Makes a connection connect or send at the end of the round.</summary>
+    /// <summary>Schedules a connection to connect or send its requests at the end of the current event loop iteration.</summary>
     public void Schedule(ProxyConnection connection) => _due.Add(connection);
 
     public void Serve(int token, Readiness readiness)
@@ -39,12 +43,12 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
         }
     }
 
-    /// <summary>Connects, and sends the requests of this round.</summary>
+    /// <summary>Opens the scheduled connections and sends their queued requests.</summary>
     public void Step(Member? leader)
     {
         if (leader is not null && leader.Id != _latestLeader.Id)
         {
-            // Clients that wait for a new leader resume at once.
+            // The leader has changed, so immediately resume the clients that were waiting for a new leader.
             Tick(leader);
         }
 
@@ -63,7 +67,9 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
 
     public void Dispose() => _resolver.Dispose();
 
-    /// <summary>Returns false for a connection that stays due, since its host name is still being resolved.</summary>
+    /// <summary>
+    /// Advances a scheduled connection. Returns false if it must stay scheduled because its host name is still being resolved.
+    /// </summary>
     private bool TryStep(ProxyConnection connection)
     {
         if (connection is not { IsOpen: true, Problem: null })

@@ -8,12 +8,12 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft.Proxying;
 
 /// <summary>
-/// The protocol of a <see cref="ProxyConnection"/>, without the socket. Replies are matched by order alone, so the client gets the leader's
-/// bytes unchanged.
+/// Implements the protocol of a <see cref="ProxyConnection"/> without doing any I/O. Replies are matched to requests by order, so they can
+/// be relayed to the client unchanged.
 /// </summary>
-/// <param name="client">Returns the writer for the client.</param>
-/// <param name="fail">Writes an error of this server there.</param>
-/// <param name="isLast">Whether the server that is asked is to forward nothing.</param>
+/// <param name="client">Returns the writer for the client's replies.</param>
+/// <param name="fail">Writes a locally generated error to the client.</param>
+/// <param name="isLast">Whether this is the last hop, so that the receiving node must not forward the requests again.</param>
 internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, ReadOnlySpan<byte>> fail, bool isLast)
 {
     private readonly Queue<OwedReply> _owed = new();
@@ -33,15 +33,15 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
 
     public int OwedCount => _owed.Count;
 
-    /// <summary>Whether the replies to <see cref="Prepare"/> are still owed.</summary>
+    /// <summary>Gets whether the replies to the handshake commands sent by <see cref="Prepare"/> are still pending.</summary>
     public bool IsPreparing => _owed.TryPeek(out var next) && next.Use == ReplyUse.Own;
 
-    /// <summary>Whether the next reply has no deadline, as that of BLPOP.</summary>
+    /// <summary>Gets whether the next reply is exempt from the timeout, such as the reply to BLPOP.</summary>
     public bool MayTakeLong => _owed.TryPeek(out var next) && next.MayTakeLong;
 
     public bool OwesWhatMayTakeLong => _owed.Any(static owed => owed.MayTakeLong);
 
-    /// <summary>The leader's error for the set-up of the connection, or null.</summary>
+    /// <summary>Gets the error that the leader returned during the handshake, or null if there was none.</summary>
     public string? Refusal { get; private set; }
 
     public ReadOnlySpan<byte> Unsent => _requests.Written.Span[_sent..];
@@ -59,7 +59,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         }
         else if (_sent > Unsent.Length)
         {
-            // The buffer of a client that keeps sending never gets empty.
+            // Compact the buffer, because it may never become empty if the client keeps sending.
             _requests.Drop(_sent);
             _sent = 0;
         }
@@ -67,14 +67,18 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
 
     public bool IsPreparedFor(RespVersion version, int database) => _version == version && _database == database;
 
-    /// <summary>Sets the connection up like the client's. The client's requests wait for the replies.</summary>
+    /// <summary>
+    /// Queues the handshake commands that set the client's protocol version, database and user. The client's requests wait until the
+    /// handshake completes.
+    /// </summary>
     public void Prepare(RespVersion version, int database, Credentials member, string user)
     {
         if (_version is null)
         {
             AskForSelf("HELLO", NumberOf(version), "AUTH", member.User, member.Password);
 
-            // A former leader knows the next one. Two members that take each other for the leader must not forward for ever.
+            // Allow one more hop, because a former leader knows its successor. The limit prevents a loop between two nodes that each
+            // consider the other the leader.
             AskForSelf("RAFT.PROXY", isLast ? "NO" : "ONCE");
         }
         else if (_version != version)
@@ -87,7 +91,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
             AskForSelf("SELECT", $"{database}");
         }
 
-        // The leader judges the calls of scripts, so it needs the client's user.
+        // The leader checks ACL permissions for the commands that scripts call, so it needs the client's user.
         if (_version is null && ByteText.Decode(AclText.Encode(user)) is var name && name != member.User)
         {
             AskForSelf("RAFT.AS", name);
@@ -96,7 +100,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         (_version, _database) = (version, database);
     }
 
-    /// <summary>Forwards a request. The parameters are those of <see cref="OwedReply"/>.</summary>
+    /// <summary>Queues a request to be forwarded to the leader. See <see cref="OwedReply"/> for the meaning of the parameters.</summary>
     public void Ask(
         in RespRequest request, ReplyUse use, bool mayTakeLong, string? trace, Func<int>? addend = null, Action? answered = null)
     {
@@ -105,7 +109,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         Owe(use, hidden, mayTakeLong, addend, answered);
     }
 
-    /// <summary>Forwards a whole transaction.</summary>
+    /// <summary>Queues a transaction to be forwarded to the leader, wrapped in MULTI and EXEC.</summary>
     public void Ask(IReadOnlyList<RespRequest> requests, ReplyUse use, bool mayTakeLong, string? trace, Action? answered = null)
     {
         Write("MULTI");
@@ -119,8 +123,8 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         Owe(use, hidden, mayTakeLong, answered: answered);
     }
 
-    /// <summary>Takes in the leader's bytes.</summary>
-    /// <exception cref="RespProtocolException">The bytes are no replies.</exception>
+    /// <summary>Processes bytes received from the leader.</summary>
+    /// <exception cref="RespProtocolException">The bytes aren't valid RESP replies.</exception>
     public void Feed(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -149,8 +153,8 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         }
     }
 
-    /// <summary>Answers the owed replies with errors, since the connection has ended.</summary>
-    /// <returns>The number of requests that may have been executed, and the number of those that certainly were not.</returns>
+    /// <summary>Fails all pending requests with errors after the connection has closed.</summary>
+    /// <returns>The number of requests that may have been executed, and the number that were definitely not executed.</returns>
     public (int Unknown, int NotAsked) End()
     {
         var (unknown, notAsked) = (0, 0);
@@ -210,7 +214,10 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         owed.Answered?.Invoke();
     }
 
-    /// <summary>Names the trace of the next request. Returns the number of replies to hide.</summary>
+    /// <summary>
+    /// Queues a RAFT.TRACE command with the trace context of the next request, if it has one. Returns the number of extra replies to
+    /// discard.
+    /// </summary>
     private int WriteTrace(string? trace)
     {
         if (trace is null)

@@ -1,13 +1,13 @@
 namespace RaftNode.Server.Features.Raft.Proxying;
 
-/// <summary>Counts the requests that a follower has forwarded to its leader, by their outcome.</summary>
+/// <summary>Counts the requests that a follower has forwarded to the leader, and their failures.</summary>
 internal sealed class ProxyStatistics
 {
     public long Requests { get; set; }
 
-    /// <summary>The requests that did not reach the leader, and were not executed.</summary>
+    /// <summary>Gets or sets the number of requests that didn't reach the leader and therefore weren't executed.</summary>
     public long FailedRequests { get; set; }
 
-    /// <summary>The requests to which no reply came; they may have been executed.</summary>
+    /// <summary>Gets or sets the number of requests that were sent but received no reply. They may have been executed.</summary>
     public long FailedReplies { get; set; }
 }

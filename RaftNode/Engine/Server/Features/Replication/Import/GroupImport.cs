@@ -10,7 +10,10 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>A Raft group as the replica of a master. REPLICAOF puts the address into the log, and each leader links to it.</summary>
+/// <summary>
+/// Imports data into a Raft group by making the group a replica of an external master. REPLICAOF writes the master's address to the Raft
+/// log, and the current leader connects to it.
+/// </summary>
 internal sealed class GroupImport : IDisposable
 {
     private readonly ServerContext _server;
@@ -21,7 +24,7 @@ internal sealed class GroupImport : IDisposable
     private readonly MasterLink _link;
     private readonly ImportGuard _guard;
 
-    /// <summary>The term and the master for which the link was started.</summary>
+    /// <summary>The leader term and the master address for which the replication link was started.</summary>
     private (LeaderTerm? Lead, HostAndPort? Master) _linked;
     private (bool IsReady, long Offset) _reported;
 
@@ -63,7 +66,10 @@ internal sealed class GroupImport : IDisposable
         _ => "connecting",
     };
 
-    /// <summary>A new leader serves before it knows which entries are committed. A retired group must not seem writable then.</summary>
+    /// <summary>
+    /// Gets whether the import state is unknown because this new leader doesn't yet know which entries are committed. A group that was made
+    /// read-only must not be reported as writable during that time.
+    /// </summary>
     private bool IsMasterUnknown => Group.Node?.Lead is not null && !_window.IsCurrent && _window.Committed.Master != _record.State.Master;
 
     public void Dispose()
@@ -88,7 +94,10 @@ internal sealed class GroupImport : IDisposable
         ]
         : [("import_state", "none"), .. DescribeLastImport()];
 
-    /// <summary>The offset is -1 if the group has never followed a master. The fields are absent if the position is unknown.</summary>
+    /// <summary>
+    /// Returns the INFO fields for the last completed import. The offset is -1 if the group has never imported, and the fields are omitted
+    /// if the position is unknown.
+    /// </summary>
     private (string, object)[] DescribeLastImport() =>
         _record.State.EndedAt is var (id, offset) ? [("import_ended_replid", id), ("import_ended_offset", offset)]
         : _record.IsInLog ? []
@@ -112,13 +121,13 @@ internal sealed class GroupImport : IDisposable
         }
         else
         {
-            // The position stays: the new master may be a promoted replica of the former one.
-            // A stopped link needs a snapshot, since it would stop at the same command again.
+            // Keep the replication position, because the new master may be a promoted replica of the previous one. A stopped link needs a
+            // full resynchronization, or it would stop at the same command again.
             var position = _link.Phase == LinkPhase.Stopped ? null : _record.State.Position;
             Unlink();
             Group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
 
-            // Naming a master is the operator's decision to accept its data, so the previous source is forgotten.
+            // By sending REPLICAOF, the operator accepts this master's data, so forget the previous source.
             _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address, Position = position, Source = null });
             context.Reply.WriteOk();
         }
@@ -148,7 +157,7 @@ internal sealed class GroupImport : IDisposable
         _record.End();
     }
 
-    /// <summary>Makes this member treat keys and clients as the state requires.</summary>
+    /// <summary>Updates this node's replication role, write guard and blocked clients to match the import state.</summary>
     private void Enforce()
     {
         var state = _record.State;
@@ -157,11 +166,11 @@ internal sealed class GroupImport : IDisposable
         _guard.IsOn = state.Master is not null;
         if (state.IsLoading)
         {
-            // The group's own replicas keep their whole data until there is a new whole.
+            // Disconnect the group's own replicas, so that they keep their complete dataset until the new snapshot is fully loaded.
             _dropReplicas();
         }
 
-        // A client that waits in BLPOP would take the master's elements, and one in XREAD would see a part of a snapshot.
+        // Unblock waiting clients. BLPOP would pop elements written by the master, and XREAD would see a partially loaded snapshot.
         var blocked = _server.Sessions.All.Where(
             session => _guard.IsOn && session.Blocked is { KeyCount: > 0 } wait && (wait.Command.IsWrite || state.IsLoading));
         foreach (var session in blocked.ToArray())
@@ -170,7 +179,7 @@ internal sealed class GroupImport : IDisposable
         }
     }
 
-    /// <summary>Follows the group's commits and changes of leader, at the end of a round.</summary>
+    /// <summary>Updates the import after commits and leader changes. Called at the end of each event loop iteration.</summary>
     private void Step()
     {
         if (!_record.IsInLog && _linked == default && _window.Committed.Master is null)

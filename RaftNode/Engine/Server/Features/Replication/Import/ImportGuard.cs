@@ -5,17 +5,20 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>Refuses writes while the group follows a master, and reads while it has only a part of a snapshot.</summary>
+/// <summary>
+/// Rejects writes while the Raft group is importing from a master, and rejects reads while a snapshot is only partially loaded.
+/// </summary>
 internal sealed class ImportGuard(ServerContext server, ImportRecord record, Func<bool> isStreaming) : Guard
 {
-    // Clients recognise these errors by Redis's words, before the colon.
+    // Clients recognize these errors by the standard Redis text before the colon.
     private const string ReadOnly = "READONLY You can't write against a read only replica.";
     private const string Loading = "LOADING Redis is loading the dataset in memory: the group has only a part of its master's snapshot";
     private const string NoLink = "NOMASTERLINK Can't SYNC while not connected with my master";
 
     public override string? ProblemOf(Session session, Command command, in RespRequest request)
     {
-        // A follower may lag, so it judges only what it answers now. RAFT.ONCE is judged by its inner command, unless that ran before.
+        // A follower's state may be stale, so it checks only the commands that it is about to run itself. For RAFT.ONCE, the wrapped
+        // command is checked instead, unless it has already been executed.
         if (session.IsOfLog || command.InnerAt > 0
             || server.Services.Dispatcher.Route is Route.Leader or Route.WaitForLeader or Route.WaitForReadIndex)
         {
@@ -36,6 +39,9 @@ internal sealed class ImportGuard(ServerContext server, ImportRecord record, Fun
         return command.Name is "sync" or "psync" && !MayServeReplicas ? NoLink : null;
     }
 
-    /// <summary>This also keeps a group from following itself under another name.</summary>
+    /// <summary>
+    /// Gets whether the group can serve SYNC and PSYNC during an import. This check also prevents a group from replicating from itself
+    /// through another address.
+    /// </summary>
     private bool MayServeReplicas => isStreaming() || record.State is { IsLoading: false, Master.Port: 0 };
 }

@@ -5,17 +5,19 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>Keeps the <see cref="ImportState"/> in the log, as RAFT.IMPORT, and in snapshots.</summary>
-/// <remarks>A leader's change joins the open effects, so one entry has both the data and its offset.</remarks>
+/// <summary>Stores the <see cref="ImportState"/> in the Raft log, as RAFT.IMPORT records, and in snapshots.</summary>
+/// <remarks>
+/// The leader adds a state change to the pending effects, so the data and its replication offset are committed in the same entry.
+/// </remarks>
 internal sealed class ImportRecord(ServerCore server) : IGroupField
 {
-    /// <summary>The state that belongs to the data. On a leader it may not be committed yet.</summary>
+    /// <summary>Gets the import state that matches the current data. On the leader, this state may not be committed yet.</summary>
     public ImportState State { get; private set; } = ImportState.None;
 
-    /// <summary>Whether the log has ever had RAFT.IMPORT, which older versions cannot execute.</summary>
+    /// <summary>Gets whether the log has ever contained a RAFT.IMPORT record, which older versions can't apply.</summary>
     public bool IsInLog { get; private set; }
 
-    /// <summary>Called after each change but that of the offset.</summary>
+    /// <summary>Gets or sets a callback that is invoked when the import state changes, except when only the offset advances.</summary>
     public Action Changed { get; set; } = static () => { };
 
     public string Name => "raft-import";
@@ -33,7 +35,9 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
         }
     }
 
-    /// <summary>The snapshot field for <see cref="ImportState.OriginText"/>. It must be loaded after this one.</summary>
+    /// <summary>
+    /// Gets the snapshot field that stores <see cref="ImportState.OriginText"/>. That field must be loaded after the main import field.
+    /// </summary>
     public IGroupField Origin => new OriginField(this);
 
     public Command Row => new("raft.import", -2, CommandFlags.Admin | CommandFlags.NoScript, KeySpecification.None, Replay)
@@ -51,7 +55,7 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
         Add(CommandName, Encoding.UTF8.GetBytes(Text));
         if (state is { Source: { } source, Position: not null })
         {
-            // Nodes of protocol version 3 read this as an unchanged offset, and ignore the last argument.
+            // Nodes that use protocol version 3 read this record as an unchanged offset and ignore the last argument.
             State = State with { Source = source };
             AddOffset(arguments: 4).WriteBulkString(Encoding.ASCII.GetBytes(source));
         }
@@ -65,14 +69,14 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
         AddOffset(arguments: 3);
     }
 
-    /// <summary>Removes the keys and functions, to make room for a snapshot.</summary>
+    /// <summary>Marks the import as loading, and deletes all keys and functions before the master's snapshot is loaded.</summary>
     public void BeginLoad()
     {
         Set(State with { IsLoading = true, Position = null });
         ClearData();
     }
 
-    /// <summary>Ends the import. A part of a snapshot is removed, since it would pass for the whole.</summary>
+    /// <summary>Ends the import. A partially loaded snapshot is deleted so that it can't be mistaken for complete data.</summary>
     public void End()
     {
         if (State.IsLoading)

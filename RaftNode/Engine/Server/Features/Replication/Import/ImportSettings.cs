@@ -2,7 +2,10 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>The link to a master has its own switch for TLS: in a group, <c>tls-replication</c> is also about the members.</summary>
+/// <summary>
+/// Holds the <c>raft.import-tls</c> setting. Imports need their own TLS setting because, in a Raft group, <c>tls-replication</c> also
+/// controls connections between nodes.
+/// </summary>
 internal sealed class ImportSettings
 {
     private Tls _tls;

@@ -4,10 +4,13 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>The master that a group follows, and how far the group has come.</summary>
-/// <remarks>The text is <c>1 none</c>, or <c>1 group (whole | loading) (id | ?) offset database port host</c>. 1 is its version.</remarks>
-/// <param name="Group">The id of the group that began to follow. A group restored from its backup has another id.</param>
-/// <param name="Master">The master's address; null if the group follows none.</param>
+/// <summary>Describes the master that a Raft group is importing from and the progress of the import.</summary>
+/// <remarks>
+/// The serialized form is <c>1 none</c> or <c>1 group (whole | loading) (id | ?) offset database port host</c>, where 1 is the format
+/// version.
+/// </remarks>
+/// <param name="Group">The ID of the group that started the import. A group restored from a backup has a different ID.</param>
+/// <param name="Master">The master's address, or null if no import is active.</param>
 internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
 {
     private const string Version = "1";
@@ -16,19 +19,23 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
 
     public static ImportState None { get; } = new(0, Master: null);
 
-    /// <summary>The place of the data in the master's stream; null if it needs a snapshot.</summary>
+    /// <summary>Gets the position reached in the master's replication stream, or null if a full resynchronization is needed.</summary>
     public ReplicationPosition? Position { get; init; }
 
-    /// <summary>The identity of the master that the data came from, or null after REPLICAOF. It is not part of the text.</summary>
+    /// <summary>
+    /// Gets the identity of the master that the data came from, or null after REPLICAOF. This value isn't included in <see cref="Text"/>.
+    /// </summary>
     public string? Source { get; init; }
 
-    /// <summary>The position at which the last import ended with complete data, or null. It is not part of the text.</summary>
+    /// <summary>
+    /// Gets the position at which the last import ended with complete data, or null. This value isn't included in <see cref="Text"/>.
+    /// </summary>
     public ReplicationPosition? EndedAt { get; init; }
 
-    /// <summary>The database that the stream has selected.</summary>
+    /// <summary>Gets the database currently selected by the replication stream.</summary>
     public int Database { get; init; }
 
-    /// <summary>Whether the data is only a part of a snapshot.</summary>
+    /// <summary>Gets whether the master's snapshot is only partially loaded.</summary>
     public bool IsLoading { get; init; }
 
     public long Offset => Position?.Offset ?? -1;
@@ -40,15 +47,15 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
         : $"{Version} none";
 
     /// <summary>
-    /// <see cref="Source"/> or <see cref="EndedAt"/> as <c>1 source identity</c> or <c>1 ended id offset</c>. They are separate from
-    /// <see cref="Text"/> so that nodes of protocol version 3 can ignore them.
+    /// Gets the serialized form of <see cref="Source"/> (<c>1 source identity</c>) or <see cref="EndedAt"/> (<c>1 ended id offset</c>).
+    /// These values are stored separately from <see cref="Text"/> so that nodes that use protocol version 3 can ignore them.
     /// </summary>
     public string OriginText => Source is not null ? $"{Version} source {Source}"
         : EndedAt is var (id, offset) ? string.Create(CultureInfo.InvariantCulture, $"{Version} ended {id} {offset}")
         : "";
 
-    /// <summary>Reads a <see cref="Text"/>.</summary>
-    /// <exception cref="FormatException">The text is of another version.</exception>
+    /// <summary>Parses a state that was serialized by <see cref="Text"/>.</summary>
+    /// <exception cref="FormatException">The text uses an unsupported format version.</exception>
     public static ImportState Parse(string text) => text.Split(' ', Words) switch
     {
         [""] or [Version, "none"] => None,
@@ -62,8 +69,8 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
         _ => throw new FormatException(NewerVersion),
     };
 
-    /// <summary>Returns this state with the values of an <see cref="OriginText"/>.</summary>
-    /// <exception cref="FormatException">The text is of another version.</exception>
+    /// <summary>Returns a copy of this state with the values parsed from an <see cref="OriginText"/> string.</summary>
+    /// <exception cref="FormatException">The text uses an unsupported format version.</exception>
     public ImportState WithOrigin(string text) => text.Split(' ') switch
     {
         [""] => this with { Source = null, EndedAt = null },

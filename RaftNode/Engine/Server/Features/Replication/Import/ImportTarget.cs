@@ -3,7 +3,9 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>Executes a master's snapshot and stream at the leader, which proposes their effects as it does those of clients.</summary>
+/// <summary>
+/// Applies a master's snapshot and replication stream on the Raft leader, which proposes the resulting changes like any client write.
+/// </summary>
 internal sealed class ImportTarget(ServerContext server, ImportRecord record, ImportWindow window) : IReplicaTarget, IDisposable
 {
     private readonly StreamExecutor _executor = new(server);
@@ -13,13 +15,16 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
 
     public ReplicaCopy? Copy => ReplicaCopy.Of(server, Position, record.State.Source);
 
-    /// <summary>An offset under another id may be of another history, and would satisfy a WAIT that it should not.</summary>
+    /// <summary>
+    /// Gets the committed offset to acknowledge to the master. Returns 0 if that offset has a different replication ID, because an offset
+    /// from another history could wrongly satisfy a WAIT.
+    /// </summary>
     public long AcknowledgedOffset => window.Committed.Position is { } committed && committed.Id == Position?.Id ? committed.Offset : 0;
 
     public bool IsReady =>
         server.Services.Group.MayRemove && !server.State.IsPaused && window.HasRoom && _staged is not { IsWritten: false };
 
-    /// <summary>The part of a snapshot that is in the log, from 0 to 1.</summary>
+    /// <summary>Gets the fraction of the snapshot that has been written to the Raft log, from 0 to 1.</summary>
     public double Progress => _staged?.Progress ?? (Position is null ? 0 : 1);
 
     public void Continue(string id, string source)
@@ -78,7 +83,8 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
         }
         catch (NotAppliedException) when (server.State.Changes != changes)
         {
-            // The data is between two offsets. Going on from the earlier one would apply commands twice.
+            // The transaction was partially applied, so resuming from the previous offset would apply commands twice. Force a full
+            // resynchronization.
             record.Set(record.State with { Position = null });
             throw;
         }
@@ -89,7 +95,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
         }
     }
 
-    /// <summary>Drops the snapshot that is being loaded.</summary>
+    /// <summary>Discards the snapshot that is being loaded, if any.</summary>
     public void Dispose()
     {
         _staged?.Dispose();

@@ -1,9 +1,12 @@
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>The part of an import that the leader has executed and the group has not committed yet.</summary>
+/// <summary>Tracks the imported data that the leader has executed but the group hasn't committed yet, for flow control.</summary>
 internal sealed class ImportWindow
 {
-    /// <summary>The link pauses at so many uncommitted bytes. Reads wait behind them: 50 ms at 10 MB a second.</summary>
+    /// <summary>
+    /// The number of uncommitted bytes at which the replication link pauses. Reads wait for these bytes to commit, which takes about 50 ms
+    /// at 10 MB/s.
+    /// </summary>
     public const long MaxBytes = 512 * 1024;
 
     private readonly Queue<(long Index, ImportState State, long Bytes)> _proposed = new();
@@ -13,14 +16,18 @@ internal sealed class ImportWindow
 
     public ImportState Committed { get; private set; } = ImportState.None;
 
-    /// <summary>Whether a commit of this leader has set <see cref="Committed"/>. Before that, the group may be further.</summary>
+    /// <summary>
+    /// Gets whether <see cref="Committed"/> was set by a commit under this leader. Until then, the value may be out of date.
+    /// </summary>
     public bool IsCurrent { get; private set; }
 
     public bool HasRoom => _takenBytes - _committedBytes < MaxBytes;
 
     public void Take(long bytes) => _takenBytes += bytes;
 
-    /// <summary>Notes that the log up to an index has a state, and all bytes taken so far.</summary>
+    /// <summary>
+    /// Records that the log up to <paramref name="index"/> contains the given import state and all bytes received so far.
+    /// </summary>
     public void Propose(long index, ImportState state)
     {
         if (_last != (state, _takenBytes))
@@ -39,7 +46,7 @@ internal sealed class ImportWindow
         }
     }
 
-    /// <summary>Forgets the proposals, since another leader may replace their entries.</summary>
+    /// <summary>Discards the uncommitted proposals, because a new leader may overwrite their entries.</summary>
     public void Reset(ImportState committed)
     {
         _proposed.Clear();

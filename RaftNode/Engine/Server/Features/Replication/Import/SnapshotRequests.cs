@@ -7,14 +7,20 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>Rewrites an RDB file as batches of short requests, each after its length. It holds one key at a time, on any thread.</summary>
+/// <summary>
+/// Converts an RDB file into length-prefixed batches of small commands. Only one key is held in memory at a time, and the conversion can
+/// run on any thread.
+/// </summary>
 internal sealed class SnapshotRequests(BinaryWriter target, ServerConfiguration settings, CancellationToken cancellation)
     : IStoreObserver, IRequestTarget
 {
-    /// <summary>A batch of this size is executed in a fraction of a millisecond.</summary>
+    /// <summary>The target size of a batch, in bytes. A batch of this size executes in well under a millisecond.</summary>
     private const int BatchBytes = 16 * 1024;
 
-    /// <summary>A longer string or stream is split. Shorter pieces would make a string move too often while it grows.</summary>
+    /// <summary>
+    /// The size, in bytes, above which a string or stream is split into several commands. Smaller chunks would cause too many reallocations
+    /// as a string grows.
+    /// </summary>
     private const int PieceBytes = 256 * 1024;
 
     private readonly RespWriter _batch = new(RespVersion.Resp2);
@@ -22,9 +28,9 @@ internal sealed class SnapshotRequests(BinaryWriter target, ServerConfiguration 
 
     public int ElementsOfRequest { get; private set; }
 
-    /// <summary>Writes all keys, functions and scripts.</summary>
-    /// <returns>The auxiliary fields of the file.</returns>
-    /// <exception cref="RdbException">The file is damaged, or has data that this server cannot hold.</exception>
+    /// <summary>Writes commands that re-create all keys, functions and scripts in the RDB file.</summary>
+    /// <returns>The file's auxiliary fields.</returns>
+    /// <exception cref="RdbException">The file is corrupt or contains data that this server doesn't support.</exception>
     public IReadOnlyDictionary<string, string> Convert(Stream snapshot)
     {
         var state = new StoreState(this);
@@ -67,10 +73,12 @@ internal sealed class SnapshotRequests(BinaryWriter target, ServerConfiguration 
 
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
-        // The clock of these databases stands at 0.
+        // Keys never expire here, because the clock of these temporary databases stays at 0.
     }
 
-    /// <summary>Whether a group awaits an entry that was deleted, or that no consumer has. Only RESTORE can bring that about.</summary>
+    /// <summary>
+    /// Returns whether a consumer group has a pending entry that was deleted or has no consumer. Only RESTORE can re-create that state.
+    /// </summary>
     private static bool HasOrphans(StreamValue stream)
     {
         foreach (var group in stream.Groups.All)

@@ -3,13 +3,14 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Replication.Import;
 
-/// <summary>
-/// A master's snapshot as a temporary file of requests. Another thread writes it, so a large key does not hold up heartbeats. The whole
-/// snapshot is checked that way before the group gives up its data.
-/// </summary>
+/// <summary>A master's snapshot, converted to a temporary file of commands.</summary>
+/// <remarks>
+/// The conversion runs on a background thread so that a large key doesn't delay heartbeats. It also validates the whole snapshot before the
+/// group discards its existing data.
+/// </remarks>
 internal sealed class StagedSnapshot : IDisposable
 {
-    /// <summary>Several batches for each call of the system.</summary>
+    /// <summary>The size of the file buffer, in bytes. It holds several batches to reduce the number of system calls.</summary>
     private const int BufferBytes = 64 * 1024;
 
     private readonly CancellationTokenSource _cancellation = new();
@@ -19,11 +20,11 @@ internal sealed class StagedSnapshot : IDisposable
     private byte[] _batch = new byte[BufferBytes];
     private long _length;
 
-    /// <summary>Begins to write the file.</summary>
-    /// <exception cref="IOException">The file cannot be made.</exception>
+    /// <summary>Creates the temporary file and starts the conversion in the background.</summary>
+    /// <exception cref="IOException">The file can't be created.</exception>
     public StagedSnapshot(Stream snapshot, ServerConfiguration configuration)
     {
-        // A start removes files of this name that a killed server has left.
+        // If the process is killed, the server deletes leftover files with this name pattern at the next startup.
         var name = $"temp-{Environment.ProcessId}-{Guid.NewGuid():N}.rdb";
         _file = DataFiles.CreateTemporary(Path.Combine(configuration.Snapshots.Folder, name), BufferBytes);
         _reader = new BinaryReader(_file);
@@ -34,13 +35,13 @@ internal sealed class StagedSnapshot : IDisposable
 
     public bool IsWritten => _writing.IsCompleted;
 
-    /// <summary>The part that was read, from 0 to 1.</summary>
+    /// <summary>Gets the fraction of the file that has been read, from 0 to 1.</summary>
     public double Progress { get; private set; }
 
-    /// <summary>Returns the outcome of <see cref="SnapshotRequests.Convert"/>, or throws its error.</summary>
+    /// <summary>Returns the result of <see cref="SnapshotRequests.Convert"/>, or rethrows its exception.</summary>
     public IReadOnlyDictionary<string, string> EndWriting() => _writing.GetAwaiter().GetResult();
 
-    /// <summary>Reads the batches. Each is valid until the next one is read.</summary>
+    /// <summary>Reads the command batches from the file. Each batch is valid only until the next one is read.</summary>
     public IEnumerable<ArraySegment<byte>> Read()
     {
         while (_file.Position < _length)
@@ -53,7 +54,7 @@ internal sealed class StagedSnapshot : IDisposable
         }
     }
 
-    /// <summary>Removes the file on another thread, once the writing has stopped.</summary>
+    /// <summary>Cancels the conversion and deletes the file in the background once the conversion has stopped.</summary>
     public void Dispose()
     {
         _cancellation.Cancel();

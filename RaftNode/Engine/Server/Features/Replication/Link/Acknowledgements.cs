@@ -1,25 +1,29 @@
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>Decides when a replica reports its offset to the master. Times count from the start of the stream. Pure.</summary>
+/// <summary>
+/// Decides when a replica sends REPLCONF ACK to its master. Times are measured from the start of the replication stream. This class does no
+/// I/O.
+/// </summary>
 internal sealed class Acknowledgements
 {
-    /// <summary>The longest time between two reports, as in Redis: masters count a replica's lag in these.</summary>
+    /// <summary>The maximum interval between acknowledgments, as in Redis. The master measures a replica's lag from them.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1);
 
-    /// <summary>The shortest time between two reports that were not asked for: about each tick.</summary>
+    /// <summary>The minimum interval between unsolicited acknowledgments, which allows about one per server tick.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(90);
 
     private TimeSpan? _sentAt;
     private long _sent;
     private long _awaited;
 
-    /// <summary>The master asks for a report at once, and waits until an offset is reached.</summary>
+    /// <summary>Records that the master has requested an immediate acknowledgment and is waiting for the given offset.</summary>
     public void Ask(long offset) => (_awaited, _sentAt) = (offset, null);
 
-    /// <summary>Returns whether an offset is to be reported now, and notes that it is.</summary>
+    /// <summary>Returns whether the offset should be acknowledged now and, if so, records it as sent.</summary>
     public bool TryReport(long offset, TimeSpan now)
     {
-        // After a diskless transfer a master streams only upon a report, and overlooks one that precedes the end of its child process.
+        // Acknowledge frequently during the first second. After a diskless transfer, the master starts streaming only when it receives an
+        // acknowledgment, and ignores any that arrive before its child process has exited.
         var interval = offset != _sent && _sent < _awaited ? TimeSpan.Zero : offset != _sent || now < Heartbeat ? Pause : Heartbeat;
         if (now - _sentAt < interval)
         {

@@ -2,33 +2,46 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>Takes a master's snapshot and stream. A method throws <see cref="NotAppliedException"/> to stop the link.</summary>
+/// <summary>
+/// Applies the snapshot and replication stream received from a master. Implementations throw <see cref="NotAppliedException"/> to stop the
+/// replication link.
+/// </summary>
 internal interface IReplicaTarget
 {
-    /// <summary>The place after the last unit taken, where a new connection resumes; null asks for a snapshot.</summary>
+    /// <summary>Gets the replication position from which a new connection resumes, or null to request a full resynchronization.</summary>
     ReplicationPosition? Position { get; }
 
-    /// <summary>The complete copy that the target holds, or null if it has not synchronized since the last REPLICAOF.</summary>
+    /// <summary>
+    /// Gets a description of the target's complete copy of the data, or null if it hasn't synchronized since the last REPLICAOF.
+    /// </summary>
     ReplicaCopy? Copy { get; }
 
-    /// <summary>The offset that the master may count on.</summary>
+    /// <summary>Gets the replication offset that can be acknowledged to the master.</summary>
     long AcknowledgedOffset { get; }
 
-    /// <summary>Whether it takes more of the snapshot or the stream now. The link does not read meanwhile.</summary>
+    /// <summary>
+    /// Gets whether the target can accept more of the snapshot or replication stream. The link stops reading while this is false.
+    /// </summary>
     bool IsReady { get; }
 
-    /// <summary>The master goes on after <see cref="Position"/>, possibly under a new id.</summary>
+    /// <summary>
+    /// Called when the master accepts a partial resynchronization from <see cref="Position"/>, possibly with a new replication ID.
+    /// </summary>
     /// <param name="id">The replication ID.</param>
     /// <param name="source">The <see cref="MasterInfo.Identity"/> of the master.</param>
     void Continue(string id, string source);
 
-    /// <summary>Returns the steps that load a snapshot. The link takes some in each round, and disposes of them if it ends early.</summary>
-    /// <param name="snapshot">The whole RDB file, seekable. The link disposes of it.</param>
-    /// <param name="position">The place in the stream that the snapshot has.</param>
+    /// <summary>
+    /// Loads a snapshot incrementally. The link runs a few steps per event loop iteration, and disposes the enumerator if it stops early.
+    /// </summary>
+    /// <param name="snapshot">A seekable stream that contains the complete RDB file. The link disposes the stream.</param>
+    /// <param name="position">The replication position at which the snapshot was taken.</param>
     /// <param name="source">The <see cref="MasterInfo.Identity"/> of the master.</param>
-    /// <returns>A step should take a fraction of a millisecond. Its value is the number of bytes loaded so far.</returns>
+    /// <returns>
+    /// A sequence that yields the number of bytes loaded so far after each step. A step should take well under a millisecond.
+    /// </returns>
     IEnumerable<long> Load(Stream snapshot, ReplicationPosition position, string source);
 
-    /// <summary>Takes the next unit of the stream, which is valid during the call.</summary>
+    /// <summary>Applies the next command or transaction from the replication stream. The unit is valid only during the call.</summary>
     void Apply(StreamUnit unit);
 }

@@ -1,12 +1,12 @@
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>The state of the link to a master.</summary>
+/// <summary>The state of a replica's link to its master.</summary>
 internal enum LinkPhase
 {
-    /// <summary>There is no master.</summary>
+    /// <summary>No master is configured.</summary>
     Off,
 
-    /// <summary>The link rests before its next attempt.</summary>
+    /// <summary>The link is waiting before its next connection attempt.</summary>
     Waiting,
     Connecting,
     Handshake,
@@ -14,6 +14,8 @@ internal enum LinkPhase
     Loading,
     Streaming,
 
-    /// <summary>The master's data can't be applied, or may be older than the replica's. Only an operator starts the link again.</summary>
+    /// <summary>
+    /// The link has stopped because the master's data can't be applied or may be older than the replica's. An operator must restart it.
+    /// </summary>
     Stopped,
 }

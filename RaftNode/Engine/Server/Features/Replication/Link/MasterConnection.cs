@@ -9,15 +9,18 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>One connection to a master, with its buffers. It is a session, so that CLIENT LIST and CLIENT KILL know it.</summary>
+/// <summary>
+/// A connection to a master, with its input and output buffers. It is registered as a session so that it appears in CLIENT LIST and can be
+/// closed with CLIENT KILL.
+/// </summary>
 internal sealed class MasterConnection
 {
     private readonly ServerContext _server;
     private readonly RespWriter _output = new(RespVersion.Resp2);
 
-    /// <summary>Begins to connect.</summary>
-    /// <exception cref="IOException">The address cannot be tried.</exception>
-    /// <exception cref="TlsException">The certificates are unusable.</exception>
+    /// <summary>Starts connecting to the master.</summary>
+    /// <exception cref="IOException">The connection attempt can't be started.</exception>
+    /// <exception cref="TlsException">The TLS certificates can't be used.</exception>
     public MasterConnection(ServerContext server, string host, IPEndPoint address, bool usesTls, Action<Readiness> serve)
     {
         _server = server;
@@ -25,7 +28,7 @@ internal sealed class MasterConnection
         var tls = usesTls ? server.Settings.TlsContext ?? ReadCertificates(server) : null;
         var socket = server.Machine.Network.Connecting(address);
 
-        // A group connects to a master only to import its data. As in Redis, a standalone replica treats its master as a peer.
+        // A Raft group connects to a master only to import its data. A standalone replica treats its master as a peer, as in Redis.
         var role = server.Configuration.Group.IsOn ? TlsRole.DialsSource : TlsRole.DialsMember;
         Session = server.Sessions.Add(tls is null ? socket : new TlsSocket(socket, tls, role, host), server.State.Now);
         Session.MasterLink = serve;
@@ -39,10 +42,12 @@ internal sealed class MasterConnection
 
     public UnitReader Units { get; }
 
-    /// <summary>Whether all requests have left.</summary>
+    /// <summary>Gets whether all queued requests have been sent.</summary>
     public bool IsFlushed => _output.WrittenCount == 0;
 
-    /// <summary>Receives the available bytes, and closes the connection at its end. Returns whether any have come.</summary>
+    /// <summary>
+    /// Reads the available bytes from the socket, and closes the connection at end of stream. Returns whether any bytes were received.
+    /// </summary>
     public bool Receive()
     {
         var room = Input.Reserve();
@@ -69,7 +74,10 @@ internal sealed class MasterConnection
         Array.ForEach(request, word => _output.WriteBulkString(ByteText.Encode(word)));
     }
 
-    /// <summary>Sends the requests that fit. A broken connection stays open, since the master's last commands may be unread.</summary>
+    /// <summary>
+    /// Sends as much queued output as the socket accepts. A send error doesn't close the connection, because the master's last commands may
+    /// still be unread.
+    /// </summary>
     public void Flush(bool reads)
     {
         if (Session.IsClosed)
@@ -86,7 +94,7 @@ internal sealed class MasterConnection
         Watch((reads ? Readiness.Read : Readiness.None) | (IsFlushed ? Readiness.None : Readiness.Write));
     }
 
-    /// <summary>Sends an empty line: a sign of life that acknowledges nothing.</summary>
+    /// <summary>Queues a newline as a keepalive that doesn't acknowledge any offset.</summary>
     public void KeepAlive() => _output.WriteRaw("\n"u8);
 
     public void Close()
@@ -97,7 +105,7 @@ internal sealed class MasterConnection
         }
     }
 
-    /// <summary>A server without <c>tls-port</c> has loaded no certificates.</summary>
+    /// <summary>Loads the TLS certificates on demand, because a server without <c>tls-port</c> doesn't load them at startup.</summary>
     private static TlsContext ReadCertificates(ServerContext server) =>
         new(new TlsFiles(server.Settings.Tls, Path.GetFullPath(server.Configuration.Snapshots.Folder)), server.Time.GetUtcNow());
 

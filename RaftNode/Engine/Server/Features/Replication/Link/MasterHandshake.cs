@@ -4,15 +4,21 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>A master's answer to PSYNC.</summary>
-/// <param name="Position">The place at which its stream begins.</param>
-/// <param name="IsFull">Whether a snapshot comes first.</param>
+/// <summary>Represents a master's reply to PSYNC.</summary>
+/// <param name="Position">The position at which the replication stream starts.</param>
+/// <param name="IsFull">Whether this is a full resynchronization, in which a snapshot precedes the stream.</param>
 internal sealed record SyncAnswer(ReplicationPosition Position, bool IsFull);
 
-/// <summary>The requests with which a replica introduces itself, one at a time, and the meaning of their replies. Pure.</summary>
+/// <summary>
+/// Implements the replica's side of the replication handshake. Produces one request at a time and interprets each reply, without doing any
+/// I/O.
+/// </summary>
 internal sealed class MasterHandshake
 {
-    /// <summary>Valkey picks the snapshot's format by this. Older formats have no room for hash fields that expire.</summary>
+    /// <summary>
+    /// The Valkey version announced to the master. Valkey uses it to choose the RDB format, and older formats can't store hash field
+    /// expiration.
+    /// </summary>
     private const string ValkeyVersion = "9.0.0";
 
     private readonly Queue<string[]> _requests = new([["PING"]]);
@@ -29,7 +35,7 @@ internal sealed class MasterHandshake
 
         if (settings.ProtectsData == true)
         {
-            // Redis 6.2 takes only one section at a time.
+            // Send two INFO commands, because Redis 6.2 accepts only one section per command.
             _requests.Enqueue(["INFO"]);
             _requests.Enqueue(["INFO", "raft"]);
         }
@@ -46,13 +52,13 @@ internal sealed class MasterHandshake
         _requests.Enqueue(isFailover ? [.. sync, "FAILOVER"] : sync);
     }
 
-    /// <summary>The request whose reply comes next.</summary>
+    /// <summary>Gets the current handshake request, whose reply is expected next.</summary>
     public string[] Request => _requests.Peek();
 
     public MasterInfo Master { get; } = new();
 
-    /// <summary>Takes a reply. Returns null while there is another <see cref="Request"/>.</summary>
-    /// <exception cref="IOException">The master refuses.</exception>
+    /// <summary>Processes a handshake reply. Returns the PSYNC result, or null if there is another <see cref="Request"/> to send.</summary>
+    /// <exception cref="IOException">The master rejected the handshake.</exception>
     public SyncAnswer? Take(string reply)
     {
         var command = _requests.Dequeue()[0];
@@ -85,7 +91,7 @@ internal sealed class MasterHandshake
         ("PSYNC", ["-NOPERM", ..]) or ("REPLCONF", ["-NOPERM", ..]) =>
             throw new IOException("it denies a command (NOPERM): give masteruser the rights +psync +replconf +ping"),
 
-        // The rest of the error may quote the password.
+        // Report only the error code, because the rest of the message may contain the password.
         ("AUTH", [['-', .. var code], ..]) => throw new IOException($"it refuses AUTH ({code}): check masterauth and masteruser"),
         (not "PSYNC", [['+', ..], ..]) or ("REPLCONF", [['-', ..], ..]) or ("PING", ["-NOAUTH" or "-NOPERM", ..]) => null,
         (var command, [['+' or '-', ..], ..]) => throw new IOException($"it answers {command} with: {reply[1..]}"),

@@ -3,19 +3,23 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>The fields that a master reported with INFO during the handshake. It has none if the master denies INFO.</summary>
+/// <summary>
+/// Holds the INFO fields that the master reported during the handshake. It is empty if the master denied the INFO command.
+/// </summary>
 internal sealed class MasterInfo
 {
-    /// <summary>The <see cref="Identity"/> of a master that doesn't report one.</summary>
+    /// <summary>The value of <see cref="Identity"/> when the master doesn't report an identity.</summary>
     public const string UnknownIdentity = "?";
 
-    /// <summary>Identities are stored in the Raft log, so their length is limited. A run ID has 40 characters.</summary>
+    /// <summary>
+    /// The maximum length of a master's identity, which is limited because it is stored in the Raft log. A run ID has 40 characters.
+    /// </summary>
     private const int MaxIdentityLength = 64;
 
     private readonly Dictionary<string, string> _fields = [];
 
     /// <summary>
-    /// The ID of the master's Raft group, or else the run ID of its process. It changes whenever a restart can lose data.
+    /// Gets the master's Raft group ID if it has one, or otherwise its run ID. The value changes after any restart that could lose data.
     /// </summary>
     public string Identity =>
         (Text("raft_dbid") ?? Text("run_id")) is { Length: > 0 and <= MaxIdentityLength } id && id.All(char.IsAsciiLetterOrDigit)
@@ -26,19 +30,21 @@ internal sealed class MasterInfo
 
     public bool IsReplica => Text("role") == "slave";
 
-    /// <summary>Whether the server has replicated from another one since it started, as the new master of a failover has.</summary>
+    /// <summary>
+    /// Gets whether the master has acted as a replica since it started, as is the case for a master promoted by a failover.
+    /// </summary>
     public bool HasReplicated => IsReplica || Number(Text("total_net_repl_input_bytes")) > 0;
 
     public bool HasAppendOnlyFile => Text("aof_enabled") == "1";
 
-    /// <summary>The last position of the previous stream that the master's data includes.</summary>
+    /// <summary>Gets the last position of the previous replication history that is included in the master's data.</summary>
     public ReplicationPosition BranchPoint => new(Text("master_replid2") ?? "", Number(Text("second_repl_offset")) - 1);
 
     public long Keys => SumOfDatabases("keys");
 
     public long ExpiringKeys => SumOfDatabases("expires");
 
-    /// <summary>Adds the fields of an INFO reply.</summary>
+    /// <summary>Parses an INFO reply and adds its fields.</summary>
     public void Add(string reply)
     {
         foreach (var line in reply.Split("\r\n"))
@@ -52,7 +58,7 @@ internal sealed class MasterInfo
 
     private static long Number(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    /// <summary>Adds up a value of the lines <c>db0:keys=1,expires=0</c>.</summary>
+    /// <summary>Sums one value across the INFO keyspace lines, which have the form <c>db0:keys=1,expires=0</c>.</summary>
     private long SumOfDatabases(string name) => _fields.Where(one => one.Key is ['d', 'b', >= '0' and <= '9', ..])
         .Sum(one => Number(one.Value.Split('=', ',').SkipWhile(word => word != name).ElementAtOrDefault(1)));
 

@@ -3,16 +3,20 @@ using System.Text;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>The bytes that a master has sent and the link has not used yet.</summary>
+/// <summary>Buffers the bytes that have been received from the master but not yet processed.</summary>
 internal sealed class MasterInput
 {
-    /// <summary>The bytes of one round. Their commands take a millisecond or two, in which no client is served.</summary>
+    /// <summary>
+    /// The default buffer size, which limits the bytes read per event loop iteration. Applying this much data blocks clients for 1 to 2 ms.
+    /// </summary>
     private const int UsualBytes = 128 * 1024;
 
-    /// <summary>Longer than any reply of a handshake, the refusal of protected mode included.</summary>
+    /// <summary>
+    /// The maximum length of a line, in bytes. This is longer than any handshake reply line, including the protected mode error.
+    /// </summary>
     private const int MaxLineBytes = 4096;
 
-    /// <summary>The maximum size of an INFO reply. A master with 16 databases sends about 6 KB.</summary>
+    /// <summary>The maximum size of an INFO reply, in bytes. A master with 16 databases sends about 6 KB.</summary>
     private const int MaxBulkBytes = 4 * 1024 * 1024;
 
     private byte[] _buffer = [];
@@ -21,8 +25,10 @@ internal sealed class MasterInput
 
     public ArraySegment<byte> Unread => new(_buffer, _start, _end - _start);
 
-    /// <summary>Returns the room for the next bytes. The buffer grows only for a unit that fills it.</summary>
-    /// <exception cref="NotAppliedException">A unit is longer than any buffer.</exception>
+    /// <summary>
+    /// Returns the free buffer space for the next read. The buffer grows only if a single command or transaction fills it.
+    /// </summary>
+    /// <exception cref="NotAppliedException">A command or transaction exceeds the maximum buffer size.</exception>
     public Span<byte> Reserve()
     {
         var unread = Unread;
@@ -44,7 +50,7 @@ internal sealed class MasterInput
 
     public void Drop(int count) => _start += count;
 
-    /// <summary>Takes the next handshake reply, or returns null if it is incomplete. A bulk string includes its header.</summary>
+    /// <summary>Reads the next handshake reply, or returns null if it is incomplete. A bulk string is returned with its header.</summary>
     /// <exception cref="IOException">The reply is too long.</exception>
     public string? TakeReply()
     {
@@ -71,7 +77,7 @@ internal sealed class MasterInput
         return $"{line}\r\n{text}";
     }
 
-    /// <summary>Takes the next line, or returns null. Empty lines only keep the connection alive, and are passed over.</summary>
+    /// <summary>Reads the next line, or returns null if it is incomplete. Empty lines are keepalives and are skipped.</summary>
     /// <exception cref="IOException">The line is too long.</exception>
     public string? TakeLine()
     {

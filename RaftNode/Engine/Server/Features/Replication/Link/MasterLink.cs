@@ -10,13 +10,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>Keeps a target in step with a master: connects, and connects again after each failure that another attempt may mend.</summary>
+/// <summary>Maintains the replication link to a master, and reconnects after transient failures.</summary>
 internal sealed class MasterLink : IDisposable
 {
-    /// <summary>The rest between attempts grows by this with each failure in a row.</summary>
+    /// <summary>The amount by which the reconnect delay increases after each consecutive failure.</summary>
     private static readonly TimeSpan RestStep = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The longest rest, in steps: a second, as in Redis.</summary>
+    /// <summary>The maximum number of reconnect delay increments. This caps the delay at one second, as in Redis.</summary>
     private const int MaxRestSteps = 20;
 
     private readonly ServerContext _server;
@@ -39,29 +39,29 @@ internal sealed class MasterLink : IDisposable
         UsesTls = () => server.Settings.Tls.Replication;
     }
 
-    /// <summary>Whether the next connection is encrypted.</summary>
+    /// <summary>Gets a function that returns whether the next connection uses TLS.</summary>
     public Func<bool> UsesTls { get; init; }
 
-    /// <summary>Called after each change of <see cref="Phase"/>.</summary>
+    /// <summary>Gets a callback that is invoked whenever <see cref="Phase"/> changes.</summary>
     public Action? PhaseChanged { get; init; }
 
     public HostAndPort? Master { get; private set; }
 
     public LinkPhase Phase { get; private set; }
 
-    /// <summary>The reason why the link is down, in one line, or null.</summary>
+    /// <summary>Gets a single-line description of why the link is down, or null if there is no error.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Whether the link stopped because the master's snapshot could have replaced newer data.</summary>
+    /// <summary>Gets whether the link stopped because the master's snapshot could have overwritten newer data.</summary>
     public bool IsProtectingData { get; private set; }
 
-    /// <summary>The snapshot that is being received or loaded, or null.</summary>
+    /// <summary>Gets the snapshot that is being received or loaded, or null if there is none.</summary>
     public SnapshotTransfer? Transfer => _sync?.Transfer;
 
-    /// <summary>The link's part in the event loop.</summary>
+    /// <summary>Gets the hooks that connect the link to the event loop.</summary>
     public FeatureParts Parts => new() { Alarm = _alarm, Tick = Wake, Forget = Forget, Close = Dispose };
 
-    /// <summary>The link's lines of INFO.</summary>
+    /// <summary>Gets the INFO replication fields that describe the link.</summary>
     public IEnumerable<(string Name, object Value)> Info
     {
         get
@@ -92,10 +92,10 @@ internal sealed class MasterLink : IDisposable
         }
     }
 
-    /// <summary>The bytes of the stream that have come and are not applied yet.</summary>
+    /// <summary>Gets the number of replication stream bytes that have been received but not yet applied.</summary>
     public int UnappliedBytes => Phase == LinkPhase.Streaming ? _sync!.UnreadBytes : 0;
 
-    /// <summary>Follows a master from now on, instead of any other.</summary>
+    /// <summary>Starts replicating from the given master, replacing any previous master.</summary>
     /// <inheritdoc cref="IUpstream.Follow" path="/param"/>
     public void Start(HostAndPort master, Action<string?>? failover = null)
     {
@@ -113,7 +113,7 @@ internal sealed class MasterLink : IDisposable
         IsProtectingData = false;
     }
 
-    /// <summary>Has the link go on in this round or the next.</summary>
+    /// <summary>Schedules the link to run in the current or next event loop iteration.</summary>
     public void Wake() => _alarm.At = Phase is LinkPhase.Off or LinkPhase.Stopped ? null : 0;
 
     public void Dispose()
@@ -176,11 +176,11 @@ internal sealed class MasterLink : IDisposable
         var (host, port) = Master!.Value;
         if (port == 0)
         {
-            // No server has this port. Operators use it to make a server read-only.
+            // Port 0 is never a real master. Operators use it to make a server read-only.
             return;
         }
 
-        // Each attempt resolves the name anew, since a master that comes back may have another address.
+        // Resolve the host name again on every attempt, because a restarted master may have a different address.
         _addresses ??= _resolver.Resolve(host);
         if (!_addresses.IsCompleted)
         {
@@ -192,7 +192,7 @@ internal sealed class MasterLink : IDisposable
             throw new IOException(NameResolver.ProblemOf(_addresses));
         }
 
-        // A failover has one attempt, and more servers listen at IPv4 than at IPv6.
+        // Try IPv4 first. A failover gets only one attempt, and servers are more likely to listen on IPv4 than on IPv6.
         var address = found.OrderBy(one => one.AddressFamily).ElementAt(_failures % found.Length);
         var own = _server.Settings;
         var ownPort = own.Tls.Port != 0 && (UsesTls() || own.Port == 0) ? own.Tls.Port : own.Port;

@@ -3,15 +3,21 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>The life of one connection to a master: handshake, transfer and loading of a snapshot if need be, then the stream.</summary>
+/// <summary>
+/// Drives one connection to a master through the handshake, the snapshot transfer and load (if needed), and the replication stream.
+/// </summary>
 internal sealed class MasterSync(
     ServerContext server, MasterConnection connection, MasterHandshake handshake, IReplicaTarget target, Action<LinkPhase> entered)
     : IDisposable
 {
-    /// <summary>The time of a round that goes to loading. Clients, and the members of a group, are served in between.</summary>
+    /// <summary>
+    /// The time spent loading a snapshot per event loop iteration. Clients and Raft peers are served between these slices.
+    /// </summary>
     private static readonly TimeSpan LoadSlice = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>The time between signs of life while loading: half of the shortest <c>repl-timeout</c>.</summary>
+    /// <summary>
+    /// The interval between keepalives while a snapshot is loading. This is half of the smallest allowed <c>repl-timeout</c>.
+    /// </summary>
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly TimeProvider _time = server.Time;
@@ -23,19 +29,19 @@ internal sealed class MasterSync(
     private long _enteredAt;
     private long _keptAliveAt;
 
-    /// <summary>The snapshot that is being received or loaded.</summary>
+    /// <summary>Gets the snapshot that is being received or loaded, or null if there is none.</summary>
     public SnapshotTransfer? Transfer { get; private set; }
 
-    /// <summary>The time for which the link has listened in vain.</summary>
+    /// <summary>Gets how long the link has been waiting for data from the master without receiving any.</summary>
     public TimeSpan Silence => _time.GetElapsedTime(_heardAt);
 
     public int UnreadBytes => connection.Input.Unread.Count;
 
-    /// <summary>Whether the next round should go on at once.</summary>
+    /// <summary>Gets whether more of the snapshot can be loaded, so that the next event loop iteration should run immediately.</summary>
     public bool HasMore => _phase == LinkPhase.Loading && target.IsReady;
 
-    /// <summary>Does the work that is possible now.</summary>
-    /// <exception cref="IOException">The connection is of no more use.</exception>
+    /// <summary>Performs all replication work that can be done without blocking.</summary>
+    /// <exception cref="IOException">The connection has failed or closed.</exception>
     public void Step(Readiness readiness)
     {
         if (_phase == LinkPhase.Connecting && readiness != Readiness.None)
@@ -43,7 +49,7 @@ internal sealed class MasterSync(
             Greet();
         }
 
-        // A timeout is judged only after a look at the socket, since a long command may have held up this server itself.
+        // Read from the socket before the timeout is checked, because a slow command may have stalled this server rather than the master.
         if (_phase != LinkPhase.Connecting && !connection.Session.IsClosed && (Listens || readiness.HasFlag(Readiness.Read))
             && connection.Receive())
         {
@@ -56,7 +62,8 @@ internal sealed class MasterSync(
         ApplyStream();
         _heardAt = Listens ? _heardAt : _time.GetTimestamp();
 
-        // A whole snapshot is loaded even without the connection. The next one resumes behind it.
+        // Finish loading a fully received snapshot even if the connection has closed. The next connection resumes from the snapshot's
+        // offset.
         if (connection.Session.IsClosed && _phase is not (LinkPhase.Loading or LinkPhase.Off))
         {
             throw new IOException(connection.Session.Socket.TlsProblem ?? (_phase == LinkPhase.Handshake
@@ -114,7 +121,9 @@ internal sealed class MasterSync(
         }
     }
 
-    /// <summary>The name is that of a temporary snapshot, which the next start removes after a crash.</summary>
+    /// <summary>
+    /// Creates the file that receives the snapshot. It is named like a temporary snapshot, so the next startup deletes it after a crash.
+    /// </summary>
     private FileStream CreateFile() => new(
         Path.Combine(server.Configuration.Snapshots.Folder, $"temp-{Environment.ProcessId}-{server.Identity.RunId}.rdb"),
         FileMode.Create, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
@@ -175,10 +184,10 @@ internal sealed class MasterSync(
 
         if (_acknowledgements.TryReport(target.AcknowledgedOffset, _time.GetElapsedTime(_enteredAt)))
         {
-            // An acknowledgement is a reply: the append-only file has the changes first.
+            // Treat an acknowledgment like a reply: write the changes to the AOF before sending it.
             server.Services.Storage.BeforeReplies();
 
-            // A group acknowledges only what a majority has synced.
+            // A Raft group acknowledges only offsets that a majority has already fsynced.
             var offset = target.AcknowledgedOffset;
             var synced = server.Configuration.Group.IsOn ? offset : _synced.Advance(offset, server.Services.Storage.Log);
             connection.Send(synced is null ? ["REPLCONF", "ACK", $"{offset}"] : ["REPLCONF", "ACK", $"{offset}", "FACK", $"{synced}"]);
@@ -194,7 +203,7 @@ internal sealed class MasterSync(
 
     private void Enter(LinkPhase phase)
     {
-        // The target may have ended the link.
+        // The target may have stopped the link in the meantime.
         if (_phase != LinkPhase.Off)
         {
             _phase = phase;

@@ -1,4 +1,4 @@
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>The master's data cannot be applied. Another attempt would fail too, so the link stops.</summary>
+/// <summary>Thrown when the master's data can't be applied. Retrying would fail in the same way, so the replication link stops.</summary>
 internal sealed class NotAppliedException(string message) : Exception(message);

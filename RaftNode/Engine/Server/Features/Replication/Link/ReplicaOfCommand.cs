@@ -5,8 +5,8 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>REPLICAOF and SLAVEOF. https://redis.io/docs/latest/commands/replicaof/</summary>
-/// <param name="follow">Acts and answers. Its master is null for NO ONE.</param>
+/// <summary>Implements REPLICAOF and SLAVEOF. See https://redis.io/docs/latest/commands/replicaof/</summary>
+/// <param name="follow">Changes the master and writes the reply. The address is null for REPLICAOF NO ONE.</param>
 internal sealed class ReplicaOfCommand(Action<CommandContext, HostAndPort?> follow)
 {
     public IEnumerable<Command> Rows => [Row("replicaof", "5.0.0"), Row("slaveof", "1.0.0")];

@@ -4,7 +4,9 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>Copies a master's snapshot to a stream. The snapshot follows its length, or stands between two equal marks. Pure.</summary>
+/// <summary>
+/// Copies a snapshot received from the master to a stream. The snapshot is either prefixed with its length or delimited by an EOF marker.
+/// </summary>
 internal sealed class SnapshotTransfer(Stream file, ReplicationPosition position)
 {
     private const string MarkPrefix = "$EOF:";
@@ -16,13 +18,13 @@ internal sealed class SnapshotTransfer(Stream file, ReplicationPosition position
 
     public ReplicationPosition Position => position;
 
-    /// <summary>The length that the master has announced, or -1.</summary>
+    /// <summary>Gets the snapshot length announced by the master, in bytes, or -1 if it is unknown.</summary>
     public long TotalBytes { get; private set; } = -1;
 
     public long ReadBytes { get; private set; }
 
-    /// <summary>Takes the available bytes of the snapshot, and returns whether it is whole.</summary>
-    /// <exception cref="IOException">The master sends no snapshot, or the stream cannot be written.</exception>
+    /// <summary>Copies the available snapshot bytes, and returns whether the snapshot is complete.</summary>
+    /// <exception cref="IOException">The master sent something other than a snapshot, or the stream can't be written.</exception>
     public bool TryComplete(MasterInput input)
     {
         if (_mark is null && TotalBytes < 0 && !TryBegin(input.TakeLine()))
@@ -36,7 +38,7 @@ internal sealed class SnapshotTransfer(Stream file, ReplicationPosition position
             return ReadBytes == TotalBytes;
         }
 
-        // The last bytes may be the beginning of the mark.
+        // Hold back the last bytes, because they may be the start of the EOF marker.
         var end = input.Unread.AsSpan().IndexOf(_mark);
         Copy(input, end >= 0 ? end : Math.Max(0, input.Unread.Count - MarkBytes));
         input.Drop(end >= 0 ? MarkBytes : 0);

@@ -7,22 +7,29 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>Executes the units of a master's stream. The changes of a unit reach this server's logs together.</summary>
+/// <summary>
+/// Executes commands and transactions from a master's replication stream. The changes of each transaction are propagated atomically.
+/// </summary>
 internal sealed class StreamExecutor(ServerContext server)
 {
     private readonly RespWriter _reply = new();
 
     public Session Session { get; } = Session.OfLog();
 
-    /// <summary>The database that the stream has selected.</summary>
+    /// <summary>Gets or sets the database currently selected by the replication stream.</summary>
     public int Database { get => Session.Database; set => Session.Database = value; }
 
-    /// <summary>Selects the database that a snapshot names. The stream of a master that is a replica begins without SELECT.</summary>
+    /// <summary>
+    /// Selects the database given by the snapshot's <c>repl-stream-db</c> field. With chained replication, the stream doesn't start with a
+    /// SELECT.
+    /// </summary>
     public void SelectFrom(IReadOnlyDictionary<string, string> auxiliary) =>
         Database = int.TryParse(auxiliary.GetValueOrDefault("repl-stream-db"), out var named) ? Math.Max(0, named) : 0;
 
-    /// <summary>Executes a unit. Keys do not expire meanwhile: the master has sent the removals that it made.</summary>
-    /// <exception cref="NotAppliedException">A command has failed. Those before it in its transaction may have taken effect.</exception>
+    /// <summary>
+    /// Executes a command or transaction. Keys don't expire during execution, because the master replicates its own expirations.
+    /// </summary>
+    /// <exception cref="NotAppliedException">A command failed. Earlier commands in the same transaction may have been applied.</exception>
     public void Execute(StreamUnit unit)
     {
         while (unit.TryRead(out var request))
@@ -52,13 +59,18 @@ internal sealed class StreamExecutor(ServerContext server)
 
     private static string NameOf(in RespRequest request) => Errors.Repeated(request[0]).ToUpperInvariant();
 
-    /// <summary>A master changes data. It does not administer this server.</summary>
+    /// <summary>
+    /// Returns whether a command is allowed in the replication stream. A master can modify data but can't run administrative commands on
+    /// this server.
+    /// </summary>
     private static bool IsOfStream(Command command) =>
         (command.IsWrite && !ReferenceEquals(command.Group, CommandGroup.Cluster))
         || command.Name is "select" or "publish" or "spublish" or "pfcount"
         || ReferenceEquals(command.Group, CommandGroup.Scripting);
 
-    /// <summary>Finds the failures that can be known before any command of a transaction runs.</summary>
+    /// <summary>
+    /// Validates a command's name and database numbers, so that these errors are detected before any command in the transaction runs.
+    /// </summary>
     private void CheckKnown(in RespRequest request)
     {
         var isKnown = server.Services.Commands.Whole.Find(request) is { } command
@@ -92,7 +104,8 @@ internal sealed class StreamExecutor(ServerContext server)
     {
         if (Database >= server.Databases.Count)
         {
-            // A snapshot may name a database that the master has just emptied. It counts only if the stream goes on there.
+            // A snapshot may select an out-of-range database that the master has just emptied. That is only an error if the stream keeps
+            // using it.
             Database = StreamUnit.Is(request, "SELECT"u8) ? 0 : Database;
             CheckDatabase(Database);
         }
@@ -103,7 +116,7 @@ internal sealed class StreamExecutor(ServerContext server)
         if (error is not null
             && !NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, Session)))
         {
-            // The error of an unknown command would quote the application's data.
+            // Don't report the "unknown command" error, because it would include application data.
             var cause = server.Services.Commands.Whole.Find(request) is null ? "its options or its keys' types are unexpected" : error;
             throw new NotAppliedException($"{NameOf(request)} has failed in database {Database}: {cause}");
         }

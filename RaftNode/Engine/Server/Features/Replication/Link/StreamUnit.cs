@@ -3,14 +3,16 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>One command of a master's stream, or a whole transaction. A link never ends within a unit.</summary>
+/// <summary>
+/// Represents a single command or a complete transaction from a master's replication stream. The link never applies an incomplete unit.
+/// </summary>
 internal sealed class StreamUnit
 {
     private readonly RespLogReader _reader = new();
     private ArraySegment<byte> _bytes = ArraySegment<byte>.Empty;
     private int _next;
 
-    /// <summary>The bytes as the master sent them. All count for the offset.</summary>
+    /// <summary>Gets the raw bytes sent by the master. All of them count toward the replication offset.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes;
 
     public bool IsTransaction { get; private set; }
@@ -20,10 +22,10 @@ internal sealed class StreamUnit
     public void Begin(ArraySegment<byte> bytes, bool isTransaction) =>
         (_bytes, _next, IsTransaction) = (bytes, bytes.Offset, isTransaction);
 
-    /// <summary>Goes back to the first command.</summary>
+    /// <summary>Resets the reader to the first command.</summary>
     public void Rewind() => _next = _bytes.Offset;
 
-    /// <summary>Reads the next command to execute, SELECT included. MULTI, EXEC, PING and REPLCONF are passed over.</summary>
+    /// <summary>Reads the next command to execute, including SELECT. MULTI, EXEC, PING and REPLCONF are skipped.</summary>
     public bool TryRead(out RespRequest request)
     {
         while (_reader.TryRead(_bytes.Array!, _next, _bytes.Offset + _bytes.Count, out request, out _next))

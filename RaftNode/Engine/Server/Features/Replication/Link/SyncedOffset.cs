@@ -2,13 +2,13 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>Tracks the replication offset that a replica has synced to its append-only file, for the master's WAITAOF.</summary>
+/// <summary>Tracks the replication offset that a replica has fsynced to its AOF, which the master needs for WAITAOF.</summary>
 internal sealed class SyncedOffset
 {
     private (long Offset, long Appended)? _awaited;
     private long? _synced;
 
-    /// <summary>Records the offset that has been applied. Returns the synced offset, or null if there is none.</summary>
+    /// <summary>Records the applied replication offset. Returns the fsynced offset, or null if there is none.</summary>
     public long? Advance(long applied, AofStatus log)
     {
         if (log.Synced is not { } synced)

@@ -3,21 +3,21 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Link;
 
-/// <summary>Cuts a master's stream into units. Pure.</summary>
+/// <summary>Splits a master's replication stream into single commands and complete transactions.</summary>
 internal sealed class UnitReader(MasterInput input)
 {
     private readonly RespLogReader _reader = new();
     private readonly StreamUnit _unit = new();
 
-    /// <summary>The unread bytes that are known to belong to the next unit.</summary>
+    /// <summary>The number of unread bytes that have already been parsed as part of the next command or transaction.</summary>
     private int _length;
     private bool _isTransaction;
 
-    /// <summary>Whether REPLCONF GETACK has come. The link resets it.</summary>
+    /// <summary>Gets or sets whether REPLCONF GETACK has been received. The link resets the flag after handling it.</summary>
     public bool IsAckAsked { get; set; }
 
-    /// <summary>Takes the next unit if it is whole.</summary>
-    /// <exception cref="RespProtocolException">The bytes are no commands.</exception>
+    /// <summary>Returns the next command or transaction, or null if it hasn't been fully received.</summary>
+    /// <exception cref="RespProtocolException">The input isn't a valid RESP command.</exception>
     public StreamUnit? Take()
     {
         var unread = input.Unread;

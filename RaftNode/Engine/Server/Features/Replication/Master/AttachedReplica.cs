@@ -4,10 +4,13 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>A client that has sent SYNC or PSYNC. It gets a snapshot unless it can continue, and then the stream.</summary>
-/// <param name="server">Has the sockets and the clock.</param>
-/// <param name="session">The connection.</param>
-/// <param name="usesOffsets">Whether it has sent PSYNC. After SYNC a client acknowledges nothing.</param>
+/// <summary>
+/// Represents a connected replica, which is a client that has sent SYNC or PSYNC. It receives a snapshot, unless a partial
+/// resynchronization is possible, and then the replication stream.
+/// </summary>
+/// <param name="server">Provides the sockets and the clock.</param>
+/// <param name="session">The replica's connection.</param>
+/// <param name="usesOffsets">Whether the replica sent PSYNC. A client that sent SYNC doesn't acknowledge offsets.</param>
 internal sealed class AttachedReplica(ServerContext server, Session session, bool usesOffsets)
 {
     private long _heardAt = server.Time.GetTimestamp();
@@ -24,50 +27,59 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
 
     public string Name => $"{Host}:{Options.Port}";
 
-    /// <summary>The snapshot that it is still to get, or null.</summary>
+    /// <summary>Gets the snapshot that hasn't been fully sent to the replica yet, or null if there is none.</summary>
     public SyncSnapshot? Snapshot { get; private set; }
 
-    /// <summary>The offset up to which it needs the stream no more; null until its snapshot begins.</summary>
+    /// <summary>
+    /// Gets the offset of the next replication stream byte to send to the replica, or null until its snapshot has started.
+    /// </summary>
     public long? Sent { get; private set; }
 
-    /// <summary>The offset that it has reported last; null before its first report.</summary>
+    /// <summary>Gets or sets the last offset that the replica acknowledged, or null if it hasn't acknowledged any.</summary>
     public long? Acknowledged { get; set; }
 
-    /// <summary>The offset that the replica has synced to its append-only file, or null if it reported none.</summary>
+    /// <summary>Gets or sets the offset that the replica has fsynced to its AOF, or null if it didn't report one.</summary>
     public long? Synced { get; set; }
 
-    /// <summary>Whether the replica gets the replication stream.</summary>
+    /// <summary>Gets whether the replica is receiving the replication stream.</summary>
     public bool IsOnline => Sent is not null && Snapshot is null && !Options.WantsSnapshotOnly && !IsEnded;
 
-    /// <summary>Whether its connection is closed, or is about to be.</summary>
+    /// <summary>Gets whether the replica's connection is closed or about to be closed.</summary>
     public bool IsEnded => session.IsClosed || session.IsKilled || session.ClosesAfterReply;
 
-    /// <summary>The replica's state in the words of INFO.</summary>
+    /// <summary>Gets the replica's state as reported by INFO.</summary>
     public string State => IsOnline ? "online" : _snapshotSent is null ? "wait_bgsave" : "send_bulk";
 
-    /// <summary>The time since it has sent anything, or has taken a piece of its snapshot.</summary>
+    /// <summary>Gets the time since the replica last sent data or accepted a chunk of its snapshot.</summary>
     public TimeSpan Silence => server.Time.GetElapsedTime(_heardAt);
 
-    /// <summary>Whether a long <see cref="Silence"/> means that it is gone.</summary>
+    /// <summary>Gets whether the replica is expected to be active, so that a long <see cref="Silence"/> counts as a timeout.</summary>
     public bool OwesSignOfLife => IsOnline ? usesOffsets : _snapshotSent is not null;
 
-    /// <summary>The timestamp since which it is beyond the soft output limit; null while it is not.</summary>
+    /// <summary>
+    /// Gets or sets the timestamp at which the replica exceeded the soft output buffer limit, or null if it is within the limit.
+    /// </summary>
     public long? OverSoftLimitSince { get; set; }
 
-    /// <summary>Whether it should be loading a snapshot, which it confirms with its first acknowledgment.</summary>
+    /// <summary>
+    /// Gets whether the replica is presumed to be loading a snapshot. Its first acknowledgment confirms that loading has finished.
+    /// </summary>
     public bool IsLoading =>
         usesOffsets && !Options.WantsSnapshotOnly && _snapshotSent is not null && Acknowledged is null && !_isDisconnected;
 
     private bool HasRoom => session.OutputBytes == 0 && !IsEnded;
 
-    /// <summary>Returns the host that a client has announced, or else its IP address.</summary>
+    /// <summary>Returns the host that the client announced with REPLCONF, or its IP address if it didn't announce one.</summary>
     public static string HostOf(Session client)
     {
         var address = client.Socket.RemoteAddress;
         return client.Kept<ReplicaOptions>().Host ?? address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
     }
 
-    /// <summary>Whether it is still to acknowledge an offset. Tools that only read the snapshot or the stream never do.</summary>
+    /// <summary>
+    /// Returns whether the replica has yet to acknowledge the given offset. Returns false for tools that only read the snapshot or stream,
+    /// because they never acknowledge.
+    /// </summary>
     public bool Owes(long offset) => usesOffsets && !Options.WantsSnapshotOnly && !IsEnded && (Acknowledged ?? -1) < offset;
 
     public void Continue(long offset) => Sent = offset;
@@ -78,7 +90,9 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         Options.SnapshotVersion = snapshot.Version;
     }
 
-    /// <summary>Notes any bytes that it has sent. A replica that loads its snapshot sends only empty lines.</summary>
+    /// <summary>
+    /// Resets the idle timer if any bytes were received from the replica. While loading a snapshot, a replica sends only newlines.
+    /// </summary>
     public void Listen()
     {
         if (session.Reader.ReceivedBytesInAll != _receivedBytes)
@@ -87,7 +101,7 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         }
     }
 
-    /// <summary>Keeps it from giving up while it waits for its snapshot.</summary>
+    /// <summary>Sends a newline keepalive so that the replica doesn't time out while waiting for its snapshot.</summary>
     public void Reassure()
     {
         if (!IsOnline && _snapshotSent is null && HasRoom)
@@ -96,10 +110,13 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         }
     }
 
-    /// <summary>Sends the next piece, if there is one and the socket has taken the last one.</summary>
-    /// <param name="history">Has the stream.</param>
-    /// <param name="committedOffset">The end of the stream that may be sent.</param>
-    /// <param name="committedIndex">The last committed entry of a group's log.</param>
+    /// <summary>
+    /// Sends the next chunk of the snapshot or replication stream, if one is available and the previous chunk has been written to the
+    /// socket.
+    /// </summary>
+    /// <param name="history">The replication history that contains the stream.</param>
+    /// <param name="committedOffset">The offset up to which the stream can be sent.</param>
+    /// <param name="committedIndex">The Raft commit index.</param>
     public bool TrySendPiece(ReplicationHistory history, long committedOffset, long committedIndex)
     {
         if (!HasRoom || Sent is not { } sent)
@@ -123,7 +140,7 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         return true;
     }
 
-    /// <summary>Closes its connection at the end of the round.</summary>
+    /// <summary>Closes the replica's connection at the end of the current event loop iteration.</summary>
     public void Disconnect(string reason)
     {
         if (!session.IsKilled && !session.IsClosed)

@@ -1,25 +1,27 @@
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>
-/// The latest bytes of the replication stream, addressed by their offsets. All replicas read from it, so they share its memory.
+/// The replication backlog, which stores the most recent bytes of the replication stream by offset. All replicas share this buffer.
 /// </summary>
-/// <param name="offset">The number of bytes that the stream has had so far.</param>
+/// <param name="offset">The replication offset at which the backlog starts.</param>
 internal sealed class Backlog(long offset)
 {
-    /// <summary>A block is one record of TLS, and too small for the large object heap.</summary>
+    /// <summary>The size of a backlog block, in bytes. A block fits in one TLS record and stays off the large object heap.</summary>
     public const int BlockBytes = 16 * 1024;
 
-    /// <summary>So many dropped blocks are used again, which covers a busy round without new memory.</summary>
+    /// <summary>
+    /// The maximum number of freed blocks kept for reuse. This is enough for a busy event loop iteration to run without allocating.
+    /// </summary>
     private const int MaxSpareBlocks = 64;
 
     private readonly Dictionary<long, byte[]> _blocks = [];
     private readonly Stack<byte[]> _spare = new();
     private byte[]? _last;
 
-    /// <summary>The number of bytes of the stream before the first one that is kept.</summary>
+    /// <summary>Gets the replication offset of the oldest byte in the backlog.</summary>
     public long Start { get; private set; } = offset;
 
-    /// <summary>The number of all bytes of the stream.</summary>
+    /// <summary>Gets the replication offset just past the newest byte in the backlog.</summary>
     public long End { get; private set; } = offset;
 
     public long MemoryBytes => (long)_blocks.Count * BlockBytes;
@@ -41,14 +43,17 @@ internal sealed class Backlog(long offset)
         }
     }
 
-    /// <summary>Returns the first bytes of a range that is kept and not empty: those that lie in one block.</summary>
+    /// <summary>
+    /// Returns the bytes from <paramref name="start"/> up to <paramref name="end"/> or the end of the block, whichever comes first. The
+    /// range must be nonempty and within the backlog.
+    /// </summary>
     public ReadOnlySpan<byte> Read(long start, long end)
     {
         var at = (int)(start % BlockBytes);
         return _blocks[start / BlockBytes].AsSpan(at, (int)Math.Min(BlockBytes - at, end - start));
     }
 
-    /// <summary>Drops the whole blocks before an offset.</summary>
+    /// <summary>Frees the blocks that lie entirely before the given offset.</summary>
     public void DropBefore(long start)
     {
         for (var number = Start / BlockBytes; number < start / BlockBytes; number++)

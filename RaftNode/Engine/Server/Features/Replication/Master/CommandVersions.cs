@@ -4,17 +4,17 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Tells which servers can execute a propagated command, as the oldest RDB version that only such servers can load.</summary>
+/// <summary>Determines the minimum server version that can execute a replicated command, expressed as an RDB version.</summary>
 internal static class CommandVersions
 {
-    /// <summary>The position of the payload in RESTORE.</summary>
+    /// <summary>The index of the payload argument of RESTORE.</summary>
     private const int PayloadIndex = 3;
 
     public static int Of(Effects effects, int index)
     {
         var name = effects.NameOf(index);
 
-        // The first letter rules out most commands, SET among them.
+        // Switch on the first letter to quickly rule out most commands, including SET.
         return (name[0] | 0x20) switch
         {
             'h' when Is(name, "HPEXPIREAT"u8) || Is(name, "HPERSIST"u8) => RdbFormat.VersionWithTimes,
@@ -23,7 +23,7 @@ internal static class CommandVersions
             'x' when Is(name, "XNACK"u8) => RdbFormat.VersionWithReleasedEntries,
             'b' when Is(name, "BITOP"u8) && !IsOldBitOperation(Argument(Whole(effects, index), 1)) => RdbFormat.VersionWithProducers,
 
-            // A payload that was sent ahead wasn't converted, so it has no newer version.
+            // A payload that was replicated in chunks wasn't converted, so it doesn't have a newer version.
             'r' when Is(name, "RESTORE"u8) => Math.Clamp(
                 DumpPayload.VersionOf(effects.NamedOf(index).Part.Length > 0 ? default : Argument(effects[index], PayloadIndex)),
                 RdbFormat.Version, RdbFormat.NewestOfRedis),
@@ -36,7 +36,7 @@ internal static class CommandVersions
     private static bool IsOldBitOperation(ReadOnlySpan<byte> name) =>
         Is(name, "AND"u8) || Is(name, "OR"u8) || Is(name, "XOR"u8) || Is(name, "NOT"u8);
 
-    /// <summary>Returns a request in RESP, including the part that was sent ahead.</summary>
+    /// <summary>Returns the complete RESP encoding of a command, including any part that was replicated in chunks.</summary>
     private static ReadOnlySpan<byte> Whole(Effects effects, int index)
     {
         var (part, at) = effects.NamedOf(index);

@@ -1,16 +1,22 @@
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Tracks the part of the stream that replicas may get. A leader records changes before its group has committed them.</summary>
-/// <param name="start">The offset at which the recording begins.</param>
+/// <summary>
+/// Tracks the offset up to which the replication stream is committed and can be sent to replicas. A Raft leader adds changes to the stream
+/// before they commit.
+/// </summary>
+/// <param name="start">The offset at which recording starts.</param>
 internal sealed class CommittedOffset(long start)
 {
-    /// <summary>One mark for each proposal or ping that waits for a commit. The leader's limit of bytes in flight bounds them.</summary>
+    /// <summary>
+    /// The log index and stream offset of each uncommitted proposal or ping. The leader's limit on in-flight bytes bounds the size of this
+    /// queue.
+    /// </summary>
     private readonly Queue<(long Index, long Offset)> _marks = new();
     private long _marked = -1;
 
     public long Value { get; private set; } = start;
 
-    /// <summary>Takes the end of the stream and the position of the data, both of the same moment.</summary>
+    /// <summary>Advances the committed offset. The stream's end offset and the log progress must be captured at the same time.</summary>
     public void Advance(long end, LogProgress log)
     {
         if (log.Executed is { } index && end > _marked)

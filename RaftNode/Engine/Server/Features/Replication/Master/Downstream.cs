@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Keeps the history in step with the role of a single server, and with the stream of its master.</summary>
+/// <summary>Updates a standalone server's replication history when its role changes or it receives data from its master.</summary>
 internal sealed class Downstream(ReplicationHistory history, StoreState state) : IDownstream
 {
     public ReplicationPosition Position => new(history.Id, history.Offset);

@@ -8,7 +8,8 @@ using RaftNode.Telemetry.Logging;
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>
-/// FAILOVER: holds writes until a replica has all of them, and then changes roles with it. https://redis.io/docs/latest/commands/failover/
+/// Implements FAILOVER, which pauses writes until a replica has caught up and then swaps roles with that replica. See
+/// https://redis.io/docs/latest/commands/failover/
 /// </summary>
 internal sealed class Failover(
     StoreState state, TimeProvider time, ILogger log, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed, MasterGuard guard)
@@ -19,10 +20,12 @@ internal sealed class Failover(
     private long _begunAt;
     private bool _isSwitching;
 
-    /// <summary>The offset that the replica has to report; null until it has been asked.</summary>
+    /// <summary>
+    /// The offset that the replica must acknowledge before the roles are swapped, or null until an acknowledgment has been requested.
+    /// </summary>
     private long? _finalOffset;
 
-    /// <summary>The replica's answer to PSYNC FAILOVER; null while there is none.</summary>
+    /// <summary>Whether the replica accepted PSYNC FAILOVER, or null if it hasn't replied yet.</summary>
     private bool? _isAccepted;
 
     public Command Row => new("failover", -1, Flags, KeySpecification.None, Answer)
@@ -32,7 +35,7 @@ internal sealed class Failover(
         Difference = "a Raft group has RAFT.TRANSFER_LEADER instead.",
     };
 
-    /// <summary>The state in the words of INFO.</summary>
+    /// <summary>Gets the failover state as reported by INFO.</summary>
     public string State => _request is null ? "no-failover" : _isSwitching ? "failover-in-progress" : "waiting-for-sync";
 
     public void EndRound()
@@ -115,7 +118,8 @@ internal sealed class Failover(
     {
         if (_finalOffset is null)
         {
-            // Unasked, a replica reports once a second. Its answer does not count the question, so the ping tells it from older ones.
+            // Request an acknowledgment, because replicas otherwise send only one per second. The acknowledged offset excludes the request
+            // itself, so send a PING first to distinguish the reply from earlier acknowledgments.
             feed.Recorder.Ping();
             _finalOffset = history.Offset;
             feed.Recorder.RequestAcknowledgements();

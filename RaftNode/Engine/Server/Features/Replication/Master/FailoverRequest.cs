@@ -2,13 +2,13 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>The arguments of FAILOVER.</summary>
-/// <param name="Target">The replica that is to take over; null for the first one that has all changes.</param>
-/// <param name="Milliseconds">The longest wait for it to catch up; null for no limit.</param>
-/// <param name="IsForced">Whether it takes over after that time without having caught up.</param>
+/// <summary>Represents the arguments of FAILOVER.</summary>
+/// <param name="Target">The replica to promote, or null to promote the first replica that catches up.</param>
+/// <param name="Milliseconds">The maximum time to wait for the replica to catch up, or null for no limit.</param>
+/// <param name="IsForced">Whether to promote the replica after the timeout even if it hasn't caught up.</param>
 internal sealed record FailoverRequest((string Host, int Port)? Target, long? Milliseconds, bool IsForced)
 {
-    /// <summary>Reads the arguments, or answers their error and returns null.</summary>
+    /// <summary>Parses the FAILOVER arguments. If they are invalid, replies with an error and returns null.</summary>
     public static FailoverRequest? Read(CommandContext context)
     {
         var request = new FailoverRequest(Target: null, Milliseconds: null, IsForced: false);

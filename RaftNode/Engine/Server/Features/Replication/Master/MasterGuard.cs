@@ -6,16 +6,22 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Refuses writes with too few replicas (<c>min-replicas-to-write</c>), and holds them while replicas catch up.</summary>
+/// <summary>
+/// Rejects writes when there are too few replicas (<c>min-replicas-to-write</c>), and pauses writes while replicas catch up for a failover
+/// or shutdown.
+/// </summary>
 internal sealed class MasterGuard(
     StoreState state, ClientHolds holds, ReplicationHistory history, MasterSettings settings, ReplicaFeed feed) : Guard
 {
     private readonly HashSet<Session> _held = [];
 
-    /// <summary>The replicas that count for the minimum. They are counted between commands, so that no script is cut in two.</summary>
+    /// <summary>
+    /// Gets the number of replicas that count toward <c>min-replicas-to-write</c>. The count is only updated between commands, so a script
+    /// can't be rejected halfway through.
+    /// </summary>
     public int GoodReplicas { get; private set; }
 
-    /// <summary>Takes the present settings, state and replicas into account.</summary>
+    /// <summary>Updates the guard from the current settings, server state and replicas.</summary>
     public void Update()
     {
         IsOn = settings.NeedsReplicas || state.AwaitsReplicas;

@@ -3,7 +3,7 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>The replicas and the stream as INFO and ROLE show them.</summary>
+/// <summary>Reports the connected replicas and the replication stream in INFO and ROLE.</summary>
 internal sealed class MasterReport(
     ReplicationHistory history, MasterSettings settings, IUpstream? upstream, ReplicaFeed feed, MasterGuard guard, Failover failover)
 {
@@ -29,7 +29,10 @@ internal sealed class MasterReport(
         .. ProblemLines(),
     ];
 
-    /// <summary>In a group, Redis's names stand for members and the log. Clients that find members by them must not find others.</summary>
+    /// <summary>
+    /// Returns the INFO fields for a Raft node. External replicas use separate field names, because clients use the standard Redis fields
+    /// to discover Raft nodes.
+    /// </summary>
     private IEnumerable<(string Name, object Value)> OfMember() =>
     [
         .. BacklogLines(),

@@ -2,29 +2,34 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>The settings of a master.</summary>
+/// <summary>Holds the replication settings that apply to a master.</summary>
 internal sealed class MasterSettings
 {
     public const string NoMinimumInGroup = "a Raft group commits each write on a majority of its members: leave min-replicas-to-write at 0";
 
     public long BacklogBytes { get; private set; } = 1 << 20;
 
-    /// <summary>The time for which the backlog outlives the last replica; 0 for ever.</summary>
+    /// <summary>
+    /// Gets how long the backlog is kept after the last replica disconnects, in seconds. A value of 0 keeps it indefinitely.
+    /// </summary>
     public long BacklogSeconds { get; private set; } = 3600;
 
     public long PingSeconds { get; private set; } = 10;
 
-    /// <summary>The longest wait of a shutdown for replicas. Docker kills after Redis's ten seconds, before the data is saved.</summary>
+    /// <summary>
+    /// Gets the maximum time that shutdown waits for replicas, in seconds. With the Redis default of 10 seconds, Docker would kill the
+    /// process before the data is saved.
+    /// </summary>
     public long ShutdownSeconds { get; private set; } = 5;
 
     public long MinReplicas { get; private set; }
 
     public long MaxLagSeconds { get; private set; } = 10;
 
-    /// <summary>Whether writes need <see cref="MinReplicas"/> replicas.</summary>
+    /// <summary>Gets whether writes require at least <see cref="MinReplicas"/> replicas.</summary>
     public bool NeedsReplicas => MinReplicas > 0 && MaxLagSeconds > 0;
 
-    /// <summary>Called when <see cref="NeedsReplicas"/> may have changed.</summary>
+    /// <summary>Gets or sets a callback that is invoked when <see cref="NeedsReplicas"/> may have changed.</summary>
     public Action MinimumChanged { get; set; } = static () => { };
 
     public IEnumerable<Setting> Rows(ServerConfiguration configuration)

@@ -5,10 +5,13 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Puts the parts together with which a server serves replicas.</summary>
+/// <summary>Creates and connects the components that let this server act as a master for replicas.</summary>
 internal static class MasterSide
 {
-    /// <summary>Returns the parts. A member of a group has no <paramref name="upstream"/>, and its group answers ROLE and WAIT.</summary>
+    /// <summary>
+    /// Creates the master-side components. <paramref name="upstream"/> is null on a Raft node, where the Raft feature implements ROLE and
+    /// WAIT.
+    /// </summary>
     public static FeatureParts Join(
         ServerContext server, ReplicationHistory history, MasterSettings settings, ReplicaSettings link, IUpstream? upstream)
     {

@@ -4,10 +4,13 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>REPLCONF, by which a replica describes itself and reports its offset. https://redis.io/docs/latest/commands/replconf/</summary>
+/// <summary>
+/// Implements REPLCONF, which a replica uses to announce its capabilities and acknowledge its offset. See
+/// https://redis.io/docs/latest/commands/replconf/
+/// </summary>
 internal sealed class ReplconfCommand(ReplicaFeed feed)
 {
-    /// <summary>The longest name in the DNS.</summary>
+    /// <summary>The maximum length of a DNS host name, in bytes.</summary>
     private const int MaxHostBytes = 255;
 
     private const CommandFlags Flags =
@@ -55,7 +58,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
         }
     }
 
-    /// <summary>INFO shows the host between commas, on one line.</summary>
+    /// <summary>Returns whether a host name is safe to include in a comma-separated INFO line.</summary>
     private static bool IsHost(ReadOnlySpan<byte> text) =>
         text.Length <= MaxHostBytes && !text.ContainsAnyExceptInRange((byte)'!', (byte)'~') && !text.Contains((byte)',');
 
@@ -68,7 +71,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
         }
         else if (feed.Find(session) is { } replica)
         {
-            // Its options are fixed by now, and it gets no replies.
+            // An attached replica can no longer change its options, and doesn't receive replies.
             if (context.Count > 1 && context.Is(1, "ACK"u8) && context.TryReadInteger(2, out var offset))
             {
                 if (replica.Acknowledged is null)

@@ -4,30 +4,37 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Chooses the snapshot format for each replica, and reports the replicas that can't take the data.</summary>
+/// <summary>Chooses the RDB version of each replica's snapshot, and reports replicas that don't support the data.</summary>
 /// <remarks>
-/// Valkey sends its version, but Redis doesn't. The snapshots that a Redis replica loads or rejects show what it supports.
-/// The result is remembered by the replica's address across connections.
+/// Valkey sends its version, but Redis doesn't, so a Redis replica's capabilities are inferred from the snapshots that it loads or rejects.
+/// The result is cached by replica address across connections.
 /// </remarks>
 internal sealed class ReplicaCompatibility(ServerCore server)
 {
-    /// <summary>The number of failed loads in a row that count as a rejection. A single one may be a network failure.</summary>
+    /// <summary>
+    /// The number of consecutive failed loads after which a snapshot counts as rejected. A single failure could be a network error.
+    /// </summary>
     private const int MaxFailedLoads = 2;
 
-    /// <summary>The number of addresses remembered. The one that was seen longest ago is forgotten first.</summary>
+    /// <summary>The maximum number of replica addresses to track. The least recently seen address is evicted first.</summary>
     private const int MaxRecords = 256;
 
-    /// <summary>The time after a rejection until the replica gets another try. An error stays in INFO for as long.</summary>
+    /// <summary>
+    /// The time after which a rejected RDB version is offered to the replica again. Errors stay in INFO for the same length of time.
+    /// </summary>
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<(string Host, long Port), Record> _records = [];
 
-    /// <summary>The replicas that have recently failed to synchronize, with the reason.</summary>
+    /// <summary>Gets the replicas that recently failed to synchronize, with the reason for each failure.</summary>
     public IEnumerable<(string Host, long Port, string Problem)> Problems => _records
         .Where(one => one.Value.Problem is not null && IsRecent(one.Value.SeenAt))
         .Select(static one => (one.Key.Host, one.Key.Port, one.Value.Problem!));
 
-    /// <summary>Chooses the RDB version of a replica's snapshot. Returns false, and reports why, if none would hold the data.</summary>
+    /// <summary>
+    /// Chooses the RDB version for a replica's snapshot. Reports an error and returns false if no version that the replica supports can
+    /// represent the data.
+    /// </summary>
     public bool TryChooseVersion(string host, ReplicaOptions options, out int version, out string problem)
     {
         (version, problem) = (options.WantsFunctionsOnly ? RdbFormat.Version : RdbVersions.Of(server.Databases), "");
@@ -49,7 +56,8 @@ internal sealed class ReplicaCompatibility(ServerCore server)
             return false;
         }
 
-        // A Redis 8 replica proves by loading a newer snapshot that it supports the write that it was disconnected for.
+        // If a Redis 8 replica was disconnected before an unsupported write, offer it the newer RDB version. Loading it proves support for
+        // that write.
         version = Math.Min(Math.Max(version, options.IsRedis8 ? record.WantedVersion : 0), newest);
         version = version < RdbFormat.VersionWithTimes ? RdbFormat.Version
             : options.ValkeyVersion is not null ? RdbFormat.FirstOfValkey
@@ -57,20 +65,20 @@ internal sealed class ReplicaCompatibility(ServerCore server)
         return true;
     }
 
-    /// <summary>Returns the version of the last snapshot that the replica at an address has loaded, or 0.</summary>
+    /// <summary>Returns the RDB version of the last snapshot that the replica at this address loaded, or 0 if it is unknown.</summary>
     public int LoadedVersion(string host, ReplicaOptions options) => _records.GetValueOrDefault((host, options.Port))?.LoadedVersion ?? 0;
 
-    /// <summary>Records that a replica was disconnected before a write that needs a version.</summary>
+    /// <summary>Records that a replica was disconnected because the next write requires the given RDB version.</summary>
     public void NoteUnsupported(AttachedReplica replica, int version) => RecordOf(replica.Host, replica.Options).WantedVersion = version;
 
-    /// <summary>Records a replica's first acknowledgment, which shows that it has loaded its data.</summary>
+    /// <summary>Records a replica's first acknowledgment, which confirms that it has loaded its data.</summary>
     public void NoteOnline(AttachedReplica replica)
     {
         var record = RecordOf(replica.Host, replica.Options);
         (record.LoadedVersion, record.FailedLoads, record.Problem) = (replica.Options.SnapshotVersion, 0, null);
     }
 
-    /// <summary>Records that a replica has closed its connection instead of loading its snapshot.</summary>
+    /// <summary>Records that a replica disconnected without loading its snapshot.</summary>
     public void NoteFailedLoad(AttachedReplica replica)
     {
         var (record, version) = (RecordOf(replica.Host, replica.Options), replica.Options.SnapshotVersion);
@@ -83,7 +91,9 @@ internal sealed class ReplicaCompatibility(ServerCore server)
 
     private bool IsRecent(long timestamp) => server.Time.GetElapsedTime(timestamp) < RetryPeriod;
 
-    /// <summary>A replica retries every second, so the log gets the same kind of problem only once in a while.</summary>
+    /// <summary>
+    /// Records and logs a synchronization error. Repeated errors of the same kind are throttled, because a replica retries every second.
+    /// </summary>
     private void Report(string host, ReplicaOptions options, string problem, bool isRefused)
     {
         var record = RecordOf(host, options);

@@ -4,7 +4,7 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>The wait of a single master for its replicas before it ends.</summary>
+/// <summary>Delays the shutdown of a standalone master until its replicas have caught up or the timeout expires.</summary>
 internal sealed class ReplicaDrain(
     StoreState state, TimeProvider time, ILogger log, MasterSettings settings, ReplicaFeed feed, MasterGuard guard) : IReplicaDrain
 {

@@ -4,10 +4,15 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Holds the replicas of this server, and sends them their snapshots and the stream at the end of each round.</summary>
+/// <summary>
+/// Manages this server's replicas, and sends them snapshots and the replication stream at the end of each event loop iteration.
+/// </summary>
 internal sealed class ReplicaFeed
 {
-    /// <summary>A replica catches up by so many pieces in a round, 1 MB, so that clients wait about a millisecond for it.</summary>
+    /// <summary>
+    /// The maximum number of catch-up chunks (1 MB in total) sent to a replica per event loop iteration. This delays clients by about a
+    /// millisecond.
+    /// </summary>
     private const int CatchUpPieces = 64;
 
     private readonly ServerContext _server;
@@ -33,31 +38,39 @@ internal sealed class ReplicaFeed
         };
     }
 
-    /// <summary>Brings about the next round at once while there is more to send.</summary>
+    /// <summary>Gets the alarm that triggers the next event loop iteration immediately when there is more data to send.</summary>
     public Alarm Alarm { get; } = new(static () => { });
 
     public StreamRecorder Recorder { get; }
 
     public ReplicaCompatibility Compatibility { get; }
 
-    /// <summary>Whether this server's own changes make the stream.</summary>
+    /// <summary>Gets whether the replication stream is generated from this server's own writes.</summary>
     public bool IsRecording { get; private set; }
 
-    /// <summary>Whether the stream may grow by more than changes. A pause keeps the offset still, so that replicas can reach it.</summary>
+    /// <summary>
+    /// Gets whether PING and REPLCONF GETACK can be added to the replication stream. The offset must stay fixed during a pause or failover
+    /// so that replicas can reach it.
+    /// </summary>
     public bool MayPrompt => IsRecording && !_server.State.IsPaused && !_server.State.IsFailingOver;
 
-    /// <summary>Whether the data is up to date, so that a replica may give its own up for it.</summary>
+    /// <summary>Gets whether this server's data is up to date, so that it is safe for a replica to synchronize from it.</summary>
     public bool IsCurrent => _server.Services.Group.Progress.IsCurrent && (!_history.IsRelaying || _upstream!.IsLinkUp);
 
-    /// <summary>The replicas in order of arrival. The array is replaced when one comes or goes.</summary>
+    /// <summary>
+    /// Gets the connected replicas, in the order they attached. The array is replaced whenever a replica is added or removed.
+    /// </summary>
     public AttachedReplica[] Replicas { get; private set; } = [];
 
     public AttachedReplica? Find(Session session) => Array.Find(Replicas, replica => replica.Session == session);
 
-    /// <summary>Makes a client a replica. It gets a snapshot unless it is told to continue within this round.</summary>
+    /// <summary>
+    /// Registers a client as a replica. It receives a snapshot unless a partial resynchronization is started in the same event loop
+    /// iteration.
+    /// </summary>
     public AttachedReplica Attach(Session session, bool usesOffsets)
     {
-        // A reply would land in the middle of the stream.
+        // Disable replies, which would corrupt the replication stream.
         (session.IsReplica, session.Replies) = (true, ReplyMode.Off);
         Replicas = [.. Replicas, new AttachedReplica(_server, session, usesOffsets)];
         return Replicas[^1];
@@ -72,7 +85,7 @@ internal sealed class ReplicaFeed
                 Compatibility.NoteFailedLoad(gone);
             }
 
-            // After RESET the connection is still open, and may be in the middle of a command of the stream.
+            // Close the connection. After RESET it is still open, and may have received only part of a replicated command.
             session.IsKilled = true;
             _server.Outputs.MarkPending(session);
             _server.Log.ReplicaLeft(gone.Name);
@@ -80,7 +93,7 @@ internal sealed class ReplicaFeed
         }
     }
 
-    /// <summary>Whether a replica can execute all of the stream behind an offset.</summary>
+    /// <summary>Returns whether a replica supports every command in the replication stream after the given offset.</summary>
     public bool IsUnderstood(ReplicaOptions options, long offset) =>
         !IsRecording || options.SupportedVersion >= Recorder.VersionAfter(offset);
 
@@ -137,7 +150,7 @@ internal sealed class ReplicaFeed
         replica.Listen();
         if (replica is { Sent: { } sent, IsEnded: false } && !IsUnderstood(replica.Options, sent))
         {
-            // An older server would drop each transaction with such a command, and acknowledge it all the same.
+            // Disconnect the replica. An older server would discard any transaction with an unsupported command but still acknowledge it.
             Compatibility.NoteUnsupported(replica, Recorder.VersionAfter(sent));
             replica.Disconnect(SyncProblems.OfCommand(Recorder.VersionAfter(sent)));
         }
@@ -152,7 +165,10 @@ internal sealed class ReplicaFeed
         }
     }
 
-    /// <summary>Begins a snapshot for a replica and for all that wait for the same format, unless another one is running.</summary>
+    /// <summary>
+    /// Starts a snapshot for a replica and shares it with all waiting replicas that need the same format. If another snapshot is in
+    /// progress, a replica that needs keys keeps waiting.
+    /// </summary>
     private void BeginSnapshot(AttachedReplica replica, long logIndex)
     {
         if (!_history.IsKept)
@@ -166,7 +182,7 @@ internal sealed class ReplicaFeed
             return;
         }
 
-        // The data may have changed since the replica's PSYNC was accepted.
+        // Choose the version again, because the data may have changed since the replica's PSYNC was accepted.
         if (!Compatibility.TryChooseVersion(replica.Host, replica.Options, out var version, out var problem))
         {
             replica.Disconnect(problem);

@@ -2,7 +2,7 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>The facts that a client states by REPLCONF before it asks for the data.</summary>
+/// <summary>Holds the options that a replica announces with REPLCONF before it sends SYNC or PSYNC.</summary>
 internal sealed class ReplicaOptions
 {
     private const int FirstValkeyWithFieldExpiry = 9;
@@ -11,34 +11,46 @@ internal sealed class ReplicaOptions
 
     public long Port { get; set; }
 
-    /// <summary>Whether it takes a new id with +CONTINUE.</summary>
+    /// <summary>Gets or sets whether the replica supports PSYNC2, which allows a new replication ID in the +CONTINUE reply.</summary>
     public bool KnowsSecondId { get; set; }
 
-    /// <summary>Whether it accepts everything that this server writes: it's RaftNode, or a tool that executes nothing.</summary>
+    /// <summary>
+    /// Gets or sets whether the replica supports everything that this server writes. This is true for RaftNode and for tools that don't
+    /// execute the stream.
+    /// </summary>
     public bool AcceptsAll { get; set; }
 
-    /// <summary>Whether it has announced a capability that only Redis 8 and later have. Redis doesn't send its version.</summary>
+    /// <summary>
+    /// Gets or sets whether the replica announced a capability that was added in Redis 8. Redis doesn't send its version number.
+    /// </summary>
     public bool IsRedis8 { get; set; }
 
-    /// <summary>The version that Valkey 8 and later send. RaftNode sends one too.</summary>
+    /// <summary>Gets or sets the version announced by the replica. Valkey 8 and later send a version, as does RaftNode.</summary>
     public Version? ValkeyVersion { get; set; }
 
-    /// <summary>The RDB version of the newest snapshot that it has been given.</summary>
+    /// <summary>Gets or sets the RDB version of the latest snapshot sent to the replica.</summary>
     public int SnapshotVersion { get; set; }
 
-    /// <summary>The newest Redis RDB version whose features the replica supports according to its handshake.</summary>
+    /// <summary>Gets the newest Redis RDB version whose features the replica supports, based on its handshake.</summary>
     public int AnnouncedVersion =>
         AcceptsAll || WantsSnapshotOnly ? RdbFormat.NewestOfRedis
         : IsRedis8 || ValkeyVersion?.Major >= FirstValkeyWithFieldExpiry ? RdbFormat.VersionWithTimes
         : RdbFormat.Version;
 
-    /// <summary>The same, or that of its snapshot. A replica that can't load its snapshot never reads the stream that follows.</summary>
+    /// <summary>
+    /// Gets the newest Redis RDB version that the replica supports, based on its handshake and its snapshot. A replica that can't load its
+    /// snapshot never reads the stream that follows.
+    /// </summary>
     public int SupportedVersion =>
         SnapshotVersion < RdbFormat.FirstOfValkey ? Math.Max(AnnouncedVersion, SnapshotVersion) : AnnouncedVersion;
 
-    /// <summary>Whether it wants the snapshot without the stream, as <c>redis-cli --rdb</c> does.</summary>
+    /// <summary>
+    /// Gets or sets whether the client requested only a snapshot and no replication stream, as <c>redis-cli --rdb</c> does.
+    /// </summary>
     public bool WantsSnapshotOnly { get; set; }
 
-    /// <summary>Whether the snapshot is to have no keys, as for <c>redis-cli --functions-rdb</c> and <c>--replica</c>.</summary>
+    /// <summary>
+    /// Gets or sets whether the client requested a snapshot without keys, as <c>redis-cli --functions-rdb</c> and <c>--replica</c> do.
+    /// </summary>
     public bool WantsFunctionsOnly { get; set; }
 }

@@ -5,7 +5,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>WAIT and WAITAOF on a standalone server. Both wait for all changes that were made before the command.</summary>
+/// <summary>Implements WAIT and WAITAOF on a standalone server. Both commands wait for all writes made before the command.</summary>
 internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory history, ReplicaFeed feed)
 {
     private readonly List<Waiting> _waiting = [];
@@ -15,7 +15,10 @@ internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory hist
 
     private long ChangedOffset => feed.IsRecording ? feed.Recorder.ChangedOffset : 0;
 
-    /// <summary>Answers the clients whose wait is over, and asks the replicas once for all clients of the round.</summary>
+    /// <summary>
+    /// Unblocks the clients whose wait is satisfied, and sends at most one REPLCONF GETACK for all clients that blocked in this event loop
+    /// iteration.
+    /// </summary>
     public void EndRound()
     {
         if (_waiting.Count == 0)

@@ -4,11 +4,15 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Pings replicas, disconnects those that are silent or too far behind, and ends a backlog that is not used.</summary>
+/// <summary>
+/// Pings replicas, disconnects replicas that time out or fall too far behind, and frees the backlog when it is no longer used.
+/// </summary>
 internal sealed class ReplicaWatch(
     ServerCore server, ReplicationHistory history, MasterSettings settings, ReplicaSettings link, ReplicaFeed feed)
 {
-    /// <summary>A replica that waits for its snapshot hears of the master so often. Its own timeout is a second at least.</summary>
+    /// <summary>
+    /// The interval between keepalives sent to a replica that is waiting for its snapshot. The replica's timeout is at least one second.
+    /// </summary>
     private static readonly TimeSpan ReassuringPeriod = TimeSpan.FromMilliseconds(500);
 
     private readonly TimeProvider _time = server.Time;
@@ -45,7 +49,10 @@ internal sealed class ReplicaWatch(
         }
     }
 
-    /// <summary>Enforces the output limits. Bytes that the backlog keeps anyway take no further memory, and break no limit.</summary>
+    /// <summary>
+    /// Enforces the replica output buffer limits. A replica whose unsent data fits in the backlog is exempt, because it uses no extra
+    /// memory.
+    /// </summary>
     public void EndRound()
     {
         foreach (var replica in feed.Replicas)
@@ -61,7 +68,10 @@ internal sealed class ReplicaWatch(
         }
     }
 
-    /// <summary>A member that is cut off from its group sends no pings, so that its replicas report their links as down.</summary>
+    /// <summary>
+    /// Sends the periodic PING to replicas. A Raft node that is partitioned from its group stops pinging, so that its replicas report the
+    /// link as down.
+    /// </summary>
     private void Ping(long now)
     {
         if (feed.Replicas.Length == 0)

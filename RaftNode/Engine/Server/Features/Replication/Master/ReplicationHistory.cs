@@ -3,8 +3,9 @@ using System.Security.Cryptography;
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>
-/// The replication stream that has led to the present data. Two servers with the same id and offset have the same data, so a replica that
-/// returns needs only the bytes after its offset. https://redis.io/docs/latest/operate/oss_and_stack/management/replication/
+/// Tracks the replication ID, offset and backlog of the current dataset. Two servers with the same ID and offset have the same data, so a
+/// reconnecting replica needs only the bytes after its offset. See
+/// https://redis.io/docs/latest/operate/oss_and_stack/management/replication/
 /// </summary>
 internal sealed class ReplicationHistory
 {
@@ -16,16 +17,21 @@ internal sealed class ReplicationHistory
 
     public string Id { get; private set; } = NewId();
 
-    /// <summary>The id that the stream had before <see cref="FormerOffset"/>.</summary>
+    /// <summary>Gets the previous replication ID, which is valid for offsets before <see cref="FormerOffset"/>.</summary>
     public string FormerId { get; private set; } = NoId;
 
-    /// <summary>The first byte that <see cref="FormerId"/> does not cover, counted from 1 as PSYNC does; -1 without a former id.</summary>
+    /// <summary>
+    /// Gets the first offset that isn't covered by <see cref="FormerId"/>, or -1 if there is no previous ID. The offset is one-based, as in
+    /// PSYNC.
+    /// </summary>
     public long FormerOffset { get; private set; } = -1;
 
-    /// <summary>The number of bytes of the stream.</summary>
+    /// <summary>Gets the current replication offset, which is the total length of the stream in bytes.</summary>
     public long Offset => Backlog?.End ?? _offsetWithoutBacklog;
 
-    /// <summary>Whether the stream is a master's, byte for byte. This server adds nothing of its own then.</summary>
+    /// <summary>
+    /// Gets or sets whether this server relays its master's replication stream verbatim instead of adding its own writes.
+    /// </summary>
     public bool IsRelaying
     {
         get;
@@ -36,41 +42,48 @@ internal sealed class ReplicationHistory
         }
     }
 
-    /// <summary>The latest bytes; null while changes are not recorded.</summary>
+    /// <summary>Gets the replication backlog, or null if writes aren't being recorded.</summary>
     public Backlog? Backlog { get; private set; }
 
-    /// <summary>Whether changes are recorded, so that the id and the offset stand for the data.</summary>
+    /// <summary>Gets whether writes are being recorded, so that the replication ID and offset identify the current data.</summary>
     public bool IsKept => Backlog is not null;
 
-    /// <summary>Called when the id, the backlog or the source of the stream has been replaced.</summary>
+    /// <summary>Gets or sets a callback that is invoked when the replication ID, the backlog or the source of the stream changes.</summary>
     public Action Changed { get; set; } = static () => { };
 
     public static string NewId() => RandomNumberGenerator.GetHexString(IdDigits, lowercase: true);
 
-    /// <summary>Begins to record a stream that has nothing in common with the last one, as after a full synchronisation.</summary>
+    /// <summary>Starts recording a new, unrelated replication history, such as after a full resynchronization.</summary>
     public void Reset(string id, long offset) => Replace(id, new Backlog(offset));
 
-    /// <summary>Takes a new id, so that no replica can continue. It neither begins nor ends the recording.</summary>
+    /// <summary>
+    /// Generates a new replication ID, which forces all replicas to do a full resynchronization. This doesn't start or stop recording.
+    /// </summary>
     public void ChangeId() => Replace(NewId(), IsKept ? new Backlog(Offset) : null);
 
-    /// <summary>Ends the recording, so that no replica can continue. Data that changes outside the stream needs that.</summary>
+    /// <summary>
+    /// Stops recording and frees the backlog, which forces all replicas to do a full resynchronization. This is required when data changes
+    /// outside the replication stream.
+    /// </summary>
     public void Discard()
     {
         _offsetWithoutBacklog = Offset;
         Replace(NewId(), backlog: null);
     }
 
-    /// <summary>Continues the stream under another id, as after a promotion.</summary>
+    /// <summary>Switches to a new replication ID and keeps the current one as the previous ID, such as after a promotion.</summary>
     public void Shift(string id)
     {
         (FormerId, FormerOffset, Id) = (Id, Offset + 1, id);
         Changed();
     }
 
-    /// <summary>Adds whole commands or transactions that have taken effect.</summary>
+    /// <summary>Adds complete, already applied commands or transactions to the backlog.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => Backlog?.Append(bytes);
 
-    /// <summary>Whether the backlog has all that a replica lacks, which has so many bytes of the stream with an id.</summary>
+    /// <summary>
+    /// Returns whether a replica with the given replication ID and offset can do a partial resynchronization from the backlog.
+    /// </summary>
     public bool Continues(string id, long offset) =>
         Backlog is { } backlog && offset >= backlog.Start && offset <= backlog.End
         && (id.Equals(Id, StringComparison.OrdinalIgnoreCase)

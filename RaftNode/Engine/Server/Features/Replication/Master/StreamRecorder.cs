@@ -5,24 +5,28 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Writes this server's own changes into the replication stream, as commands of Redis.</summary>
-/// <param name="history">Takes the bytes.</param>
-/// <param name="sending">Is set when there is something to send.</param>
+/// <summary>Writes this server's own changes to the replication stream as Redis commands.</summary>
+/// <param name="history">The replication history to append to.</param>
+/// <param name="sending">The alarm to set when there is new data to send.</param>
 internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) : IEffectFollower
 {
     private readonly RespWriter _select = new(RespVersion.Resp2);
 
-    /// <summary>For each RDB version, the offset after the last command that needs it. See <see cref="CommandVersions"/>.</summary>
+    /// <summary>
+    /// For each RDB version, the offset just past the last command that requires that version. See <see cref="CommandVersions"/>.
+    /// </summary>
     private readonly long[] _versionOffsets = new long[RdbFormat.NewestOfRedis + 1];
     private int? _database;
 
-    /// <summary>The offset from which a replica has all changes. Only pings and requests for acknowledgements follow it.</summary>
+    /// <summary>Gets the offset just past the last write. The stream contains only PING and REPLCONF GETACK after this offset.</summary>
     public long ChangedOffset { get; private set; }
 
-    /// <summary>Whether a change was too large to be recorded, so that the stream no longer leads to the data.</summary>
+    /// <summary>
+    /// Gets whether a change was too large to record, which means that the replication stream no longer matches the data.
+    /// </summary>
     public bool HasGap { get; private set; }
 
-    /// <summary>Begins at the present end of the stream.</summary>
+    /// <summary>Starts recording at the current end of the replication stream.</summary>
     public void Begin()
     {
         (ChangedOffset, HasGap) = (history.Offset, false);
@@ -30,7 +34,7 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
         SelectAgain();
     }
 
-    /// <summary>Returns the RDB version whose features a replica needs to execute the stream after an offset.</summary>
+    /// <summary>Returns the RDB version whose features a replica must support to execute the stream after the given offset.</summary>
     public int VersionAfter(long offset)
     {
         var version = RdbFormat.NewestOfRedis;
@@ -42,7 +46,7 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
         return version;
     }
 
-    /// <summary>Has the next change name its database, for a replica that begins here.</summary>
+    /// <summary>Forces a SELECT before the next write, for a replica that starts reading at the current offset.</summary>
     public void SelectAgain() => _database = null;
 
     public void Take(Effects effects)
@@ -83,7 +87,10 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
 
     public void RequestAcknowledgements() => history.Append("*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n"u8);
 
-    /// <summary>Whether a command concerns only the members of a group. Loaded scripts are no data in Redis.</summary>
+    /// <summary>
+    /// Returns whether a command is replicated only within the Raft group. This includes SCRIPT, because Redis doesn't treat cached scripts
+    /// as data.
+    /// </summary>
     private static bool IsOfGroup(ReadOnlySpan<byte> name) =>
         (name is [_, _, _, _, (byte)'.', ..] && Ascii.EqualsIgnoreCase(name[..4], "RAFT"u8)) || Ascii.EqualsIgnoreCase(name, "SCRIPT"u8);
 

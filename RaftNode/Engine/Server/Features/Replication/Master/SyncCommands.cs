@@ -9,7 +9,7 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>SYNC and PSYNC, by which a client becomes a replica. https://redis.io/docs/latest/commands/psync/</summary>
+/// <summary>Implements SYNC and PSYNC, which a client sends to become a replica. See https://redis.io/docs/latest/commands/psync/</summary>
 internal sealed class SyncCommands(
     StoreState state, ServerStatistics statistics, ILogger log, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed)
 {
@@ -35,7 +35,7 @@ internal sealed class SyncCommands(
     {
         if (TryAdmit(context))
         {
-            // Only tools use SYNC today. They show commands, and execute none.
+            // SYNC is now used only by tools that display commands without executing them, so assume that the client supports everything.
             ((Session)context.Client).Kept<ReplicaOptions>().AcceptsAll = true;
             Copy(context, usesOffsets: false, "it has asked for it");
         }
@@ -73,7 +73,8 @@ internal sealed class SyncCommands(
         var session = (Session)context.Client;
         if (!feed.Compatibility.TryChooseVersion(AttachedReplica.HostOf(session), session.Kept<ReplicaOptions>(), out _, out var problem))
         {
-            // With this prefix, a replica logs the error, keeps its data and retries. After any other, it would fall back to SYNC.
+            // With the NOMASTERLINK prefix, a replica logs the error, keeps its data and retries. Any other error would make it fall back
+            // to SYNC.
             context.Fail($"NOMASTERLINK Can't SYNC: {problem}");
             return;
         }
@@ -83,7 +84,7 @@ internal sealed class SyncCommands(
         log.ReplicaNeedsSnapshot(replica.Name, reason);
     }
 
-    /// <summary>Becomes the master at the request of the present one.</summary>
+    /// <summary>Handles PSYNC FAILOVER by promoting this replica at the request of its current master.</summary>
     private bool TryTakeOver(CommandContext context, string id)
     {
         if (upstream is null)
@@ -106,7 +107,10 @@ internal sealed class SyncCommands(
         return !context.HasFailed;
     }
 
-    /// <summary>A replica that gets NOMASTERLINK keeps its data, and asks again.</summary>
+    /// <summary>
+    /// Checks whether a client can start synchronizing, and replies with an error if not. A replica that receives NOMASTERLINK keeps its
+    /// data and retries.
+    /// </summary>
     private bool TryAdmit(CommandContext context)
     {
         var session = (Session)context.Client;

@@ -3,13 +3,13 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>The messages that say why a replica can't take this server's data, and what to do about it.</summary>
+/// <summary>Builds the error messages that explain why a replica can't synchronize with this server and how to fix it.</summary>
 internal static class SyncProblems
 {
-    /// <summary>A longer key is cut off in a message.</summary>
+    /// <summary>The maximum number of key bytes to include in a message. Longer keys are truncated.</summary>
     private const int MaxKeyBytes = 100;
 
-    /// <summary>Describes a key that needs a newer replica.</summary>
+    /// <summary>Returns the error message for a key that requires a newer replica version.</summary>
     public static string OfKey(int database, ReadOnlySpan<byte> key, int version, string replica)
     {
         var (state, remedy) = version switch
@@ -38,7 +38,7 @@ internal static class SyncProblems
         _ => "Redis 8.8 or later",
     };
 
-    /// <summary>The key appears on one line of INFO and in an error reply.</summary>
+    /// <summary>Escapes and truncates a key so that it is safe to include in an INFO line or an error reply.</summary>
     private static string Printable(ReadOnlySpan<byte> key)
     {
         var text = new StringBuilder();

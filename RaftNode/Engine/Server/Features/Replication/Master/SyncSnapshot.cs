@@ -7,10 +7,11 @@ using RaftNode.Server.Data;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>
-/// The snapshot of a full synchronisation, which several replicas may share. It goes to a nameless file first. Written straight to a
-/// socket, it would let a slow replica hold up every other snapshot of the server, and leak changes that are not committed yet.
-/// </summary>
+/// <summary>The snapshot for a full resynchronization, which can be shared by several replicas.</summary>
+/// <remarks>
+/// The snapshot is first written to an unlinked temporary file. Writing directly to the socket would let a slow replica block all other
+/// snapshots, and would expose uncommitted changes.
+/// </remarks>
 internal sealed class SyncSnapshot : IDisposable
 {
     private readonly ServerCore _server;
@@ -18,7 +19,7 @@ internal sealed class SyncSnapshot : IDisposable
     private bool _isBeingTaken;
     private bool _isDisposed;
 
-    /// <summary>Begins a snapshot of this moment. No other one is running.</summary>
+    /// <summary>Starts a snapshot of the current data. If the snapshot includes keys, no other snapshot may be in progress.</summary>
     public SyncSnapshot(ServerCore server, ReplicationHistory history, int streamDatabase, long logIndex, bool hasKeys, int version)
     {
         (_server, Offset, LogIndex, Version) = (server, history.Offset, logIndex, version);
@@ -42,23 +43,23 @@ internal sealed class SyncSnapshot : IDisposable
         server.Snapshots.Begin(() => CreateFile(folder), [.. facts, .. position], End, hasScripts: false, version);
     }
 
-    /// <summary>The offset at which the stream continues it.</summary>
+    /// <summary>Gets the replication offset at which the snapshot was taken.</summary>
     public long Offset { get; }
 
-    /// <summary>The entry of a group's log that has to be committed before it is sent.</summary>
+    /// <summary>Gets the Raft log index that must be committed before the snapshot can be sent.</summary>
     public long LogIndex { get; }
 
-    /// <summary>The RDB version of the file.</summary>
+    /// <summary>Gets the RDB version of the snapshot.</summary>
     public int Version { get; }
 
-    /// <summary>The size in bytes; null until it is whole.</summary>
+    /// <summary>Gets the size of the snapshot in bytes, or null until it is complete.</summary>
     public long? Length { get; private set; }
 
-    /// <summary>The reason why it will never be whole, or null.</summary>
+    /// <summary>Gets the reason why the snapshot failed, or null if it hasn't failed.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Fills a buffer with a part of the whole snapshot.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <summary>Fills a buffer with bytes from the completed snapshot, starting at the given position.</summary>
+    /// <exception cref="IOException">The file can't be read.</exception>
     public void Read(long position, Span<byte> target)
     {
         _content!.Position = position;
@@ -74,12 +75,12 @@ internal sealed class SyncSnapshot : IDisposable
         }
         else if (_content is { } content)
         {
-            // The system frees the blocks of the file now, which takes long for a large one.
+            // Close the file in the background. Closing it frees its disk blocks, which is slow for a large file.
             _ = Task.Run(content.Dispose);
         }
     }
 
-    /// <summary>The file loses its name at once, so that a crash leaves nothing behind.</summary>
+    /// <summary>Creates the temporary snapshot file and unlinks it immediately, so that a crash doesn't leave it behind.</summary>
     private Target CreateFile(string folder)
     {
         var path = Path.Combine(folder, $"temp-sync-{Guid.NewGuid():N}");
@@ -112,7 +113,9 @@ internal sealed class SyncSnapshot : IDisposable
         }
     }
 
-    /// <summary>The file stays open for reading, and need not reach the disk.</summary>
+    /// <summary>
+    /// A snapshot target that writes to the temporary file. It doesn't fsync, because the file is only read back through an open handle.
+    /// </summary>
     private sealed class Target(AppendFile file) : ISnapshotTarget
     {
         public Stream Stream { get; } = new AppendStream(file);

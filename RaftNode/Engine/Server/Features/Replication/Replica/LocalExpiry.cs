@@ -6,13 +6,18 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Replication.Replica;
 
-/// <summary>Removes the expired keys that clients have written to a writable replica. The master never sends their removal.</summary>
+/// <summary>
+/// Expires keys that clients wrote directly to a writable replica. The master doesn't know about these writes, so it never replicates their
+/// expiration.
+/// </summary>
 internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> databases, KeyspaceEvents events) : IKeyObserver
 {
-    /// <summary>The keys looked at in a tick, beside one for each new key: about a millisecond's work.</summary>
+    /// <summary>
+    /// The number of keys checked per tick, in addition to one for each newly tracked key. This takes about a millisecond.
+    /// </summary>
     private const int KeysInTick = 2000;
 
-    /// <summary>The keys of the queue, and whether a client has changed each after the master did.</summary>
+    /// <summary>Maps each queued key to whether it was last modified by a local client rather than by the master.</summary>
     private readonly Dictionary<(int Database, string Key), bool> _isLocal = [];
     private readonly Queue<(int Database, string Key)> _queue = [];
     private int _added;
@@ -35,7 +40,7 @@ internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> data
     {
         for (var left = state.MayChange ? Math.Min(_queue.Count, KeysInTick + _added) : 0; left > 0; left--)
         {
-            // The lookup removes a key that has expired.
+            // Looking up the key deletes it if it has expired.
             var name = _queue.Dequeue();
             var key = Encoding.Latin1.GetBytes(name.Key);
             if (_isLocal[name] && databases[name.Database].Inspect(key) is { IsNone: false } entry && entry.ExpiresAt != 0)

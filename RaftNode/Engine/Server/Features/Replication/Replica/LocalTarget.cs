@@ -9,16 +9,16 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Replication.Replica;
 
-/// <summary>Applies a master's snapshot and stream to the data of a single server.</summary>
+/// <summary>Applies a master's snapshot and replication stream to a standalone server's data.</summary>
 internal sealed class LocalTarget(ServerContext server, IDownstream downstream) : IReplicaTarget
 {
-    /// <summary>So many entries take about a tenth of a millisecond.</summary>
+    /// <summary>The number of entries to load per step. A batch of this size takes about 0.1 ms.</summary>
     private const int EntriesInStep = 256;
 
     private readonly StreamExecutor _executor = new(server);
     private readonly StoreState _state = server.State;
 
-    /// <summary>The identity of the master that the data came from, or null after REPLICAOF.</summary>
+    /// <summary>Gets or sets the identity of the master that the data came from, or null after REPLICAOF.</summary>
     public string? Source { get; set; }
 
     public int Database => _executor.Database;
@@ -29,7 +29,9 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
 
     public long AcknowledgedOffset => downstream.Position.Offset;
 
-    /// <summary>The stream waits during CLIENT PAUSE, and while the append-only file cannot be written.</summary>
+    /// <summary>
+    /// Gets whether more replicated data can be applied. The stream is paused during CLIENT PAUSE and while the AOF can't be written.
+    /// </summary>
     public bool IsReady => server.IsLoading || _state.MayChange;
 
     public void Continue(string id, string source)
@@ -38,7 +40,7 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
         Source = source;
     }
 
-    /// <summary>Loads beside the old data, which stays if the snapshot turns out to be unusable.</summary>
+    /// <summary>Loads the snapshot into temporary databases, so that the existing data is preserved if loading fails.</summary>
     public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position, string source)
     {
         Keyspace[] loaded = [.. server.Databases.Select(database => new Keyspace(_state, database.Number))];
@@ -73,7 +75,8 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
         }
         catch (NotAppliedException)
         {
-            // The data may hold a part of the unit, so no server shares its history. The next link begins with a snapshot.
+            // The transaction may be partially applied, so the data no longer matches any other server. Change the replication ID to force
+            // a full resynchronization.
             var id = RandomNumberGenerator.GetHexString(ServerIdentity.RunIdLength, lowercase: true);
             downstream.Restart(downstream.Position with { Id = id });
             throw;
@@ -106,7 +109,7 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
             _state.Libraries.Add(library);
         }
 
-        // The old keys go before the next snapshot begins, which would have to look at each of them.
+        // Clear the old keys before the next snapshot starts. Otherwise, that snapshot would have to examine each of them.
         Array.ForEach(loaded, old => old.Clear());
         server.Services.Storage.DataReplaced();
         foreach (var adaptation in loader.Adaptations)

@@ -8,7 +8,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Replica;
 
-/// <summary>Refuses the commands that a replica does not serve. It is on while the server has a master.</summary>
+/// <summary>Rejects commands that a replica can't serve. The guard is enabled while the server has a master.</summary>
 internal sealed class ReplicaGuard(ReplicaSettings settings, MasterLink link) : Guard
 {
     public override string? ProblemOf(Session session, Command command, in RespRequest request)
@@ -16,12 +16,15 @@ internal sealed class ReplicaGuard(ReplicaSettings settings, MasterLink link) : 
         var isPopulate = command.Name == "debug" && Ascii.EqualsIgnoreCase(request[1], "POPULATE"u8);
         var flags = isPopulate ? CommandFlags.Write : Transaction.FlagsOf(session, command);
 
-        // EXEC is allowed at any time, but the commands that it has queued may not be.
+        // EXEC itself is always allowed, but the queued commands may not be.
         var hasQueuedKeys = (flags & ~command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
         return ProblemOfScript(session, hasQueuedKeys ? flags & CommandFlags.Write : flags);
     }
 
-    /// <summary>Returns the error for a command or script with some flags, or null. The master's own scripts are never refused.</summary>
+    /// <summary>
+    /// Returns the error for a command or script with the given flags, or null if it is allowed. Scripts replicated from the master are
+    /// never rejected.
+    /// </summary>
     public override string? ProblemOfScript(Session session, CommandFlags flags)
     {
         if (session.IsOfLog)

@@ -9,7 +9,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Replica;
 
-/// <summary>Turns a single server into a replica and back.</summary>
+/// <summary>Switches a standalone server between the master and replica roles.</summary>
 internal sealed class ReplicaRole : IUpstream, IDisposable
 {
     private readonly ServerContext _server;
@@ -70,7 +70,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
     {
         if (Master is null)
         {
-            // A blocked client would take elements that the master still has.
+            // Unblock all clients. Otherwise, they could pop elements that still exist on the master.
             foreach (var session in _server.Sessions.All.Where(session => session.Blocked is not null).ToArray())
             {
                 _server.Blocked.Unblock(session, BlockedClients.Demoted);
@@ -79,7 +79,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
             _downstream.Demoted();
         }
 
-        // Naming a master is the operator's decision to accept its data.
+        // By sending REPLICAOF, the operator accepts this master's data, so forget the previous source.
         _target.Source = null;
         _link.Start(master, failover);
         ApplyRules();
@@ -96,7 +96,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
         }
     }
 
-    /// <summary>Brings the rules for commands, expiry and eviction in line with the role and the settings.</summary>
+    /// <summary>Updates command restrictions, expiration and eviction to match the current role and settings.</summary>
     public void ApplyRules()
     {
         _settings.Master = Master;
@@ -110,7 +110,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
 
     private void Tick()
     {
-        // The store turns read-only between commands: a transaction may have queued writes behind REPLICAOF or CONFIG SET.
+        // Switch to read-only only between commands, because a transaction may have queued writes after REPLICAOF or CONFIG SET.
         SetRole(mayBecomeReadOnly: true);
         _link.Wake();
         _expiry.Tick();

@@ -1,29 +1,36 @@
 namespace RaftNode.Server.Features.Replication.Shared;
 
-/// <summary>A single server's side towards its replicas, as the following side sees it. It keeps the ids and the offset.</summary>
+/// <summary>
+/// Gives the replica code of a standalone server access to the replication IDs and offset that the server shares with its own replicas.
+/// </summary>
 internal interface IDownstream
 {
-    /// <summary>The place that the data has reached.</summary>
+    /// <summary>Gets the replication ID and offset of the current data.</summary>
     ReplicationPosition Position { get; }
 
-    /// <summary>Whether another server may share <see cref="Position"/>, so that a partial resynchronisation is worth a try.</summary>
+    /// <summary>
+    /// Gets whether another server might share the history at <see cref="Position"/>, so that a partial resynchronization is worth
+    /// attempting.
+    /// </summary>
     bool HasHistory { get; }
 
-    /// <summary>Whether FAILOVER is under way. REPLICAOF is refused meanwhile.</summary>
+    /// <summary>Gets whether a FAILOVER is in progress. REPLICAOF is rejected during a failover.</summary>
     bool IsFailingOver { get; }
 
-    /// <summary>The server has become a replica: its own changes no longer enter the stream.</summary>
+    /// <summary>Called when the server becomes a replica. Its own writes are no longer added to the replication stream.</summary>
     void Demoted();
 
-    /// <summary>The server has become a master, whose history goes on under a new id.</summary>
+    /// <summary>Called when the server becomes a master. Its replication history continues under a new replication ID.</summary>
     void Promoted();
 
-    /// <summary>The master's snapshot has replaced the data.</summary>
+    /// <summary>
+    /// Starts a new replication history at the given position, such as after the master's snapshot has replaced the data.
+    /// </summary>
     void Restart(ReplicationPosition position);
 
-    /// <summary>The master continues the history, possibly under a new id.</summary>
+    /// <summary>Called when the master accepts a partial resynchronization, possibly with a new replication ID.</summary>
     void Continue(string id);
 
-    /// <summary>Takes bytes of the master's stream that have been applied, and advances the offset.</summary>
+    /// <summary>Appends applied bytes from the master's replication stream to the backlog and advances the offset.</summary>
     void Relay(ReadOnlySpan<byte> bytes);
 }

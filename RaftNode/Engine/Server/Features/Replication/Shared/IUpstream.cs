@@ -3,29 +3,33 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Shared;
 
-/// <summary>A single server's side towards its master, as the serving side sees it.</summary>
+/// <summary>Gives the master code of a standalone server access to the server's own link to its master.</summary>
 internal interface IUpstream
 {
-    /// <summary>The master; null while this server is one.</summary>
+    /// <summary>Gets the master's address, or null if this server is a master.</summary>
     HostAndPort? Master { get; }
 
-    /// <summary>Whether the master's stream is arriving.</summary>
+    /// <summary>Gets whether the link to the master is up and streaming.</summary>
     bool IsLinkUp { get; }
 
-    /// <summary>The database that the master's stream has selected: <c>repl-stream-db</c> for a chained replica.</summary>
+    /// <summary>
+    /// Gets the database selected by the master's replication stream. It is sent to chained replicas as <c>repl-stream-db</c>.
+    /// </summary>
     int StreamDatabase { get; }
 
-    /// <summary>A replica's lines of INFO, from <c>role</c> to the one before <c>connected_slaves</c>.</summary>
+    /// <summary>Gets the replica's INFO replication fields, from <c>role</c> up to but not including <c>connected_slaves</c>.</summary>
     IEnumerable<(string Name, object Value)> Info { get; }
 
-    /// <summary>A replica's reply to ROLE.</summary>
+    /// <summary>Gets the reply to ROLE when this server is a replica.</summary>
     RespValue Role { get; }
 
-    /// <summary>Makes this server a replica.</summary>
-    /// <param name="master">The master.</param>
-    /// <param name="failover">If given, PSYNC asks the master to take over. Gets null once it has, or else the problem.</param>
+    /// <summary>Makes this server a replica of the given master.</summary>
+    /// <param name="master">The master's address.</param>
+    /// <param name="failover">
+    /// If not null, PSYNC FAILOVER is sent to promote the new master. The callback receives null on success or an error message.
+    /// </param>
     void Follow(HostAndPort master, Action<string?>? failover = null);
 
-    /// <summary>Makes this server a master.</summary>
+    /// <summary>Promotes this server to master.</summary>
     void Promote();
 }

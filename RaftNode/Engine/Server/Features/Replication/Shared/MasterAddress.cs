@@ -3,10 +3,10 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Server.Features.Replication.Shared;
 
-/// <summary>The two words of <c>replicaof</c>, as a setting and as a command.</summary>
+/// <summary>Parses the host and port arguments of the <c>replicaof</c> setting and the REPLICAOF command.</summary>
 internal static class MasterAddress
 {
-    /// <summary>Reads a master, which is null for NO ONE. Returns the problem, or null.</summary>
+    /// <summary>Parses a master's address, which is null for NO ONE. Returns an error message, or null on success.</summary>
     public static string? Parse(string host, string port, out HostAndPort? master)
     {
         master = null;
@@ -20,7 +20,7 @@ internal static class MasterAddress
             return "Invalid master port";
         }
 
-        // The host is written to INFO and redis.conf as it is.
+        // Restrict the allowed characters, because the host is written to INFO and redis.conf without escaping.
         if (host.Length is 0 or > HostAndPort.MaxHostLength
             || !host.All(letter => char.IsLetterOrDigit(letter) || ".-_:%[]".Contains(letter)))
         {

@@ -3,12 +3,12 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Replication.Shared;
 
-/// <summary>The rows of <see cref="ReplicaSettings"/>.</summary>
+/// <summary>Defines the configuration settings stored in <see cref="ReplicaSettings"/>.</summary>
 internal static class ReplicaSettingRows
 {
-    /// <summary>Makes the rows.</summary>
-    /// <param name="settings">Holds the values.</param>
-    /// <param name="activate">Puts a change of the rules for keys into effect.</param>
+    /// <summary>Creates the setting definitions.</summary>
+    /// <param name="settings">The object that stores the values.</param>
+    /// <param name="activate">Applies changes to the read-only and eviction settings.</param>
     public static IEnumerable<Setting> Of(ReplicaSettings settings, Action activate) =>
     [
         Setting.OfWords(
