@@ -24,8 +24,8 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
 
     public Command Row => new("raft.backup", 1, Flags, KeySpecification.None, Run)
     {
-        Summary = "Back up now, and answer the latest moment that can be restored", Since = "7.0.0", Complexity = "O(1)",
-        Difference = "is RaftNode's own; it is unknown unless raft.enabled is yes",
+        Summary = "Back up immediately and return the latest restorable point in time", Since = "7.0.0", Complexity = "O(1)",
+        Difference = "This command is specific to RaftNode. It is available only when raft.enabled is yes.",
     };
 
     /// <summary>Unblocks and replies to the clients whose backup has completed or failed.</summary>
@@ -36,7 +36,7 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
     {
         if (!backup.IsOn)
         {
-            context.Fail("ERR there is no backup: start the members with raft.backup"u8);
+            context.Fail("ERR backup is not configured: start the nodes with raft.backup set"u8);
             return;
         }
 
@@ -53,7 +53,7 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
         }
         else
         {
-            context.Fail("CLUSTERDOWN only a leader backs up, and this server knows of none"u8);
+            context.Fail("CLUSTERDOWN backups run on the leader, and no leader is currently available"u8);
         }
     }
 
@@ -71,8 +71,8 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
             }
 
             ReadOnlySpan<byte> error = Encoding.UTF8.GetBytes(backup.Term != term
-                ? "ERR this server no longer leads: ask the next leader"
-                : $"ERR {term.Obstacle ?? "the backup is not complete yet and goes on: see INFO backup"}");
+                ? "ERR this node is no longer the leader: retry on the new leader"
+                : $"ERR {term.Obstacle ?? "the backup is still in progress: see INFO backup"}");
             context.ErrorCounts.Add(error);
             reply.WriteError(error);
         });

@@ -20,7 +20,7 @@ internal sealed class BackupFeature(CloudStoreFactory? cloudStores) : Feature
         {
             return _settings.Location is null
                 ? new FeatureParts()
-                : throw new ConfigurationException("raft.backup needs raft.enabled yes: only a group has the log that it copies");
+                : throw new ConfigurationException("raft.backup requires raft.enabled yes, because backups are made from the Raft log");
         }
 
         var backup = new GroupBackup(server, _settings, cloudStores);

@@ -28,7 +28,7 @@ internal static class BackupSettingRows
 
     private static StoreLocation? Location(string text) => text.Length == 0 ? null
         : StoreLocation.Parse(text) is { } location && (location.Scheme.Length > 0 || Path.IsPathFullyQualified(text)) ? location
-        : throw new SettingException($"argument must be the absolute path of a folder, {StoreLocation.Forms}");
+        : throw new SettingException($"argument must be an absolute directory path, {StoreLocation.Forms}");
 
     /// <summary>
     /// Defines a duration setting. The unit is required so that, for example, a retention of 7 days isn't mistaken for 7 milliseconds.
@@ -39,6 +39,6 @@ internal static class BackupSettingRows
         word => Array.FindLast(Units, unit => word.EndsWith(unit.Name, StringComparison.Ordinal)) is { Name: { } suffix } unit
             && int.TryParse(word.AsSpan(..^suffix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0
                 ? count * unit.Milliseconds
-                : throw new SettingException("argument must be a positive whole number with a lower-case unit: 500ms, 10s, 5m, 6h or 7d"),
+                : throw new SettingException("argument must be a positive integer with a lowercase unit, such as 500ms, 10s, 5m, 6h or 7d"),
         write);
 }

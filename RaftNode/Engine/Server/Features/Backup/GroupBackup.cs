@@ -128,7 +128,7 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings,
         var start = server.Time.GetTimestamp();
         if (_responsible is { } term && !term.TryCopyRest(Now, () => ShutdownPatience - server.Time.GetElapsedTime(start)))
         {
-            server.Log.BackupLeftBehind(term.Problem ?? "The store is slow, or the backup needs a snapshot first");
+            server.Log.BackupLeftBehind(term.Problem ?? "The backup store is slow, or the backup requires a snapshot first");
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
     public void Await(CommandContext context, Func<string?> outcome) =>
         Add(context, BlockingTimeout.Never, () => outcome() is not null, reply =>
         {
-            ReadOnlySpan<byte> text = Errors.BytesOf(outcome() ?? "ERR unblocked before it was done; it goes on");
+            ReadOnlySpan<byte> text = Errors.BytesOf(outcome() ?? "ERR client was unblocked, but the operation is still in progress");
             if (text.StartsWith("OK"u8))
             {
                 reply.WriteSimpleString(text);

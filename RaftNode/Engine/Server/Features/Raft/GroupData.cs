@@ -144,8 +144,8 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
     {
         if ((uint)database >= (uint)_context.Databases.Count)
         {
-            throw new EntryException($"An entry of the log is for database {database}, and this server has {_context.Databases.Count}: "
-                + "set databases as the other members have it");
+            throw new EntryException($"A log entry uses database {database}, but this node has only {_context.Databases.Count} databases. "
+                + "Set 'databases' to the same value as on the other nodes");
         }
 
         _session.Database = database;
@@ -160,7 +160,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         if (problem is not null
             && !NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, _session)))
         {
-            throw new EntryException($"'{Encoding.UTF8.GetString(request[0])}' of an entry of the log cannot be executed: {problem}");
+            throw new EntryException($"Failed to apply command '{Encoding.UTF8.GetString(request[0])}' from the Raft log: {problem}");
         }
     }
 
@@ -193,7 +193,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
             }
             catch (Exception problem) when (problem is KeyNotFoundException or FormatException or OverflowException or RuleException)
             {
-                throw new RdbException($"It is no snapshot of a Raft group: {problem.Message}", loader.Position);
+                throw new RdbException($"The file is not a valid Raft snapshot: {problem.Message}", loader.Position);
             }
         }
 

@@ -146,7 +146,7 @@ internal sealed class GroupGate(
     {
         if (GroupSession.Of(session).Proxy is { IsQuiet: false } connection)
         {
-            connection.Fail("the client has sent a malformed request");
+            connection.Fail("the client sent a malformed request");
         }
     }
 
@@ -209,22 +209,22 @@ internal sealed class GroupGate(
     {
         if (BypassesLog(command, request))
         {
-            return "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it";
+            return "ERR not supported in Raft mode: data is persisted in the Raft log. Use RAFT.SNAPSHOT to compact the log";
         }
 
         if (isOfData && server.Tracking.IsOn && GroupSession.Of(session).Cache is not null)
         {
-            return "ERR after RAFT.CACHE OPEN a connection carries only leases: use another connection for data";
+            return "ERR data commands are not allowed after RAFT.CACHE OPEN: use a separate connection";
         }
 
         if (isOfData && session.Transaction is { Bytes: > LongRequests.MaxBytes })
         {
-            return $"ERR a Raft group agrees on {LongRequests.MaxBytes} bytes at most at a time: make this several transactions";
+            return $"ERR transaction exceeds the Raft limit of {LongRequests.MaxBytes} bytes: split it into smaller transactions";
         }
 
         if (_leadsOlderMember && IsNewToOlderMembers(command, request))
         {
-            return $"ERR a member of the group runs a version that does not know this {command.Name}: update all members first";
+            return $"ERR a node in the group runs a version that does not support this {command.Name} command: update all members first";
         }
 
         return null;

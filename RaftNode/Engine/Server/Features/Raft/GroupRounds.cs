@@ -88,7 +88,7 @@ internal sealed class GroupRounds(
 
         if (effects.IsOverflowed)
         {
-            throw new IOException("A command or transaction has changed more than 2 GB, which the log of the group cannot take");
+            throw new IOException("A command or transaction changed more than 2 GB of data, which exceeds the Raft log entry limit");
         }
 
         gate.Lead!.Add(effects, _state.Now);

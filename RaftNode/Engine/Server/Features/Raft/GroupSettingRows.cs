@@ -56,5 +56,5 @@ internal static class GroupSettingRows
 
     private static string Name(string value) => value.Length > 0 && Path.GetFileName(value) == value
         ? value
-        : throw new SettingException("raft.folder can't be a path, just a dirname");
+        : throw new SettingException("raft.folder must be a directory name, not a path");
 }

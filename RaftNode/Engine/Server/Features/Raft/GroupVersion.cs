@@ -23,7 +23,7 @@ internal sealed class GroupVersion(StoreState state, Propagation propagation, Gr
         get => _version == 0 ? "" : _version.ToString(CultureInfo.InvariantCulture);
         set => _version = value.Length == 0 ? 0
             : long.TryParse(value, CultureInfo.InvariantCulture, out var version) && version <= ProtocolVersions.Newest ? version
-            : throw new FormatException($"It needs protocol version {value}. Upgrade this node");
+            : throw new FormatException($"The snapshot requires protocol version {value}. Upgrade this node");
     }
 
     public bool IsDataPartial => false;
@@ -38,7 +38,7 @@ internal sealed class GroupVersion(StoreState state, Propagation propagation, Gr
 
     public Command Row => RaftRow.Own("raft.version", 2, CommandFlags.Admin | CommandFlags.NoScript, Replay) with
     {
-        Summary = "An internal log record of the protocol version that every node must support", Arguments = "version:integer",
+        Summary = "An internal command that records the protocol version that every node must support", Arguments = "version:integer",
     };
 
     public bool TryRaise()

@@ -13,7 +13,7 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
 {
     public const string RemovedError = $"NOCLUSTER {WasRemoved}";
 
-    private const string WasRemoved = "This server was removed from its Raft Cluster: end it and start it again, then it can join one";
+    private const string WasRemoved = "This server was removed from its Raft Cluster: restart it before joining a Raft group again";
 
     // Clients recognize these errors by the text before the colon.
     private const string NoGroup = "NOCLUSTER No Raft Cluster";
@@ -110,10 +110,10 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
 
     public string NoGroupError => Phase == GroupPhase.Joining
         ? $"{NoGroup}: joining now"
-        : $"{NoGroup}: RAFT.CLUSTER INIT makes one, and RAFT.CLUSTER JOIN address joins one";
+        : $"{NoGroup}: use RAFT.CLUSTER INIT to create one, or RAFT.CLUSTER JOIN <address> to join one";
 
     public string NoLeaderError => (DiskProblem ?? Node?.Peers.Exclusion) is { } reason ? $"{NoLeader}: {reason}"
-        : Members.Members.IsEmpty ? $"{NoLeader}: this member knows no other one, RAFT.CLUSTER JOIN address names one"
+        : Members.Members.IsEmpty ? $"{NoLeader}: this node has no known peers. Use RAFT.CLUSTER JOIN <address> to specify one"
         : NoLeader;
 
     /// <inheritdoc cref="GroupLifecycle.ClientAddressOf"/>

@@ -23,14 +23,14 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
     [
         RaftRow.Own("raft.done", -6, Flags, Done) with
         {
-            Summary = "An internal command of the log, for what RAFT.ONCE has answered",
+            Summary = "An internal command that records the reply to a RAFT.ONCE request in the log",
             Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string [user:string]",
         },
         RaftRow.Own("raft.once", -5, Flags | CommandFlags.AnyUser, Once) with
         {
-            Keys = new(KeyRange.Unknown("The keys are those of the command that is executed", KeyUse.ReadWrite)) { Finder = FindKeys },
-            Summary = "Execute a command, or answer what was answered when the same client has sent the same number before",
-            Complexity = "that of the command", InnerAt = FirstInner,
+            Keys = new(KeyRange.Unknown("The keys depend on the command that is executed", KeyUse.ReadWrite)) { Finder = FindKeys },
+            Summary = "Execute a command at most once, returning the cached reply if the session repeats a sequence number",
+            Complexity = "Depends on the command that is executed", InnerAt = FirstInner,
             Arguments = "session:integer sequence:integer acknowledged:integer command:string [argument...]",
         },
     ];
@@ -67,7 +67,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
                 context.Reply.WriteRaw(known);
                 break;
             case RetryOutcome.Acknowledged:
-                context.Fail($"ERR sequence {sequence} of the session was acknowledged before");
+                context.Fail($"ERR sequence {sequence} of this session was already acknowledged");
                 break;
             case RetryOutcome.Evicted:
                 context.Fail("TIMEOUT session evicted: the request was not run again, and an earlier attempt may have been applied"u8);
@@ -77,7 +77,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
                 break;
             case RetryOutcome.TooManyBytes:
                 context.Fail(
-                    $"ERR {RetryLimits.MaxSessionBytes >> 20} MB of replies are not acknowledged: acknowledge those that have arrived");
+                    $"ERR {RetryLimits.MaxSessionBytes >> 20} MB of replies are not acknowledged: acknowledge received replies first");
                 break;
             default:
                 Execute(context, user, session, sequence, acknowledged);
@@ -123,7 +123,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
     {
         if (!((Session)context.Client).IsOfLog)
         {
-            context.Fail("ERR RAFT.DONE is for the log alone"u8);
+            context.Fail("ERR RAFT.DONE is an internal command"u8);
         }
         else if (TryRead(context, out var session, out var sequence, out var acknowledged)
             && context.TryReadAtLeast(4, 0, "ERR invalid time"u8, out var time))
@@ -146,7 +146,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
 
         if (acknowledged >= sequence)
         {
-            context.Fail("ERR a request that is acknowledged is not sent again"u8);
+            context.Fail("ERR sequence must be greater than the acknowledged sequence"u8);
             return false;
         }
 

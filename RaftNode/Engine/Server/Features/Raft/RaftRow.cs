@@ -12,14 +12,14 @@ internal static class RaftRow
 
     public const CommandFlags Admin = AnyTime | CommandFlags.Admin | CommandFlags.NoMulti;
 
-    private const string OnlyInGroup = "it is unknown unless raft.enabled is yes";
+    private const string OnlyInGroup = "It is available only when raft.enabled is yes.";
 
     public static Command Own(string name, int arity, CommandFlags flags, CommandMethod method) =>
         new(name, arity, flags, KeySpecification.None, method)
         {
-            Summary = "", Since = "7.0.0", Complexity = "O(1)", Difference = $"is RaftNode's own; {OnlyInGroup}",
+            Summary = "", Since = "7.0.0", Complexity = "O(1)", Difference = $"This command is specific to RaftNode. {OnlyInGroup}",
         };
 
     public static Command OfRedisRaft(string name, int arity, CommandMethod method) =>
-        Own(name, arity, Admin, method) with { Difference = $"is RedisRaft's; {OnlyInGroup}" };
+        Own(name, arity, Admin, method) with { Difference = $"This is a RedisRaft command. {OnlyInGroup}" };
 }

@@ -13,13 +13,13 @@ internal sealed class SessionCommands(GroupView group)
     [
         RaftRow.Own("raft.reads", -2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast, SetReads) with
         {
-            Summary = "Choose the members that answer the reads of this connection, and their consistency",
+            Summary = "Set the read consistency of this connection, which determines the nodes that can serve its reads",
             Arguments = "(LINEARIZABLE | LEASE | FOLLOWER | STALE milliseconds:integer)",
         },
         RaftRow.Own("raft.proxy", 2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
         {
-            Summary = "Say whether a follower forwards what this connection asks to the leader (YES), "
-                + "to the presumed leader and no further (ONCE), or names the leader (NO)",
+            Summary = "Set whether a follower forwards this connection's requests to the leader (YES), "
+                + "forwards them at most one more hop (ONCE), or replies with a redirect (NO)",
             Arguments = "(YES | ONCE | NO)",
         },
     ];

@@ -31,7 +31,7 @@ internal sealed class ReplicationFeature : Feature
                 {
                     Sides = [MasterSide.Join(server, history, _masterSettings, _settings, upstream: null)],
                 }
-                : throw new ConfigurationException("replicaof has no place beside raft.enabled yes. Send REPLICAOF to the running group");
+                : throw new ConfigurationException("replicaof cannot be set with raft.enabled yes. Send REPLICAOF to the running group");
         }
 
         var role = new ReplicaRole(server, _settings, new Downstream(history, server.State));

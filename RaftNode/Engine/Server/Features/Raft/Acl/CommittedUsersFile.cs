@@ -50,7 +50,7 @@ internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
         }
         catch (RuleException problem)
         {
-            throw new IOException($"The file '{Name}' in raft.folder is damaged. Remove it: the log has the users", problem);
+            throw new IOException($"The file '{Name}' in raft.folder is corrupt. Delete it to restore the users from the log", problem);
         }
     }
 

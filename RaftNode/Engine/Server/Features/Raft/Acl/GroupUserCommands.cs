@@ -19,11 +19,11 @@ internal sealed class GroupUserCommands(ServerCore server, GroupView group, Grou
     [
         RaftRow.Own("raft.as", 2, RaftRow.Admin, ActAs) with
         {
-            Summary = "Go on with the rights of another user, as a follower does when it forwards commands", Arguments = "username",
+            Summary = "Switch the connection to another ACL user. Followers use this command to forward requests", Arguments = "username",
         },
         RaftRow.Own("raft.user", 3, RaftRow.Admin | CommandFlags.MayReplicate | CommandFlags.SkipSlowlog, Change) with
         {
-            Summary = "Forget the group's changes of a user, so that the settings of each member count again",
+            Summary = "Discard the replicated changes to an ACL user, so that each node's own configuration applies again",
             Arguments = "FORGET username",
         },
     ];
@@ -60,7 +60,7 @@ internal sealed class GroupUserCommands(ServerCore server, GroupView group, Grou
     {
         if (!((Session)context.Client).User.IsUnrestricted)
         {
-            context.Fail($"NOPERM '{context.Command.Name}' is for users with ~* &* +@all");
+            context.Fail($"NOPERM '{context.Command.Name}' requires a user with the permissions ~* &* +@all");
         }
 
         return !context.HasFailed;
@@ -75,7 +75,7 @@ internal sealed class GroupUserCommands(ServerCore server, GroupView group, Grou
 
         if (server.Users.Find(AclText.Decode(context[1])) is not { } user)
         {
-            context.Fail($"ERR this member has no user '{Errors.Repeated(context[1])}': give all members the same users");
+            context.Fail($"ERR user '{Errors.Repeated(context[1])}' does not exist on this node: configure the same users on all nodes");
             return;
         }
 
@@ -154,12 +154,12 @@ internal sealed class GroupUserCommands(ServerCore server, GroupView group, Grou
     {
         if (!users.AreInLog && group.Node!.Peers.OldestVersion < ProtocolVersions.Users)
         {
-            return "a member of the group runs a version without users: update all members first";
+            return "a node in the Raft group runs a version that does not support ACL users: update all members first";
         }
 
         if (next.Length > GroupUsers.MaxBytes)
         {
-            return $"a group keeps {GroupUsers.MaxBytes >> 20} MB of users at most: RAFT.USER FORGET drops a user, also a deleted one";
+            return $"ACL users exceed the {GroupUsers.MaxBytes >> 20} MB limit: use RAFT.USER FORGET to purge users, even deleted ones";
         }
 
         return MemberAccess.ProblemWith(server, users.Executed) is null ? MemberAccess.ProblemWith(server, next) : null;

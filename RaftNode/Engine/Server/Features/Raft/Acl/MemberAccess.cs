@@ -10,7 +10,7 @@ namespace RaftNode.Server.Features.Raft.Acl;
 /// </summary>
 internal static class MemberAccess
 {
-    private const string Advice = "set raft.user and raft.password on all members to a user with ~* &* +@all";
+    private const string Advice = "set raft.user and raft.password on all nodes to a user with ~* &* +@all";
 
     public static IEnumerable<Setting> Settings(ServerSettings server) =>
     [
@@ -27,6 +27,6 @@ internal static class MemberAccess
         var user = server.Users.Resolve(AclText.Decode(ByteText.Encode(name)), changes);
         return user is { IsUnrestricted: true } && user.Accepts(ByteText.Encode(password))
             ? null
-            : $"members sign in to each other as '{name}', which needs their password and all rights. Keep that, or {Advice}";
+            : $"nodes authenticate with each other as '{name}', which must keep its password and all permissions. Otherwise, {Advice}";
     }
 }

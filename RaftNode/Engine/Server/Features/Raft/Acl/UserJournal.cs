@@ -44,7 +44,7 @@ internal static class UserJournal
             else if (end < lines.Length - 1)
             {
                 // Each batch is fsynced before the next one is written, so only the last batch can be torn by a crash.
-                throw new RuleException($"The checksum in line {end + 2} is wrong");
+                throw new RuleException($"Checksum mismatch on line {end + 2}");
             }
         }
 

@@ -20,8 +20,8 @@ internal sealed class FormationCommand(
 
     public Command Row => RaftRow.OfRedisRaft("raft.cluster", -2, Cluster) with
     {
-        Summary = "Make this server the first of a group (INIT), one of its first (CREATE), "
-            + "or have it join one or find its own again (JOIN)",
+        Summary = "Create a single-node Raft group (INIT), create a group with a list of initial nodes (CREATE), "
+            + "or join or rejoin an existing group (JOIN)",
         Arguments = "(INIT | CREATE | JOIN) [argument...]",
     };
 
@@ -79,7 +79,7 @@ internal sealed class FormationCommand(
         if (members.Count > MemberSet.MaxMembers || members.DistinctBy(member => member.Id).Count() < members.Count
             || members.TrueForAll(member => member.Id != own))
         {
-            context.Fail("ERR invalid members: each id is there once, this server's is among them"u8);
+            context.Fail("ERR invalid members: ids must be unique, include this node's id and not exceed the maximum group size"u8);
             return;
         }
 
@@ -123,7 +123,7 @@ internal sealed class FormationCommand(
         addresses.RemoveAll(lifecycle.Endpoints.IsOwn);
         if (addresses.Count == 0)
         {
-            context.Fail("ERR a server cannot join itself: name another member of the group"u8);
+            context.Fail("ERR a node cannot join itself: specify the address of another node in the group"u8);
             return;
         }
 
@@ -151,13 +151,13 @@ internal sealed class FormationCommand(
         group is { HasReadyMaster: true, Node.Core.AreMembersCommitted: true } && group.Members.IsVoter(group.Id) ? "OK"
         : waited >= ConnectTime && ExclusionError() is { } error ? error
         : waited < settings.JoinMilliseconds ? null
-        : $"ERR this server is member {group.Id} of the group now, but has not caught up within raft.join-timeout. It goes on trying: "
-            + "RAFT.INFO shows whether it reaches the leader";
+        : $"ERR joined the group as node {group.Id}, but did not catch up within raft.join-timeout. The node keeps trying: "
+            + "use RAFT.INFO to check whether it can reach the leader";
 
     private string? OutcomeOfRejoin(long waited) => IsElectionOver(waited) ? ExclusionError() ?? "OK" : null;
 
     private string? ExclusionError() => group is { Leader: null, Node.Peers.Exclusion: { } reason }
-        ? $"ERR this server is member {group.Id} of the group now, but speaks with no other one: {reason}. Mend that, and start it again"
+        ? $"ERR joined the group as node {group.Id}, but cannot communicate with any other node: {reason}. Fix this and restart the node"
         : null;
 
     private bool RequireNoGroup(CommandContext context)

@@ -17,7 +17,7 @@ internal static class MemberArguments
             return true;
         }
 
-        context.Fail("ERR cluster id must be 32 characters, hexadecimal and not all 0"u8);
+        context.Fail("ERR cluster id must be 32 characters long, hexadecimal and nonzero"u8);
         return false;
     }
 
@@ -33,7 +33,7 @@ internal static class MemberArguments
         var parsed = HostAndPort.Parse(Encoding.UTF8.GetString(context[index]));
         if (parsed is null)
         {
-            context.Fail("ERR invalid node address: it is host:port"u8);
+            context.Fail("ERR invalid node address: expected host:port"u8);
         }
 
         address = parsed.GetValueOrDefault();

@@ -13,7 +13,7 @@ internal sealed class MembershipCommand(GroupView group)
 {
     public Command Row => RaftRow.OfRedisRaft("raft.node", -3, Node) with
     {
-        Summary = "Add a server to the group, remove one, or say where one is now",
+        Summary = "Add a node to the Raft group, remove a node, or update a node's address",
         Arguments = "(ADD | REMOVE | MOVE) id:integer [address] [client-address] [cluster-id]",
     };
 
@@ -80,11 +80,11 @@ internal sealed class MembershipCommand(GroupView group)
     {
         if (group.IsConnected(former.Id))
         {
-            context.Fail($"ERR member {former.Id} is at {former.Peer.Unbracketed} and answers: another server needs another raft.port");
+            context.Fail($"ERR node {former.Id} is already running at {former.Peer.Unbracketed}: use a different raft.port");
         }
         else if (TryChange(context, new RemoveMember(former.Id)))
         {
-            context.Fail($"ERR member {former.Id} was at this address and is removed now, try again");
+            context.Fail($"ERR node {former.Id} previously used this address and is being removed, try again");
         }
     }
 
@@ -141,7 +141,7 @@ internal sealed class MembershipCommand(GroupView group)
             ChangeRefusal.LastVoter => "ERR the last voting member can not be removed",
             ChangeRefusal.Transferring => Handover.InProgress,
             ChangeRefusal.NotReady => "ERR the leader has just been elected and is not ready yet, try again",
-            ChangeRefusal.TooMuchInFlight => "ERR too much waits to be committed, try again",
+            ChangeRefusal.TooMuchInFlight => "ERR too many log entries are waiting to be committed, try again",
             _ => "ERR one voting change only",
         });
         return false;

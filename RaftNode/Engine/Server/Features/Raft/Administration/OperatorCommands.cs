@@ -14,16 +14,16 @@ internal sealed class OperatorCommands(
         {
             // Clients use this command to find the leader, so it isn't restricted to administrators.
             Flags = RaftRow.AnyTime | CommandFlags.NoMulti | CommandFlags.SkipMonitor, Categories = AclCategories.Connection,
-            Summary = "This server's view of its group, as INFO raft has it",
+            Summary = "Return this node's view of the Raft group, with the same fields as INFO raft",
         },
-        RaftRow.OfRedisRaft("raft.snapshot", 1, Snapshot) with { Summary = "Take a snapshot and shorten the log" },
+        RaftRow.OfRedisRaft("raft.snapshot", 1, Snapshot) with { Summary = "Take a snapshot and compact the log" },
         RaftRow.OfRedisRaft("raft.transfer_leader", -1, Transfer) with
         {
-            Summary = "Hand the lead to another server, or to the one that is named", Arguments = "[id]",
+            Summary = "Transfer leadership to the specified node, or to the most up-to-date voter", Arguments = "[id]",
         },
         RaftRow.Own("raft.debug", -2, RaftRow.Admin | CommandFlags.Protected, Debug) with
         {
-            Summary = "Neither send to some members nor hear them (CUTOFF id...), or hear all again (CUTOFF)",
+            Summary = "Simulate a network partition from the specified nodes (CUTOFF id...), or end the partition (CUTOFF)",
             Arguments = "CUTOFF [id:integer...]",
         },
     ];
@@ -60,7 +60,7 @@ internal sealed class OperatorCommands(
     {
         if (target == group.Id || (target != 0 && !group.Members.IsVoter(target)))
         {
-            var reason = target == group.Id ? "this server leads already" : "no voting member has it, see RAFT.INFO";
+            var reason = target == group.Id ? "this node is already the leader" : "no voter has this id, see RAFT.INFO";
             context.Fail($"ERR invalid node id: {reason}");
             return;
         }

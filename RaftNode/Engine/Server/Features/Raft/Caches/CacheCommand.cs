@@ -13,7 +13,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
 {
     public Command Row => RaftRow.Own("raft.cache", -2, RaftRow.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, Execute) with
     {
-        Summary = "Keep a near cache that is never stale: writes wait until it has acknowledged their invalidations, or its lease is over",
+        Summary = "Manage a consistent near cache. Writes wait until the cache acknowledges their invalidations or its lease expires",
         Arguments = "(OPEN | LEASE invalidations:integer | ACK invalidations:integer | CLOSE)",
         Categories = AclCategories.Connection,
     };
@@ -22,7 +22,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
 
     private TimeSpan SlowDelay => LongestLease / 4;
 
-    private static ReadOnlySpan<byte> WrongCount => "ERR RAFT.CACHE takes the number of invalidations that this connection has received"u8;
+    private static ReadOnlySpan<byte> WrongCount => "ERR RAFT.CACHE expects the number of invalidations received on this connection"u8;
 
     private void Acknowledge(CommandContext context)
     {
@@ -69,7 +69,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
         var cache = GroupSession.Of((Session)context.Client).Cache;
         if (cache is null)
         {
-            context.Fail("ERR this connection has no cache: begin with RAFT.CACHE OPEN"u8);
+            context.Fail("ERR this connection has no cache: send RAFT.CACHE OPEN first"u8);
         }
 
         return cache;
@@ -99,11 +99,12 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
 
     private void Open(CommandContext context, Session session)
     {
-        var error = session.Version != RespVersion.Resp3 ? "ERR RAFT.CACHE needs the pushes of RESP3: send HELLO 3 first"u8
-            : GroupSession.Of(session).HasOpenedCache ? "ERR RAFT.CACHE OPEN works once on a connection: connect again"u8
-            : !group.IsServing ? "NOTLEADER only the leader gives leases: ROLE names it"u8
-            : settings.CacheLeaseMilliseconds == 0 ? "ERR this server gives no leases to near caches: raft.cache-lease is 0"u8
-            : caches.HasPlainTracking(session) ? "ERR this connection gets invalidations: send RAFT.CACHE OPEN before CLIENT TRACKING"u8
+        var error = session.Version != RespVersion.Resp3 ? "ERR RAFT.CACHE requires RESP3: send HELLO 3 first"u8
+            : GroupSession.Of(session).HasOpenedCache ? "ERR RAFT.CACHE OPEN can be used only once per connection: reconnect first"u8
+            : !group.IsServing ? "NOTLEADER only the leader grants leases: use ROLE to find the leader"u8
+            : settings.CacheLeaseMilliseconds == 0 ? "ERR near cache leases are disabled because raft.cache-lease is 0"u8
+            : caches.HasPlainTracking(session)
+                ? "ERR this connection already receives invalidations: send RAFT.CACHE OPEN before CLIENT TRACKING"u8
             : [];
         if (!error.IsEmpty)
         {

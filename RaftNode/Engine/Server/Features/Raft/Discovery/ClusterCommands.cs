@@ -50,29 +50,29 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
     [
         new("cluster", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for Redis Cluster commands", Since = "3.0.0", Complexity = "depends on the subcommand",
+            Summary = "A container for Redis Cluster commands", Since = "3.0.0", Complexity = "Depends on subcommand.",
             Subcommands =
             [
                 Row("countkeysinslot", 3, CountKeys) with
                 {
                     Summary = "Return the number of local keys in the specified hash slot", Arguments = "slot:integer",
-                    Complexity = "O(N) of the keys",
+                    Complexity = "O(N) where N is the number of keys in the database",
                 },
                 Row("getkeysinslot", 4, GetKeys) with
                 {
                     Summary = "Return local key names in the specified hash slot", Arguments = "slot:integer count:integer",
-                    Complexity = "O(N) of the keys", Tips = ["nondeterministic_output"],
+                    Complexity = "O(N) where N is the number of keys in the database", Tips = ["nondeterministic_output"],
                 },
                 Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
                 {
                     Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)", Flags = Flags,
-                    Difference = "names only the subcommands that are there",
+                    Difference = "Lists only the supported subcommands.",
                 },
                 Row("info", 2, Info) with { Summary = "Provides info about Redis Cluster node state", Tips = ["nondeterministic_output"] },
                 Row("keyslot", 3, KeySlot) with
                 {
                     Summary = "Returns the hash slot of the specified key", Arguments = "key:string",
-                    Complexity = "O(N) of the key's bytes",
+                    Complexity = "O(N) where N is the number of bytes in the key",
                 },
                 Row("myid", 2, MyId) with { Summary = "Return the node id" },
                 Row("nodes", 2, Nodes) with { Summary = "Get Cluster config for the node", Tips = ["nondeterministic_output"] },
@@ -108,7 +108,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
     private Command Row(string name, int arity, CommandMethod method) =>
         new($"cluster|{name}", arity, CommandFlags.Stale, KeySpecification.None, context => Run(context, method))
         {
-            Summary = "", Since = "3.0.0", Complexity = "O(N) of the members",
+            Summary = "", Since = "3.0.0", Complexity = "O(N) where N is the number of nodes in the Raft group",
         };
 
     private void Run(CommandContext context, CommandMethod method)

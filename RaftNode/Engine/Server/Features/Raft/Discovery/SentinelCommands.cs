@@ -15,18 +15,18 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
     [
         new("sentinel", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for Sentinel commands", Since = "2.8.4", Complexity = "depends on the subcommand",
+            Summary = "A container for Sentinel commands", Since = "2.8.4", Complexity = "Depends on subcommand.",
             Subcommands =
             [
                 Row("get-master-addr-by-name", 3, Address) with { Summary = "Get the address of the leader", Arguments = "name:string" },
-                Row("master", 3, Master) with { Summary = "Show what is known of the leader", Arguments = "name:string" },
-                Row("masters", 2, Masters) with { Summary = "Show what is known of the leader, as of the only master" },
-                Row("replicas", 3, Replicas) with { Summary = "Show the other members of the group", Arguments = "name:string" },
+                Row("master", 3, Master) with { Summary = "Show the state of the leader", Arguments = "name:string" },
+                Row("masters", 2, Masters) with { Summary = "Show the state of the leader as a list of masters" },
+                Row("replicas", 3, Replicas) with { Summary = "List the non-leader nodes as replicas", Arguments = "name:string" },
                 Row("sentinels", 3, Sentinels) with
                 {
-                    Summary = "Show the other members of the group, as sentinels: each of them knows the leader", Arguments = "name:string",
+                    Summary = "List the other nodes in the Raft group as Sentinel instances", Arguments = "name:string",
                 },
-                Row("slaves", 3, Replicas) with { Summary = "As SENTINEL REPLICAS", Arguments = "name:string" },
+                Row("slaves", 3, Replicas) with { Summary = "An alias for SENTINEL REPLICAS", Arguments = "name:string" },
             ],
         },
     ];
@@ -34,8 +34,8 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
     private static Command Row(string name, int arity, CommandMethod method) => new(
         $"sentinel|{name}", arity, CommandFlags.Admin | CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, method)
     {
-        Summary = "", Since = "2.8.4", Complexity = "O(N) of the members",
-        Difference = "is served by a member of a Raft group, under whatever name it is asked for; it is unknown unless raft.enabled is yes",
+        Summary = "", Since = "2.8.4", Complexity = "O(N) where N is the number of nodes in the Raft group",
+        Difference = "Every Raft node serves this command for any service name. It is available only when raft.enabled is yes.",
     };
 
     private void Address(CommandContext context)

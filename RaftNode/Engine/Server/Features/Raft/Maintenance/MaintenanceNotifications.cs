@@ -31,9 +31,10 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
 
     public Command Row => RaftRow.Own(Name, -3, RaftRow.AnyTime, Set) with
     {
-        Summary = "Ask for pushes before this member hands the lead over or ends", Group = CommandGroup.Connection,
+        Summary = "Enable or disable push notifications before this node transfers leadership or shuts down",
+        Group = CommandGroup.Connection,
         Arguments = "(ON | OFF) [MOVING-ENDPOINT-TYPE type]",
-        Difference = "is Redis Enterprise's; it is unknown unless raft.enabled is yes",
+        Difference = "This is a Redis Enterprise command. It is available only when raft.enabled is yes.",
     };
 
     /// <summary>Gets whether any client that was sent a MOVING notification is still connected.</summary>
@@ -112,7 +113,7 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
         }
         else if (session.Version != RespVersion.Resp3)
         {
-            context.Fail("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3: send HELLO 3 first"u8);
+            context.Fail("ERR CLIENT MAINT_NOTIFICATIONS requires RESP3: send HELLO 3 first"u8);
         }
         else
         {

@@ -151,8 +151,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         else if (transaction.Requests.Select(request => server.Services.Commands.Find(request)!).FirstOrDefault(IsLocal) is { } own)
         {
             _outputs.Fail(
-                reply, Errors.BytesOf($"EXECABORT Transaction discarded because of: '{own.Name}' is about this server or connection, "
-                + "and the leader executes the transaction"));
+                reply, Errors.BytesOf($"EXECABORT Transaction discarded because of: '{own.Name}' applies to this node or connection, "
+                + "but the transaction runs on the leader"));
         }
         else if (hasChanged)
         {
@@ -191,7 +191,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
         DropFailedConnection(session);
         _outputs.Fail(
-            reply, Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Address} cannot be asked: {problem}"));
+            reply, Errors.BytesOf($"NOTLEADER Failed to proxy command: cannot reach the leader at {connection.Address}: {problem}"));
         return true;
     }
 }

@@ -171,7 +171,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
         else if (!IsQuiet && IsLate(latest))
         {
-            Fail("it does not answer");
+            Fail("timed out waiting for a reply");
         }
     }
 
@@ -290,7 +290,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         else if (count >= 0)
         {
             _waitsSince = Now;
-            if ((count == 0 ? socket.TlsProblem ?? "it has closed the connection" : TakeIn(buffer[..count])) is { } problem)
+            if ((count == 0 ? socket.TlsProblem ?? "the leader closed the connection" : TakeIn(buffer[..count])) is { } problem)
             {
                 Fail(problem);
                 return;

@@ -26,10 +26,10 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     private int _sent;
     private long _sentInAll;
 
-    private static ReadOnlySpan<byte> NoReply => "TIMEOUT no reply from leader: whether what was asked has happened is not known"u8;
+    private static ReadOnlySpan<byte> NoReply => "TIMEOUT no reply from leader: the command may or may not have been applied"u8;
 
     private static ReadOnlySpan<byte> NotAsked =>
-        "NOTLEADER Failed to proxy command: the connection with the leader ended before it was asked"u8;
+        "NOTLEADER Failed to proxy command: the connection to the leader closed before the command was sent"u8;
 
     public int OwedCount => _owed.Count;
 
@@ -142,7 +142,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
             _part.WriteRaw(piece);
             if (_part.IsOverflowed)
             {
-                throw new RespProtocolException("A reply is longer than 2 GB", _part.WrittenCount);
+                throw new RespProtocolException("A reply exceeds 2 GB", _part.WrittenCount);
             }
 
             if (isWhole)
@@ -184,7 +184,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     {
         if (!_owed.TryPeek(out var owed))
         {
-            throw new RespProtocolException("A reply has arrived without a request", 0);
+            throw new RespProtocolException("Received a reply with no matching request", 0);
         }
 
         if (_hidden < owed.HiddenBefore)

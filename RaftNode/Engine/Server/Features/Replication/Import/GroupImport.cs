@@ -108,7 +108,7 @@ internal sealed class GroupImport : IDisposable
         if (master is not { } address)
         {
             context.Reply.WriteSimpleString(
-                _record.State.IsLoading ? "OK the group is empty: it had only a part of the master's snapshot"u8 : "OK"u8);
+                _record.State.IsLoading ? "OK the group is empty: the master's snapshot was only partially loaded"u8 : "OK"u8);
             End("REPLICAOF NO ONE");
         }
         else if (ProblemOf(address, Group.Node!) is { } problem)
@@ -135,9 +135,9 @@ internal sealed class GroupImport : IDisposable
 
     private string? ProblemOf(HostAndPort master, GroupNode node) =>
         !_record.IsInLog && node.Peers.OldestVersion < ProtocolVersions.Users
-            ? "a member of the group runs a version without REPLICAOF: update all members first"
+            ? "a node in the Raft group runs a version that does not support REPLICAOF: update all members first"
         : node.Core.Members.Members.Any(member => member.Client == master)
-            ? "REPLICAOF names a member of this group: RAFT.TRANSFER_LEADER changes the leader"
+            ? "REPLICAOF cannot target a node of this Raft group: use RAFT.TRANSFER_LEADER to change the leader"
         : null;
 
     private void End(string reason)
@@ -203,7 +203,7 @@ internal sealed class GroupImport : IDisposable
     {
         if (_record.State.Group != Group.Identity.ClusterId && _record.State.Master is not null)
         {
-            End("the group was restored from the backup of another one");
+            End("the group was restored from another group's backup");
             _server.Propagation.Complete();
         }
 

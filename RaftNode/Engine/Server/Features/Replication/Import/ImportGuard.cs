@@ -12,7 +12,7 @@ internal sealed class ImportGuard(ServerContext server, ImportRecord record, Fun
 {
     // Clients recognize these errors by the standard Redis text before the colon.
     private const string ReadOnly = "READONLY You can't write against a read only replica.";
-    private const string Loading = "LOADING Redis is loading the dataset in memory: the group has only a part of its master's snapshot";
+    private const string Loading = "LOADING Redis is loading the dataset in memory: the master's snapshot is only partially loaded";
     private const string NoLink = "NOMASTERLINK Can't SYNC while not connected with my master";
 
     public override string? ProblemOf(Session session, Command command, in RespRequest request)

@@ -42,9 +42,9 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
 
     public Command Row => new("raft.import", -2, CommandFlags.Admin | CommandFlags.NoScript, KeySpecification.None, Replay)
     {
-        Summary = "An internal command of the log, for the master that the group follows and the offset in its stream",
+        Summary = "An internal command that records the import's master address and replication offset in the log",
         Since = "7.0.0", Complexity = "O(1)", Arguments = "state-or-offset:string [database:integer [source:string]]",
-        Difference = "is RaftNode's own; it is unknown unless raft.enabled is yes",
+        Difference = "This command is specific to RaftNode. It is available only when raft.enabled is yes.",
     };
 
     private static ReadOnlySpan<byte> CommandName => "RAFT.IMPORT"u8;
@@ -119,7 +119,7 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
     {
         if (!((Session)context.Client).IsOfLog)
         {
-            context.Fail("ERR RAFT.IMPORT is for the log alone: use REPLICAOF"u8);
+            context.Fail("ERR RAFT.IMPORT is an internal command: use REPLICAOF"u8);
         }
         else if (context.Count == 2)
         {

@@ -15,7 +15,7 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
 {
     private const string Version = "1";
     private const int Words = 8;
-    private const string NewerVersion = "a newer server wrote the state of REPLICAOF, so update this one";
+    private const string NewerVersion = "the REPLICAOF state was written by a newer version. Upgrade this node";
 
     public static ImportState None { get; } = new(0, Master: null);
 

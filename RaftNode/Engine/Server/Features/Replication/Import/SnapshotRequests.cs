@@ -155,7 +155,7 @@ internal sealed class SnapshotRequests(BinaryWriter target, ServerConfiguration 
         cancellation.ThrowIfCancellationRequested();
         if (_batch.IsOverflowed)
         {
-            throw new RdbException("Some elements of one key take more than 2 GB, which the log of a group cannot take", offset: 0);
+            throw new RdbException("A batch of elements of one key exceeds the 2 GB limit of a Raft log entry", offset: 0);
         }
 
         target.Write(_batch.WrittenCount);

@@ -46,16 +46,16 @@ internal static class DataProtection
 
         if (offered.Id == copy.Position.Id && offered.Offset < copy.Position.Offset)
         {
-            throw new IOException($"its offset {offered.Offset} is behind this replica's offset {copy.Position.Offset}");
+            throw new IOException($"the master's offset {offered.Offset} is behind this replica's offset {copy.Position.Offset}");
         }
 
         if (offered.Id != copy.Position.Id && !IsSuccessor(copy, master, offered.Offset))
         {
             var cause = master.Identity == MasterInfo.UnknownIdentity
-                ? "it has a new replication ID and denies INFO (give masteruser +info), so it may have restarted with older data"
-                : $"it has restarted or was replaced, and may have older data (keys: {master.Keys} there, {copy.Keys} here)";
+                ? "the master has a new replication ID and denies INFO (grant masteruser +info), so it may have restarted with older data"
+                : $"the master was restarted or replaced, and may have older data (keys: {master.Keys} on the master, {copy.Keys} here)";
             throw new DataProtectedException(
-                $"{cause}. The data here is unchanged. Send REPLICAOF NO ONE to keep it, or REPLICAOF host port to replace it");
+                $"{cause}. The local data is unchanged. Send REPLICAOF NO ONE to keep it, or REPLICAOF host port to replace it");
         }
     }
 

@@ -87,15 +87,15 @@ internal sealed class MasterHandshake
         ("PSYNC", ["+FULLRESYNC", var id, var text])
             when IsId(id) && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) =>
             new(new(id, offset), IsFull: true),
-        ("PSYNC", ["-NOAUTH", ..]) => throw new IOException("it asks for a password (NOAUTH): set masterauth"),
+        ("PSYNC", ["-NOAUTH", ..]) => throw new IOException("the master requires a password (NOAUTH): set masterauth"),
         ("PSYNC", ["-NOPERM", ..]) or ("REPLCONF", ["-NOPERM", ..]) =>
-            throw new IOException("it denies a command (NOPERM): give masteruser the rights +psync +replconf +ping"),
+            throw new IOException("the master denied a command (NOPERM): grant masteruser +psync +replconf +ping"),
 
         // Report only the error code, because the rest of the message may contain the password.
-        ("AUTH", [['-', .. var code], ..]) => throw new IOException($"it refuses AUTH ({code}): check masterauth and masteruser"),
+        ("AUTH", [['-', .. var code], ..]) => throw new IOException($"the master rejected AUTH ({code}): check masterauth and masteruser"),
         (not "PSYNC", [['+', ..], ..]) or ("REPLCONF", [['-', ..], ..]) or ("PING", ["-NOAUTH" or "-NOPERM", ..]) => null,
-        (var command, [['+' or '-', ..], ..]) => throw new IOException($"it answers {command} with: {reply[1..]}"),
-        _ => throw new IOException("it does not speak Redis's protocol: check the port and tls-replication"),
+        (var command, [['+' or '-', ..], ..]) => throw new IOException($"the master replied to {command} with: {reply[1..]}"),
+        _ => throw new IOException("the master's reply is not valid RESP: check the port and tls-replication"),
     };
 
     private static bool IsId(string text) => text.Length == ServerIdentity.RunIdLength && text.All(char.IsAsciiLetterOrDigit);

@@ -34,7 +34,7 @@ internal sealed class MasterInput
         var unread = Unread;
         if (unread.Count == Array.MaxLength)
         {
-            throw new NotAppliedException("a command or transaction is longer than 2 GB");
+            throw new NotAppliedException("a command or transaction exceeds 2 GB");
         }
 
         var size = unread.Count < UsualBytes ? UsualBytes
@@ -63,7 +63,7 @@ internal sealed class MasterInput
 
         if (length > MaxBulkBytes)
         {
-            throw new IOException($"it sends a reply of {length} bytes during the handshake");
+            throw new IOException($"the master sent an oversized reply of {length} bytes during the handshake");
         }
 
         if (Unread.Count < length + "\r\n".Length)
@@ -91,6 +91,6 @@ internal sealed class MasterInput
             }
         }
 
-        return Unread.Count < MaxLineBytes ? null : throw new IOException("it does not speak Redis's protocol");
+        return Unread.Count < MaxLineBytes ? null : throw new IOException("the master's reply is not valid RESP");
     }
 }

@@ -144,7 +144,7 @@ internal sealed class MasterLink : IDisposable
             _sync?.Step(readiness);
             if (_sync?.Silence.TotalSeconds > _settings.TimeoutSeconds)
             {
-                Fail($"it has been silent for {_settings.TimeoutSeconds} seconds (repl-timeout)", LinkPhase.Waiting);
+                Fail($"the master sent no data for {_settings.TimeoutSeconds} seconds (repl-timeout)", LinkPhase.Waiting);
             }
             else if (_sync is { HasMore: true })
             {
@@ -158,7 +158,9 @@ internal sealed class MasterLink : IDisposable
         }
         catch (Exception problem) when (problem is NotAppliedException or RdbException or RespProtocolException)
         {
-            Fail($"its {(Phase == LinkPhase.Streaming ? "stream" : "snapshot")} cannot be applied: {problem.Message}", LinkPhase.Stopped);
+            Fail(
+                $"the master's {(Phase == LinkPhase.Streaming ? "stream" : "snapshot")} cannot be applied: {problem.Message}",
+                LinkPhase.Stopped);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

@@ -67,7 +67,7 @@ internal sealed class MasterSync(
         if (connection.Session.IsClosed && _phase is not (LinkPhase.Loading or LinkPhase.Off))
         {
             throw new IOException(connection.Session.Socket.TlsProblem ?? (_phase == LinkPhase.Handshake
-                ? "it has closed the connection during the handshake: check the port and tls-replication"
+                ? "the master closed the connection during the handshake: check the port and tls-replication"
                 : "the connection was closed"));
         }
 

@@ -55,7 +55,7 @@ internal sealed class SnapshotTransfer(Stream file, ReplicationPosition position
         {
             TotalBytes = line[0] == '$' && long.TryParse(line.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var length)
                 ? length
-                : throw new IOException($"it sends no snapshot, but: {line}");
+                : throw new IOException($"expected a snapshot, but the master sent: {line}");
         }
 
         return line is not null;

@@ -78,7 +78,7 @@ internal sealed class StreamExecutor(ServerContext server)
             : NewerCommands.Find(request[0]) is not null;
         if (!isKnown)
         {
-            throw new NotAppliedException($"{NameOf(request)} is no write command of this server");
+            throw new NotAppliedException($"{NameOf(request)} is not a supported write command");
         }
 
         var (first, last) = StreamUnit.Is(request, "SELECT"u8) ? (1, 1)
@@ -96,7 +96,7 @@ internal sealed class StreamExecutor(ServerContext server)
     {
         if (number >= server.Databases.Count)
         {
-            throw new NotAppliedException($"the master uses database {number}. Raise the setting databases");
+            throw new NotAppliedException($"the master uses database {number}. Increase the 'databases' setting");
         }
     }
 
@@ -117,8 +117,8 @@ internal sealed class StreamExecutor(ServerContext server)
             && !NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, Session)))
         {
             // Don't report the "unknown command" error, because it would include application data.
-            var cause = server.Services.Commands.Whole.Find(request) is null ? "its options or its keys' types are unexpected" : error;
-            throw new NotAppliedException($"{NameOf(request)} has failed in database {Database}: {cause}");
+            var cause = server.Services.Commands.Whole.Find(request) is null ? "unexpected options or key types" : error;
+            throw new NotAppliedException($"{NameOf(request)} failed in database {Database}: {cause}");
         }
     }
 }

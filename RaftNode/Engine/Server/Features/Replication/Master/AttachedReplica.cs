@@ -196,7 +196,7 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         }
         catch (IOException problem)
         {
-            Disconnect($"its snapshot cannot be read: {problem.Message}");
+            Disconnect($"failed to read the snapshot: {problem.Message}");
         }
     }
 

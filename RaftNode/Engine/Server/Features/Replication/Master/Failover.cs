@@ -30,9 +30,9 @@ internal sealed class Failover(
 
     public Command Row => new("failover", -1, Flags, KeySpecification.None, Answer)
     {
-        Summary = "Change roles with a replica, without losing a write", Since = "6.2.0", Complexity = "O(1)",
+        Summary = "Start a coordinated failover to a replica without losing writes", Since = "6.2.0", Complexity = "O(1)",
         Arguments = "[TO (host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]",
-        Difference = "a Raft group has RAFT.TRANSFER_LEADER instead.",
+        Difference = "Not supported in a Raft group. Use RAFT.TRANSFER_LEADER instead.",
     };
 
     /// <summary>Gets the failover state as reported by INFO.</summary>
@@ -55,7 +55,7 @@ internal sealed class Failover(
         }
         else if (_isAccepted == false)
         {
-            Abort("the replica has not taken over");
+            Abort("the replica did not accept the promotion");
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class Failover(
     {
         if (upstream is null)
         {
-            context.Fail("ERR FAILOVER is not for a Raft group: RAFT.TRANSFER_LEADER hands the lead to another member"u8);
+            context.Fail("ERR FAILOVER is not supported in a Raft group: use RAFT.TRANSFER_LEADER to transfer leadership"u8);
         }
         else if (context.Count == 2 && context.Is(1, "ABORT"u8))
         {
@@ -83,7 +83,7 @@ internal sealed class Failover(
             return;
         }
 
-        Abort("a client has sent FAILOVER ABORT");
+        Abort("a client sent FAILOVER ABORT");
         context.Reply.WriteOk();
     }
 
@@ -137,7 +137,7 @@ internal sealed class Failover(
             }
             else
             {
-                Abort("no replica has caught up within its TIMEOUT");
+                Abort("no replica caught up before the timeout");
             }
         }
     }

@@ -5,7 +5,8 @@ namespace RaftNode.Server.Features.Replication.Master;
 /// <summary>Holds the replication settings that apply to a master.</summary>
 internal sealed class MasterSettings
 {
-    public const string NoMinimumInGroup = "a Raft group commits each write on a majority of its members: leave min-replicas-to-write at 0";
+    public const string NoMinimumInGroup =
+        "min-replicas-to-write must be 0 in a Raft group, which already commits each write on a majority of nodes";
 
     public long BacklogBytes { get; private set; } = 1 << 20;
 

@@ -62,7 +62,7 @@ internal static class MasterSide
 
     private static DebugSubcommand ChangeId(ServerContext server, ReplicationHistory history) => new(
         "CHANGE-REPL-ID", 2, 2,
-        ["CHANGE-REPL-ID", "    Change the replication id, so that all replicas need a new snapshot."],
+        ["CHANGE-REPL-ID", "    Change the replication ID, forcing all replicas to do a full resynchronization."],
         context =>
         {
             server.Log.ReplicationIdChanged();

@@ -18,7 +18,8 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
 
     public Command Row => new("replconf", -1, Flags, KeySpecification.None, Configure)
     {
-        Summary = "Describe a replica to its master, or report its offset", Since = "3.0.0", Complexity = "O(1)",
+        Summary = "An internal command that a replica uses to configure replication and acknowledge its offset",
+        Since = "3.0.0", Complexity = "O(1)",
     };
 
     private static void Set(CommandContext context, int name, ReplicaOptions options)
@@ -33,7 +34,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
                 options.Host = Encoding.ASCII.GetString(context[value]);
                 break;
             case "ip-address":
-                context.Fail($"ERR REPLCONF ip-address takes an address or a host name of at most {MaxHostBytes} bytes");
+                context.Fail($"ERR REPLCONF ip-address must be an IP address or host name of at most {MaxHostBytes} bytes");
                 break;
             case "capa":
                 options.KnowsSecondId |= context.Is(value, "psync2"u8);

@@ -51,7 +51,7 @@ internal sealed class ReplicaCompatibility(ServerCore server)
         {
             var replica = options.ValkeyVersion is { } valkey
                 ? $"is Valkey {valkey}"
-                : $"didn't load a snapshot of RDB version {record.RejectedVersion}";
+                : $"failed to load a snapshot of RDB version {record.RejectedVersion}";
             Report(host, options, problem = SyncProblems.OfKey(database, entry.Key, needed, replica), isRefused: true);
             return false;
         }

@@ -228,7 +228,7 @@ internal sealed class ReplicaFeed
             CountMemory();
             foreach (var replica in Replicas.Where(static replica => replica.Sent is not null))
             {
-                replica.Disconnect("the replication id has changed");
+                replica.Disconnect("the replication ID changed");
             }
         }
 

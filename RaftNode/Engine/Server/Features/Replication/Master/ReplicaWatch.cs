@@ -40,7 +40,7 @@ internal sealed class ReplicaWatch(
             replica.Listen();
             if (replica.OwesSignOfLife && replica.Silence.TotalSeconds > link.TimeoutSeconds)
             {
-                replica.Disconnect("it has been silent for longer than repl-timeout");
+                replica.Disconnect("the replica was unresponsive for longer than repl-timeout");
             }
             else if (reassures)
             {
@@ -63,7 +63,7 @@ internal sealed class ReplicaWatch(
             if (limit.IsOverHard(bytes) || (replica.OverSoftLimitSince is { } since && SecondsSince(since) > limit.SoftSeconds))
             {
                 server.Statistics.OutputBufferDisconnections++;
-                replica.Disconnect($"it is {bytes} bytes behind, which is more than client-output-buffer-limit allows a replica");
+                replica.Disconnect($"the replica is {bytes} bytes behind, which exceeds client-output-buffer-limit");
             }
         }
     }

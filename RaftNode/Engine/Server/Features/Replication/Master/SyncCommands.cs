@@ -19,15 +19,15 @@ internal sealed class SyncCommands(
     [
         new("psync", -3, Flags, KeySpecification.None, ContinueOrCopy)
         {
-            Summary = "Continue the replication stream, or get a snapshot first", Since = "2.8.0",
-            Complexity = "O(1), and O(N) of all keys between the commands that follow",
+            Summary = "Start replication with a partial or full resynchronization", Since = "2.8.0",
+            Complexity = "O(1), plus O(N) in the background for a snapshot, where N is the total number of keys",
             Arguments = "replicationid:string offset:integer",
-            Difference = "any member of a Raft group serves it, and sends only committed writes.",
+            Difference = "Any node in a Raft group can serve this command. Only committed writes are sent.",
         },
         new("sync", 1, Flags, KeySpecification.None, Copy)
         {
-            Summary = "Get a snapshot, and then the replication stream", Since = "1.0.0",
-            Complexity = "O(1), and O(N) of all keys between the commands that follow",
+            Summary = "Start replication with a full resynchronization", Since = "1.0.0",
+            Complexity = "O(1), plus O(N) in the background for a snapshot, where N is the total number of keys",
         },
     ];
 
@@ -37,7 +37,7 @@ internal sealed class SyncCommands(
         {
             // SYNC is now used only by tools that display commands without executing them, so assume that the client supports everything.
             ((Session)context.Client).Kept<ReplicaOptions>().AcceptsAll = true;
-            Copy(context, usesOffsets: false, "it has asked for it");
+            Copy(context, usesOffsets: false, "the replica requested it");
         }
     }
 
@@ -54,9 +54,9 @@ internal sealed class SyncCommands(
         options.SnapshotVersion = feed.Compatibility.LoadedVersion(AttachedReplica.HostOf(session), options);
         if (options.WantsSnapshotOnly || !history.Continues(id, offset) || !feed.IsUnderstood(options, offset))
         {
-            Copy(context, usesOffsets: true, id == "?" ? "it has asked for it"
-                : id == history.Id && offset < history.Backlog?.Start ? "it has missed more than repl-backlog-size keeps"
-                : "it cannot continue this server's stream");
+            Copy(context, usesOffsets: true, id == "?" ? "the replica requested it"
+                : id == history.Id && offset < history.Backlog?.Start ? "the replica is further behind than repl-backlog-size allows"
+                : "the replica cannot resume this server's replication stream");
             statistics.RefusedPartialSyncs += id == "?" || context.HasFailed ? 0 : 1;
             return;
         }
@@ -122,11 +122,11 @@ internal sealed class SyncCommands(
         {
             context.Fail(history.IsRelaying
                 ? "NOMASTERLINK Can't SYNC while not connected with my master"u8
-                : "NOMASTERLINK Can't SYNC while this member is not up to date with the leader of a Raft group"u8);
+                : "NOMASTERLINK Can't SYNC while this node is not up to date with the Raft leader"u8);
         }
         else if (context.IsInScript || session.IsReplica || session.IsMonitor)
         {
-            context.Fail("ERR SYNC and PSYNC need a connection of their own"u8);
+            context.Fail("ERR SYNC and PSYNC require a dedicated connection"u8);
         }
 
         return !context.HasFailed;

@@ -14,20 +14,20 @@ internal static class SyncProblems
     {
         var (state, remedy) = version switch
         {
-            RdbFormat.VersionWithTimes => ("hash fields that expire", "remove the expiration with HPERSIST"),
+            RdbFormat.VersionWithTimes => ("hash fields with a TTL", "remove the expiration with HPERSIST"),
             RdbFormat.VersionWithProducers => ("idempotent IDs", "stop using XADD IDMP and wait for the IDs to expire"),
-            _ => ("entries that XNACK has released", "claim or acknowledge those entries"),
+            _ => ("entries released by XNACK", "claim or acknowledge those entries"),
         };
-        return $"key '{Printable(key)}' of database {database} has {state}. That needs {ServersOf(version)}, but the replica {replica}. "
+        return $"key '{Printable(key)}' in database {database} has {state}. This requires {ServersOf(version)}, but the replica {replica}. "
             + $"Upgrade the replica, or {remedy}";
     }
 
     public static string OfCommand(int version) =>
-        $"a write needs {ServersOf(version)}, and the replica isn't known to support it. It has to synchronize again";
+        $"a write requires {ServersOf(version)}, and the replica isn't known to support it. The replica must resynchronize";
 
     public static string OfSnapshot(int version, int attempts) =>
         $"the replica disconnected {attempts} times without loading its snapshot of RDB version {version}, "
-        + $"which needs {ServersOf(version)}. See the replica's log";
+        + $"which requires {ServersOf(version)}. See the replica's log";
 
     private static string ServersOf(int version) => version switch
     {

@@ -103,7 +103,7 @@ internal sealed class SyncSnapshot : IDisposable
     {
         _isBeingTaken = false;
         Length = result.IsWhole ? _content!.Length : null;
-        Problem = result.Problem is { } problem ? $"the snapshot cannot be written to the master's dir: {FileErrors.Describe(problem)}"
+        Problem = result.Problem is { } problem ? $"failed to write the snapshot to the master's disk: {FileErrors.Describe(problem)}"
             : result.IsAborted ? "the snapshot was aborted"
             : null;
         _server.Poller.Wake();

@@ -24,7 +24,7 @@ internal static class MasterAddress
         if (host.Length is 0 or > HostAndPort.MaxHostLength
             || !host.All(letter => char.IsLetterOrDigit(letter) || ".-_:%[]".Contains(letter)))
         {
-            return "Invalid master host: give a host name or an IP address";
+            return "Invalid master host: expected a host name or an IP address";
         }
 
         master = new HostAndPort(host, number);
