@@ -5,19 +5,22 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Server;
 
-/// <summary>A connection that shows replies as the bytes that came.</summary>
+/// <summary>A test connection that returns the raw bytes of replies as a Latin-1 string.</summary>
 internal sealed class ByteConnection(int port) : IDisposable
 {
-    /// <summary>Far longer than any reply takes.</summary>
+    /// <summary>The receive timeout, in milliseconds. It is far longer than any reply should take.</summary>
     private const int DeadlineMilliseconds = 20_000;
 
     private readonly TcpClient _client = new("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = DeadlineMilliseconds };
     private readonly RespSplitter _splitter = new();
 
-    /// <summary>Sends lines as redis-cli splits them in one go, and answers the bytes of as many replies.</summary>
+    /// <summary>
+    /// Sends the command lines as one pipeline and returns the raw replies, one per line. Each line is split into arguments as in
+    /// redis-cli.
+    /// </summary>
     public string Ask(params string[] lines) => Ask(lines, lines.Length);
 
-    /// <summary>Sends lines in one go, and answers the bytes of so many replies.</summary>
+    /// <summary>Sends the command lines as one pipeline and returns the raw bytes of the specified number of replies.</summary>
     public string Ask(string[] lines, int replies)
     {
         var writer = new RespWriter();

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server;
 
-/// <summary>The limits for the cost of clients: a server that anybody can reach goes on serving the others.</summary>
+/// <summary>Tests the per-client resource limits, which keep a misbehaving client from affecting other clients.</summary>
 public sealed class ClientLimitsTests
 {
     private const int Megabyte = 1 << 20;
@@ -179,7 +179,7 @@ public sealed class ClientLimitsTests
         }
         catch (System.Net.Sockets.SocketException)
         {
-            // It may be closed before all is sent.
+            // The server may close the connection before the whole request is sent.
         }
 
         Assert.Empty(await client.LinesToEndAsync());

@@ -8,7 +8,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server;
 
-/// <summary>Released entries and idempotent producers in whole servers.</summary>
+/// <summary>Tests released stream entries (XNACK) and idempotent producers (XADD IDMP) against running servers.</summary>
 public sealed class ExtendedStreamTests
 {
     private const string Debugging = "enable-debug-command yes";

@@ -8,24 +8,26 @@ using TestServers;
 
 namespace RaftNode.Tests.Server;
 
-/// <summary>A whole server on a thread of the tests, which starts in a few milliseconds.</summary>
+/// <summary>A complete server that runs on a thread in the test process and starts in a few milliseconds.</summary>
 internal sealed class InProcessServer : IDisposable
 {
-    /// <summary>An orderly end takes milliseconds, or some seconds with data to save. A longer one is a defect.</summary>
+    /// <summary>
+    /// The maximum time to wait for shutdown. A graceful shutdown takes milliseconds, or a few seconds if there is data to save.
+    /// </summary>
     private static readonly TimeSpan EndDeadline = TimeSpan.FromSeconds(60);
 
     private readonly EmbeddedServer _server;
     private readonly TemporaryDirectory _folder = new();
 
-    /// <summary>Starts a server with settings as lines of redis.conf.</summary>
+    /// <summary>Starts a server with the specified redis.conf lines.</summary>
     public InProcessServer(params IEnumerable<string> lines)
         : this(NullLogger.Instance, lines)
     {
     }
 
-    /// <summary>Starts a server with settings as lines of redis.conf.</summary>
-    /// <param name="log">Takes what it logs.</param>
-    /// <param name="lines">The settings.</param>
+    /// <summary>Starts a server with the specified logger and redis.conf lines.</summary>
+    /// <param name="log">The logger that the server writes to.</param>
+    /// <param name="lines">The settings, in redis.conf syntax.</param>
     public InProcessServer(ILogger log, IEnumerable<string> lines)
     {
         Port = FreePorts.Next();
@@ -39,18 +41,22 @@ internal sealed class InProcessServer : IDisposable
 
     public MetricsCache Metrics => _server.Metrics!;
 
-    /// <summary>Whether it serves still.</summary>
+    /// <summary>Gets a value indicating whether the server is still running.</summary>
     public bool IsRunning => !_server.Ended.IsCompleted;
 
-    /// <summary>The exception that ended it before it was told to end, or null.</summary>
+    /// <summary>
+    /// Gets the exception that stopped the server, or <see langword="null"/> if the server is running or shut down normally.
+    /// </summary>
     public Exception? Failure => IsRunning ? null : _server.Ended.Result;
 
     public TestConnection Connect() => new(Port);
 
-    /// <summary>Asks it to end, as the signal TERM does.</summary>
+    /// <summary>Requests a graceful shutdown, as SIGTERM does.</summary>
     public void Signal() => _server.Stop();
 
-    /// <summary>Ends it in order. One that is not ready to end yet is asked again.</summary>
+    /// <summary>
+    /// Shuts the server down gracefully, repeating the request until the server exits, and checks for native memory leaks.
+    /// </summary>
     public void Dispose()
     {
         var start = TimeProvider.System.GetTimestamp();

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace RaftNode.Tests.Server;
 
-/// <summary>The number of times that a server is killed in each case: once, or as often as the variable says.</summary>
+/// <summary>
+/// Provides the number of times each crash test kills its server. The default is 1, and the KILL_ROUNDS environment variable overrides it.
+/// </summary>
 internal static class KillRounds
 {
     private const string Variable = "KILL_ROUNDS";

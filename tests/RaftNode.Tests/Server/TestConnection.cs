@@ -3,10 +3,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Server;
 
-/// <summary>A connection to any server that asks one thing after the other.</summary>
+/// <summary>A synchronous test connection to any Redis-compatible server.</summary>
 internal sealed class TestConnection : IDisposable
 {
-    /// <summary>Far longer than any reply takes, so that a server that does not answer fails the test and does not hang it.</summary>
+    /// <summary>The default receive timeout. It makes a test fail instead of hang if the server doesn't reply.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly TcpClient _client;
@@ -15,16 +15,18 @@ internal sealed class TestConnection : IDisposable
     private byte[] _buffer = new byte[64 * 1024];
     private int _end;
 
-    /// <summary>Connects.</summary>
-    /// <param name="port">The port of the server.</param>
-    /// <param name="deadline">The time that a reply may take, where something large is asked for.</param>
+    /// <summary>Connects to a server on the loopback address.</summary>
+    /// <param name="port">The server's port.</param>
+    /// <param name="deadline">
+    /// The receive timeout, or <see langword="null"/> to use the default. Specify a longer timeout for slow commands.
+    /// </param>
     public TestConnection(int port, TimeSpan? deadline = null) =>
         _client = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = (int)(deadline ?? Deadline).TotalMilliseconds };
 
-    /// <summary>Fixes the size of the kernel's receive buffer, so that unread replies stay at the server.</summary>
+    /// <summary>Sets a fixed size for the socket's receive buffer, so that unread replies accumulate on the server.</summary>
     public void LimitReceiveBuffer(int bytes) => _client.ReceiveBufferSize = bytes;
 
-    /// <summary>Asks with the words of a line as redis-cli splits it.</summary>
+    /// <summary>Sends a command line and returns the reply. The line is split into arguments as in redis-cli.</summary>
     public RespValue Ask(string line) => Ask(Commands.CommandRunner.Words(line));
 
     public RespValue Ask(IReadOnlyList<byte[]> words)
@@ -33,14 +35,14 @@ internal sealed class TestConnection : IDisposable
         return Receive();
     }
 
-    /// <summary>Sends requests in one go, and answers their replies.</summary>
+    /// <summary>Sends the requests as one pipeline and returns their replies.</summary>
     public IReadOnlyList<RespValue> AskAll(IReadOnlyList<IReadOnlyList<byte[]>> requests)
     {
         SendAll(requests);
         return [.. requests.Select(_ => Receive())];
     }
 
-    /// <summary>Sends requests in one go, without waiting for the replies.</summary>
+    /// <summary>Sends the requests as one pipeline without waiting for the replies.</summary>
     public void SendAll(IEnumerable<IReadOnlyList<byte[]>> requests)
     {
         _writer.Clear();
@@ -52,7 +54,7 @@ internal sealed class TestConnection : IDisposable
         _client.GetStream().Write(_writer.Written.Span);
     }
 
-    /// <summary>Sends without waiting for the reply, which <see cref="Receive"/> answers.</summary>
+    /// <summary>Sends a request without waiting for the reply. Call <see cref="Receive"/> to read the reply.</summary>
     public void Send(IReadOnlyList<byte[]> words)
     {
         _writer.Clear();
@@ -60,8 +62,8 @@ internal sealed class TestConnection : IDisposable
         _client.GetStream().Write(_writer.Written.Span);
     }
 
-    /// <summary>The next reply.</summary>
-    /// <exception cref="IOException">The connection has ended.</exception>
+    /// <summary>Reads the next reply.</summary>
+    /// <exception cref="IOException">The connection was closed or the read timed out.</exception>
     public RespValue Receive()
     {
         while (true)

@@ -4,7 +4,7 @@ using RedisLib;
 
 namespace RaftNode.Tests.Server;
 
-/// <summary>Speaks to a server in inline commands and reads lines, as a person with telnet does.</summary>
+/// <summary>A telnet-style test client that sends inline commands and reads replies line by line.</summary>
 internal sealed class TextClient : IAsyncDisposable
 {
     private const int ReadBytes = 32 * 1024;
@@ -36,14 +36,14 @@ internal sealed class TextClient : IAsyncDisposable
         }
     }
 
-    /// <summary>The first line of the reply to a command.</summary>
+    /// <summary>Sends a command and returns the first line of the reply.</summary>
     public async Task<string?> AskAsync(string command)
     {
         await SendAsync(command + "\r\n");
         return await LineAsync();
     }
 
-    /// <summary>The next line, or null where the server has closed the connection.</summary>
+    /// <summary>Reads the next line, or returns <see langword="null"/> if the server has closed the connection.</summary>
     public async Task<string?> LineAsync()
     {
         using var deadline = new CancellationTokenSource(Deadline);
@@ -57,7 +57,7 @@ internal sealed class TextClient : IAsyncDisposable
         }
     }
 
-    /// <summary>All lines until the server closes the connection.</summary>
+    /// <summary>Reads all lines until the server closes the connection.</summary>
     public async Task<List<string>> LinesToEndAsync()
     {
         var lines = new List<string>();
@@ -69,7 +69,7 @@ internal sealed class TextClient : IAsyncDisposable
         return lines;
     }
 
-    /// <summary>The text of a bulk or verbatim string that is the reply to a command.</summary>
+    /// <summary>Sends a command and returns the content of its bulk string or verbatim string reply.</summary>
     public async Task<string> TextAsync(string command)
     {
         var header = await AskAsync(command);

@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Blocking;
 
-/// <summary>Clients that wait, over connections of their own.</summary>
+/// <summary>Tests blocking commands over real client connections.</summary>
 public sealed class BlockedClientsTests : IAsyncLifetime
 {
     private RaftNodeProcess _server = null!;
@@ -37,7 +37,7 @@ public sealed class BlockedClientsTests : IAsyncLifetime
         Assert.Equal(":1", await waiting.AskAsync("LLEN k"));
     }
 
-    /// <summary>Nobody asks for the stream meanwhile.</summary>
+    /// <summary>Verifies that expiration or eviction unblocks the client even though no other command accesses the stream.</summary>
     [Theory]
     [InlineData("PEXPIRE k 100", ":1")]
     [InlineData("CONFIG SET maxmemory 1 maxmemory-policy allkeys-random", "+OK")]
@@ -131,7 +131,7 @@ public sealed class BlockedClientsTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Sends a command that finds nothing, and answers the number of the client once it waits.</summary>
+    /// <summary>Sends a blocking command, waits until the client is blocked, and returns the client ID.</summary>
     private async Task<string> WaitAsync(TextClient client, string command)
     {
         var id = (await client.AskAsync("CLIENT ID"))![1..];

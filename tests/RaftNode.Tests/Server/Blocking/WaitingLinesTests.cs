@@ -192,7 +192,7 @@ public sealed class WaitingLinesTests : IDisposable
     {
         var request = new BlockedRequest(Command, default(RespRequest), type, 1, keys.Length, BlockingTimeout.Never);
 
-        // Whose connection it is makes no difference here.
+        // These tests don't need a session.
         var client = new BlockedClient(null!, request with { ConsumerGroup = group }, ++_lastNumber);
         foreach (var key in keys)
         {
@@ -223,7 +223,9 @@ public sealed class WaitingLinesTests : IDisposable
         _lines.KeyChanged(keyspace, name);
     }
 
-    /// <summary>Serves all who can be, each of whom leaves then.</summary>
+    /// <summary>
+    /// Serves and dequeues every blocked client whose key is ready, and returns the clients in the order they were served.
+    /// </summary>
     private List<(BlockedClient Client, string Key)> ServeAll()
     {
         var served = new List<(BlockedClient, string)>();

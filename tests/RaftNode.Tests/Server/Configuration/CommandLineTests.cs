@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Configuration;
 
-/// <summary>The arguments of the process as settings, and the one of several lines that counts.</summary>
+/// <summary>Tests how command-line arguments are parsed as settings, and which value wins when a setting is repeated.</summary>
 public sealed class CommandLineTests
 {
     [Theory]

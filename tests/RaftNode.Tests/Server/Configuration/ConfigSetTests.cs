@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Configuration;
 
-/// <summary>CONFIG SET of several settings sets all of them or none, also those that do something at once.</summary>
+/// <summary>Tests that CONFIG SET applies multiple settings atomically, including settings that have immediate side effects.</summary>
 public sealed class ConfigSetTests
 {
     [Theory]

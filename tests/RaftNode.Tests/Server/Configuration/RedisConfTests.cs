@@ -5,7 +5,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Configuration;
 
-/// <summary>redis.conf as it comes with servers of all versions, as they write it, and as people save it.</summary>
+/// <summary>
+/// Tests loading redis.conf files as shipped or rewritten by different Redis and Valkey versions, and as saved by different editors.
+/// </summary>
 public sealed class RedisConfTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
@@ -14,7 +16,7 @@ public sealed class RedisConfTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Lines that are in the files of one version and not in those of another.</summary>
+    /// <summary>Verifies that the server accepts directives that are specific to one Redis or Valkey version.</summary>
     [Theory]
     [InlineData("redis 2.2", "logfile stdout", "vm-enabled no", "vm-max-memory 0", "glueoutputbuf yes", "hash-max-zipmap-entries 512", "hash-max-zipmap-value 64")]
     [InlineData("redis 2.8", "slave-serve-stale-data yes", "list-max-ziplist-entries 512", "lua-time-limit 5000", "client-output-buffer-limit slave 256mb 64mb 60")]
@@ -103,7 +105,7 @@ public sealed class RedisConfTests : IDisposable
         Assert.All([other, name], asked =>
             Assert.Equal([asked, "77"], connection.Ask($"CONFIG GET {asked}").AsArray().Select(word => word.AsString())));
 
-        // A setting that is back at its default does not keep the former line.
+        // When the setting is back at its default, CONFIG REWRITE must not keep the old value.
         var defaults = Read("").Table;
         var rewritten = Assert.Single(ConfigurationFile.Rewrite([$"{other} 77"], defaults.All));
         Assert.Equal(defaults.Find(name)!.Default, Read(rewritten).Table.Find(name)!.Read());
@@ -156,7 +158,9 @@ public sealed class RedisConfTests : IDisposable
         }
     }
 
-    /// <summary>Editors on Windows save in code pages, with marks and with line ends of their own.</summary>
+    /// <summary>
+    /// Verifies support for the encodings, byte order marks, and line endings that text editors use, especially on Windows.
+    /// </summary>
     [Theory]
     [InlineData("utf-8", false, "\n")]
     [InlineData("utf-8", true, "\r\n")]

@@ -4,19 +4,25 @@ using TestServers;
 namespace RaftNode.Tests.Server.Exchange;
 
 /// <summary>
-/// The files of a data set of every type and encoding, and of functions, go from our server to redis-server and back, and Redis's own programs accept ours.
-/// DEBUG DIGEST compares the keys. There are some thousand keys, or as many as the variable EXCHANGED_KEYS says.
+/// Tests that RaftNode and redis-server can load each other's RDB and AOF files, and that the Redis check tools accept RaftNode's files.
 /// </summary>
+/// <remarks>
+/// The data set contains function libraries and keys of every type and encoding, which are compared with DEBUG DIGEST. The EXCHANGED_KEYS
+/// environment variable overrides the number of keys.
+/// </remarks>
 public sealed class FileExchangeTests : IDisposable
 {
     private const string KeysVariable = "EXCHANGED_KEYS";
 
     private static readonly int Keys = int.Parse(Environment.GetEnvironmentVariable(KeysVariable) ?? "12000", CultureInfo.InvariantCulture);
 
-    /// <summary>The number of keys that come after the base was written.</summary>
+    /// <summary>The number of keys to add after the AOF base file is written.</summary>
     private static readonly int MoreKeys = Keys / 10;
 
-    /// <summary>Libraries of functions that come with keys. It is odd, so that the first one replaces the last one of before.</summary>
+    /// <summary>
+    /// The number of function libraries loaded with each batch of keys. The number is odd so that the second batch replaces the last
+    /// library of the first batch.
+    /// </summary>
     private const int MoreLibraries = 9;
 
     private readonly TemporaryDirectory _folder = new();
@@ -61,7 +67,7 @@ public sealed class FileExchangeTests : IDisposable
     [InlineData("no")]
     public async Task Logs_travel_both_ways(string hasRdbBase)
     {
-        // Neither begins a rewrite by itself, which another one would have to wait for.
+        // Disable automatic AOF rewrites, which would conflict with the rewrites that the test starts.
         string[] settings = ["--appendonly", "yes", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0", "--aof-use-rdb-preamble", hasRdbBase];
         string expected;
         await using (var ours = await StartOursAsync(settings))

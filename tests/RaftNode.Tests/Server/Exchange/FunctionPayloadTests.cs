@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Exchange;
 
-/// <summary>The payload of FUNCTION DUMP from this server is taken by FUNCTION RESTORE of redis-server, and the other way round.</summary>
+/// <summary>Tests that RaftNode and redis-server can each restore the other's FUNCTION DUMP payload.</summary>
 public sealed class FunctionPayloadTests
 {
     private const int Libraries = 10;
@@ -26,7 +26,7 @@ public sealed class FunctionPayloadTests
         Assert.Equal(expected, ManyFunctions.Describe(connection));
     }
 
-    /// <summary>Moves all libraries from one server to another one, in place of those that it has.</summary>
+    /// <summary>Moves all function libraries from one server to another, replacing the target's libraries.</summary>
     private static void Move(TestConnection from, TestConnection to)
     {
         var payload = from.Ask("FUNCTION DUMP").AsBytes();

@@ -3,10 +3,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Tests.Server.Exchange;
 
-/// <summary>Libraries of functions that only read, by the number of the library.</summary>
+/// <summary>Generates numbered libraries of functions that don't modify data.</summary>
 internal static class ManyFunctions
 {
-    /// <summary>Loads the libraries of some numbers, in place of those that are there.</summary>
+    /// <summary>Loads a range of numbered libraries, replacing any existing libraries with the same names.</summary>
     public static void Load(TestConnection connection, int first, int count)
     {
         for (var number = first; number < first + count; number++)
@@ -16,10 +16,12 @@ internal static class ManyFunctions
         }
     }
 
-    /// <summary>The name of a library: two numbers have one, of which the later replaces the other.</summary>
+    /// <summary>
+    /// Returns the name of a numbered library. Each pair of consecutive numbers shares a name, so the second library replaces the first.
+    /// </summary>
     public static string NameOf(int number) => $"library{number / 2}";
 
-    /// <summary>All libraries with their code, and what their functions answer.</summary>
+    /// <summary>Returns a text description of all libraries, including their code and the result of calling each function.</summary>
     public static string Describe(TestConnection connection)
     {
         var libraries = connection.Ask("FUNCTION LIST WITHCODE").AsArray();
@@ -44,7 +46,9 @@ internal static class ManyFunctions
         _ => $"--{new string('-', 5000)}\nredis.register_function('long{number}', function() return {number} end)",
     };
 
-    /// <summary>A reply as text. Libraries and functions are told of in no order.</summary>
+    /// <summary>
+    /// Formats a reply as text. Lists of libraries and functions are sorted because the server returns them in no particular order.
+    /// </summary>
     private static string Text(RespValue value) => value switch
     {
         { IsAggregate: true } when value.AsArray().All(static element => element.IsAggregate) => $"[{string.Join(' ', value.AsArray().Select(Text).Order(StringComparer.Ordinal))}]",

@@ -2,23 +2,25 @@ using System.Globalization;
 
 namespace RaftNode.Tests.Server.Exchange;
 
-/// <summary>A data set of keys of every type and encoding, by the number of the key.</summary>
+/// <summary>Generates a deterministic data set of numbered keys that covers multiple data types and encodings.</summary>
 internal static class ManyKeys
 {
-    /// <summary>Requests that are sent in one go.</summary>
+    /// <summary>The number of keys to write in one pipeline.</summary>
     private const int Batch = 500;
 
-    /// <summary>Every so manieth key ends some time, later than any test.</summary>
+    /// <summary>
+    /// The interval between keys that have an expiration time. The expiration is far enough in the future not to affect tests.
+    /// </summary>
     private const int ExpiringPart = 10;
 
-    /// <summary>Every so manieth value has so many elements that it is held in the large way.</summary>
+    /// <summary>The interval between collections that have enough elements to use the non-compact encoding.</summary>
     private const int LargePart = 200;
 
     private const int LargeCount = 600;
     private const int Databases = 3;
     private const long FirstExpiry = 4_000_000_000_000;
 
-    /// <summary>Stores the keys of some numbers.</summary>
+    /// <summary>Writes a range of numbered keys.</summary>
     public static void Fill(TestConnection connection, int first, int count)
     {
         foreach (var group in Enumerable.Range(first, count).GroupBy(number => number % Databases))
@@ -34,7 +36,7 @@ internal static class ManyKeys
         }
     }
 
-    /// <summary>The requests that store the key of a number.</summary>
+    /// <summary>Returns the requests that create the key with the specified number.</summary>
     private static IEnumerable<IReadOnlyList<byte[]>> RequestsOf(int number)
     {
         var key = $"key:{number}";
@@ -47,7 +49,7 @@ internal static class ManyKeys
 
     private static IEnumerable<string> Value(string key, int number)
     {
-        // The kind, and its size in turn, come around at different steps.
+        // The kind and the size of the value cycle at different rates, so each kind is generated in each size.
         var size = number / Kinds % LargePart == 0 ? LargeCount : 2 + (number / Kinds % 5);
         return (number % Kinds) switch
         {
@@ -68,7 +70,7 @@ internal static class ManyKeys
 
     private const int Kinds = 12;
 
-    /// <summary>Text and numbers of every width.</summary>
+    /// <summary>Returns elements that alternate between strings and integers of varying widths.</summary>
     private static IEnumerable<string> Elements(int number, int count) =>
         Enumerable.Range(0, count).Select(i => i % 2 == 0 ? $"element:{number}:{i}" : Text((long)number << (i % 40)));
 

@@ -7,10 +7,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Http;
 
-/// <summary>The page of a whole server, asked as a scraper, a probe or an attacker does.</summary>
+/// <summary>Tests the HTTP endpoints of a running server with metrics scrapes, health probes, and malicious requests.</summary>
 public sealed partial class HttpMonitorTests : IAsyncLifetime
 {
-    /// <summary>The server gives up a request after ten seconds.</summary>
+    /// <summary>The client timeout. It is longer than the server's 10-second request timeout.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     private readonly int _port = FreePorts.Next();
@@ -169,7 +169,8 @@ public sealed partial class HttpMonitorTests : IAsyncLifetime
         await idle[0].GetStream().WriteAsync("GET /met"u8.ToArray());
         var first = ReadToEndAsync(idle[0]);
 
-        // It waits behind all of them, who are given up one crowd after the other.
+        // The server times out idle connections in batches. Close all but the first batch so that the next request doesn't wait for them
+        // all.
         idle.Skip(64).ToList().ForEach(client => client.Dispose());
         using var answer = await _http.GetAsync("health");
 

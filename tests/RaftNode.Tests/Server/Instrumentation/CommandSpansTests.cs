@@ -7,7 +7,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Instrumentation;
 
-/// <summary>Alone, since whoever listens hears all servers of the process.</summary>
+/// <summary>
+/// Tests the spans that are created for commands. These tests run alone because the listener receives spans from every server in the
+/// process.
+/// </summary>
 [Collection(AloneCollection.Name)]
 public sealed class CommandSpansTests : IDisposable
 {

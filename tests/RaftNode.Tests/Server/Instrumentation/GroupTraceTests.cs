@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Instrumentation;
 
-/// <summary>A trace that begins with a client and goes through a group of real servers, as they send it over OTLP.</summary>
+/// <summary>Tests that a trace propagates from a client through a Raft group of real servers, which export their spans over OTLP.</summary>
 public sealed class GroupTraceTests(TracedGroup group) : IClassFixture<TracedGroup>
 {
     [Fact]
@@ -46,7 +46,7 @@ public sealed class GroupTraceTests(TracedGroup group) : IClassFixture<TracedGro
         var leader = group.Client.MasterEndpoint;
         await group.AskUntilSeenAsync(leader, "LPUSH", "untraced", "1");
 
-        // What followers send of a later write comes after what they would have sent of that one.
+        // Followers export spans in order, so any spans for the untraced write would arrive before the spans for this later write.
         await group.TraceAsync(7, async () => await group.Client.WriteAsync("a", "2"u8.ToArray()));
         Assert.Equal([group.ServiceOf(leader)], await group.AskUntilSeenAsync(leader, "LPUSH", "untraced", "2"));
     }

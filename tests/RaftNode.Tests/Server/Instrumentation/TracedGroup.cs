@@ -5,7 +5,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Instrumentation;
 
-/// <summary>A group of real servers that send their spans, and a client whose requests are sampled when they are made in <see cref="TraceAsync"/>.</summary>
+/// <summary>
+/// A fixture that provides a Raft group whose servers export spans, and a client whose requests are sampled inside
+/// <see cref="TraceAsync"/>.
+/// </summary>
 public sealed class TracedGroup : IAsyncLifetime
 {
     private readonly OtlpReceiver _receiver = new();
@@ -13,7 +16,7 @@ public sealed class TracedGroup : IAsyncLifetime
     {
         ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName,
 
-        // Clients of other tests are heard as well: theirs have no span above them.
+        // The listener also sees clients from other tests. Their spans have no recorded parent, so they aren't sampled.
         Sample = (ref options) => options.Parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded) ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
     };
 
@@ -27,7 +30,7 @@ public sealed class TracedGroup : IAsyncLifetime
         _servers = await RaftGroupServers.StartAsync(0);
         for (var i = 1; i <= 3; i++)
         {
-            // A leader that steps down on a busy machine makes the client repeat a command, and the trace has it twice.
+            // Use a long election timeout. If the leader stepped down on a busy machine, the client would retry and duplicate the spans.
             await _servers.AddServerAsync(
                 _receiver.EnvironmentFor($"raft-{i}"), "--slowlog-log-slower-than", "-1", "--raft.election-timeout", "3000");
         }
@@ -36,7 +39,7 @@ public sealed class TracedGroup : IAsyncLifetime
         Client = await ConnectAsync(ReadPreference.Master);
     }
 
-    /// <summary>Makes one more client, which knows who leads and who follows.</summary>
+    /// <summary>Creates another client and waits until it has discovered the leader and a follower.</summary>
     public async Task<IRedisConnection> ConnectAsync(ReadPreference readFrom)
     {
         var client = RedisConnection.Create(new RedisOptions { Mode = RedisMode.Raft, ReadFrom = readFrom, Endpoints = [.. _servers.Servers.Select(server => server.Endpoint)] });
@@ -52,7 +55,7 @@ public sealed class TracedGroup : IAsyncLifetime
         await _receiver.DisposeAsync();
     }
 
-    /// <summary>Makes a request in a trace of its own, and answers as many spans of that trace as there are to be.</summary>
+    /// <summary>Runs a request in a new trace, waits until at least the specified number of spans have arrived, and returns them.</summary>
     public async Task<IReadOnlyList<ReceivedSpan>> TraceAsync(int count, Func<Task> request)
     {
         using var trace = new Activity("a request").SetIdFormat(ActivityIdFormat.W3C);
@@ -67,8 +70,8 @@ public sealed class TracedGroup : IAsyncLifetime
         return spans;
     }
 
-    /// <summary>Makes a request over a connection that knows of no traces until the server that is asked has sent a span of it.</summary>
-    /// <returns>The servers that have sent one by then.</returns>
+    /// <summary>Sends a command without trace context repeatedly, until the target server has exported a span for it.</summary>
+    /// <returns>The service names of all servers that have exported a span for the command.</returns>
     public async Task<IReadOnlyList<string>> AskUntilSeenAsync(RedisEndpoint? endpoint, params string[] command)
     {
         var server = _servers.Servers.Single(one => one.Endpoint == endpoint);
@@ -82,6 +85,6 @@ public sealed class TracedGroup : IAsyncLifetime
         return seen;
     }
 
-    /// <summary>Returns the name that the server at an address gives itself.</summary>
+    /// <summary>Returns the OpenTelemetry service name of the server at the specified endpoint.</summary>
     public string ServiceOf(RedisEndpoint? endpoint) => $"raft-{_servers.Servers.TakeWhile(server => server.Endpoint != endpoint).Count() + 1}";
 }

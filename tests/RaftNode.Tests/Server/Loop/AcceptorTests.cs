@@ -16,7 +16,7 @@ namespace RaftNode.Tests.Server.Loop;
 
 public sealed class AcceptorTests
 {
-    /// <summary>Addresses that are no machine's (RFC 5737).</summary>
+    /// <summary>An address that can't be bound because it is reserved for documentation (RFC 5737).</summary>
     private static readonly BindAddress Nowhere = new(IPAddress.Parse("192.0.2.1"), "192.0.2.1");
 
     private static Authentication Anyone => new(new UserTable(), new DenialLog(new(), new StoreState(new RecordedEvents())), new());
@@ -53,14 +53,14 @@ public sealed class AcceptorTests
 
         using (var client = new TcpClient("127.0.0.1", settings.Port) { LingerState = new LingerOption(enable: true, seconds: 0) })
         {
-            // Closing it resets the connection.
+            // With a linger time of zero, closing the socket resets the connection.
         }
 
         var ready = new (int Token, Readiness)[1];
         Assert.Equal(1, poller.Wait(ready, milliseconds: 10_000));
         acceptor.Accept(ready[0].Token);
 
-        // The runtime keeps the address that accept gave, so a portable socket is still known to be local, and ends at its first read.
+        // The runtime caches the address from accept, so a portable socket is still admitted as local and is closed on its first read.
         var admitted = Platform.UsesLinuxCalls ? 0 : 1;
         Assert.Empty(log.Lines);
         Assert.Equal((admitted, 1, 0), (sessions.Count, statistics.Connections, statistics.RejectedConnections));

@@ -2,7 +2,7 @@ using RaftNode.Server.Loop;
 
 namespace RaftNode.Tests.Server.Loop;
 
-/// <summary>B5: the time of a member never goes back, and never stands still, whatever its own clock does.</summary>
+/// <summary>Tests that a node's time never goes backward or stalls, regardless of how its system clock changes (scenario B5).</summary>
 public sealed class GroupClockTests
 {
     private readonly GroupClock _clock = new();
@@ -24,7 +24,7 @@ public sealed class GroupClockTests
         Assert.Equal(3_601_500, _clock.Next(own: 1500, least: 3_601_000));
         Assert.Equal(3_602_000, _clock.Next(own: 2000, least: 3_601_500));
 
-        // The own clock reaches what the log said last, while the time has gone on.
+        // The local clock catches up with the last log timestamp, but the node's time has kept advancing.
         Assert.Equal(7_201_500, _clock.Next(own: 3_601_500, least: 3_601_500));
     }
 

@@ -71,7 +71,10 @@ public sealed class SocketWaitTests
     private SocketWait WaitOn(IPoller poller, TimeSpan limit) =>
         new(poller, new ServerSettings { BusyWaitMicroseconds = (int)limit.TotalMicroseconds }, _time);
 
-    /// <summary>Has a request some time after the last one, and moves the clock: real sockets cannot be told when they are ready.</summary>
+    /// <summary>
+    /// A fake poller that reports a request at a configurable interval and advances the test clock. Real sockets can't be timed this
+    /// precisely.
+    /// </summary>
     private sealed class SlowPoller(ManualTime time) : IPoller
     {
         public static readonly TimeSpan LookTime = TimeSpan.FromMicroseconds(1);

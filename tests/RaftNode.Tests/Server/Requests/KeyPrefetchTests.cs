@@ -38,7 +38,7 @@ public sealed class KeyPrefetchTests : IDisposable
 
     private static string Get(string key) => $"*2\r\n$3\r\nGET\r\n${key.Length}\r\n{key}\r\n";
 
-    /// <summary>Every second key is missing.</summary>
+    /// <summary>Returns a pipeline of GET requests. Every second request is for a key that doesn't exist.</summary>
     private static string Gets(int count) => string.Concat(Enumerable.Range(0, count).Select(number => Get($"key:{number}")));
 
     private void AssertPrefetches(int count, string requests) =>

@@ -5,7 +5,10 @@ using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Tests.Server.Sessions;
 
-/// <summary>Alone, since other servers of the process would be heard too.</summary>
+/// <summary>
+/// Tests the spans for requests that wait for the Raft group. These tests run alone because the listener receives spans from every server
+/// in the process.
+/// </summary>
 [Collection(AloneCollection.Name)]
 public sealed class AgreementSpansTests : IDisposable
 {

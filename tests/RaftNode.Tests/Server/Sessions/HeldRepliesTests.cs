@@ -57,7 +57,9 @@ public sealed class HeldRepliesTests
         Assert.Equal("+one\r\n+two\r\n", Sendable());
     }
 
-    /// <summary>J7: a reply that nobody has agreed upon must not be taken for one that was, whatever was written behind it.</summary>
+    /// <summary>
+    /// Verifies that an uncommitted reply is never sent after leadership is lost, regardless of what was written after it (scenario J7).
+    /// </summary>
     [Fact]
     public void J7_nothing_of_what_was_held_is_left_when_the_lead_is_lost()
     {

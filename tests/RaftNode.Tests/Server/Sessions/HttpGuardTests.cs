@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Sessions;
 
-/// <summary>A web page can have a browser send a request with any body to a port of this machine. None of it is executed.</summary>
+/// <summary>
+/// Tests the protection against cross-protocol attacks, in which a web page makes a browser send commands in the body of an HTTP request.
+/// </summary>
 public sealed class HttpGuardTests
 {
     private const string Smuggled = "SET smuggled 1\r\n";
@@ -40,7 +42,7 @@ public sealed class HttpGuardTests
         Assert.Equal(0, (await RaftGroupServers.AskAsync(follower, "EXISTS", "smuggled")).AsInt64());
     }
 
-    /// <summary>Sends bytes, and returns when the server has closed the connection.</summary>
+    /// <summary>Sends the text and waits until the server closes the connection.</summary>
     private static void Send(int port, string text)
     {
         using var client = new TcpClient("127.0.0.1", port) { ReceiveTimeout = 20_000 };
@@ -53,7 +55,7 @@ public sealed class HttpGuardTests
         }
         catch (IOException closed) when (closed.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionReset })
         {
-            // It has closed with something of ours unread.
+            // The server closed the connection with unread data, which causes a reset.
         }
     }
 }

@@ -8,7 +8,10 @@ public sealed class LaggingSubscriberTests
 {
     private const int MessageBytes = 64 << 10;
 
-    /// <summary>8 MB of messages, which is more than the kernel buffers, so the server's output buffer is never empty.</summary>
+    /// <summary>
+    /// The number of messages that the subscriber lags behind. At 8 MB, the lag exceeds the kernel's buffers, so the server's output buffer
+    /// is never empty.
+    /// </summary>
     private const int Lag = 128;
 
     private const int Messages = 8 * Lag;
@@ -26,7 +29,7 @@ public sealed class LaggingSubscriberTests
             Publish(number);
         }
 
-        // A request from a client with this much unsent output is what triggers backpressure.
+        // Backpressure is triggered when a client with this much unsent output sends a request.
         subscriber.Send(CommandRunner.Words("PING"));
         for (var number = Lag; number < Messages; number++)
         {
@@ -36,7 +39,7 @@ public sealed class LaggingSubscriberTests
             Assert.Equal(number - Lag, int.Parse(message[2].AsString()));
         }
 
-        // Up to half of the buffer's content has been sent, and the buffer grows by doubling.
+        // The upper bound allows for two factors: up to half of the buffer has already been sent, and the buffer grows by doubling.
         var fields = publisher.Text("CLIENT LIST TYPE pubsub").Split(' ');
         Assert.InRange(Field("tot-mem="), Field("omem="), 5 * Lag * MessageBytes);
         Assert.NotEqual(0, Field("omem="));

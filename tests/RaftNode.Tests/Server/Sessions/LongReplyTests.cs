@@ -4,10 +4,12 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Sessions;
 
-/// <summary>A long string is sent piece by piece, and is what it was when it was asked for.</summary>
+/// <summary>
+/// Tests that a large string is sent in chunks and that the reply contains the value as it was when the request was executed.
+/// </summary>
 public sealed class LongReplyTests
 {
-    /// <summary>Far more than sockets hold between a server and a client that does not read.</summary>
+    /// <summary>The size of the value, in bytes. It is far more than the socket buffers can hold when the client isn't reading.</summary>
     private const int LongBytes = 48 << 20;
 
     private static readonly byte[] Value = [.. Enumerable.Range(0, LongBytes).Select(static i => (byte)((i * 31) + (i >> 12)))];
@@ -95,7 +97,7 @@ public sealed class LongReplyTests
         await Eventually.Is(() => Task.FromResult(UsedBytes(writer) < LongBytes));
     }
 
-    /// <summary>The memory in use without what requests have left for the garbage collector.</summary>
+    /// <summary>Returns the server's memory usage, in bytes, after MEMORY PURGE has collected the garbage left by requests.</summary>
     private static long UsedBytes(ByteConnection connection) =>
         long.Parse(connection.Ask("MEMORY PURGE", "INFO memory").Split("used_memory:")[1].Split('\r')[0], System.Globalization.CultureInfo.InvariantCulture);
 
@@ -109,7 +111,7 @@ public sealed class LongReplyTests
         Assert.Equal("+OK\r\n", Encoding.ASCII.GetString(Read(client, "+OK\r\n".Length)));
     }
 
-    /// <summary>The reply has begun then.</summary>
+    /// <summary>Waits until the first byte of the reply has arrived.</summary>
     private static void WaitForFirstByte(TcpClient client) => Assert.True(client.Client.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead));
 
     private static void ReadUntil(TcpClient client, string end)

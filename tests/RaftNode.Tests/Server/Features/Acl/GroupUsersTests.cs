@@ -5,7 +5,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Acl;
 
-/// <summary>A group with a configured user, whose followers forward and whose leader stays on a busy machine.</summary>
+/// <summary>
+/// A fixture that provides a Raft group with a configured ACL user and follower proxying. A long election timeout keeps the leader stable
+/// on a busy machine.
+/// </summary>
 public sealed class GroupWithUsers : IAsyncLifetime
 {
     public static string[] Settings =>
@@ -23,7 +26,7 @@ public sealed class GroupWithUsers : IAsyncLifetime
 
 public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<GroupWithUsers>
 {
-    /// <summary>A follower answers this read once it has all that was agreed on before.</summary>
+    /// <summary>A read that a follower replies to only after it has applied all previously committed entries.</summary>
     private const string CatchUp = "GET a";
 
     private readonly RaftGroupServers _group = shared.Group;
@@ -121,7 +124,7 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
 
         Assert.Equal("2", (await redis.ReadAsync("app:r")).Text);
 
-        // The client tries ROLE and INFO once, and then asks HELLO for the role.
+        // The client tries ROLE and INFO once, and then falls back to HELLO to get the role.
         Assert.DoesNotMatch("object, (?!role,|info,)", admin.Text("ACL LOG"));
         var refusal = await Assert.ThrowsAsync<RedisServerException>(async () => await redis.WriteAsync("other", "1"u8.ToArray()));
         Assert.Equal("NOPERM", refusal.Code);
@@ -144,7 +147,7 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
         joining.Do($"RAFT.CLUSTER JOIN {first.Endpoint}", CatchUp, "AUTH early s3cret", "SET a 1", "AUTH member s3cret");
         joining.Do("ACL DELUSER early", "ACL SETUSER late on >s3cret +@all ~*", CatchUp);
 
-        // Without a majority the member cannot execute its log.
+        // Without a quorum, the restarted node can't apply its log.
         await first.KillAsync();
         await group.RestartAsync(second, "--requirepass", "s3cret");
         using var client = Connect(second);

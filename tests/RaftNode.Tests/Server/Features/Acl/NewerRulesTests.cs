@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Acl;
 
-/// <summary>ACL rules of Redis 8.8 and Valkey 9.1.</summary>
+/// <summary>Tests the ACL rules of Redis 8.8 and Valkey 9.1.</summary>
 public sealed class NewerRulesTests : IDisposable
 {
     private const string NoDatabase = "NOPERM No permissions to access database";

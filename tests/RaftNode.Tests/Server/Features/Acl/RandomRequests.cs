@@ -2,7 +2,10 @@ using RaftNode.Commands;
 
 namespace RaftNode.Tests.Server.Features.Acl;
 
-/// <summary>Draws rules, and requests from the documented arguments of commands. Few names make rules and requests meet often.</summary>
+/// <summary>
+/// Generates random ACL rules, and random requests based on each command's documented arguments. The set of key names is small so that
+/// rules often match requests.
+/// </summary>
 internal sealed class RandomRequests(int seed, Command[] commands)
 {
     private static readonly string[] Names = ["a", "a1", "a2", "b", "b1", "a*"];
@@ -40,7 +43,10 @@ internal sealed class RandomRequests(int seed, Command[] commands)
         _ => Pick(Others),
     };
 
-    /// <summary>All numbers and repetitions of a request are the same, so that counts of keys are right.</summary>
+    /// <summary>
+    /// Generates the values for a command argument. All numbers and repeat counts in a request are equal, so that <c>numkeys</c> matches
+    /// the number of keys.
+    /// </summary>
     private IEnumerable<string> Words(CommandArgument argument, int count) => argument.IsOptional && _random.Next(2) == 0 ? [] :
         Enumerable.Range(0, argument is { IsMultiple: true, RepeatsToken: false } ? count : 1)
             .SelectMany(_ => Value(argument, count)).Prepend(argument.Token).OfType<string>();

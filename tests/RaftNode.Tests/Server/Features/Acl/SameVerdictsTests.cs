@@ -11,7 +11,7 @@ public sealed class SameVerdictsTests
 {
     private const int RequestsOfSeed = 60;
 
-    /// <summary>Returns only the refusals for lack of rights.</summary>
+    /// <summary>A Lua script that runs a command and returns its error only if it is an ACL error.</summary>
     private const string Script =
         "local r = redis.pcall(unpack(ARGV)); local e = type(r) == 'table' and r.err; return e and (e:find('user') or e:find('ACL')) and e";
 
@@ -46,7 +46,7 @@ public sealed class SameVerdictsTests
                 verdicts.Add(expected.Split(' ')[^1]);
             }
 
-            // The line that files and groups store means the same user to both servers.
+            // The ACL line that is stored in files and in the Raft log must define the same user on both servers.
             string[][] reread =
                 [["ACL", "SETUSER", "u", "reset", .. ours.Ask("ACL LIST").AsArray()[1].AsString().Split(' ')[2..]], .. dryRuns];
             string[] before = ["OK", .. Ask(ours, dryRuns)];

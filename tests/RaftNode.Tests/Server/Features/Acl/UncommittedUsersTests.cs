@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Acl;
 
-/// <summary>User changes in a Raft group take effect when they commit, and not before.</summary>
+/// <summary>Tests that ACL user changes in a Raft group take effect only when they are committed.</summary>
 public sealed class UncommittedUsersTests
 {
     private static readonly string[] Configured = ["--user", "app", "on", ">s3cret", "+@all", "~*"];
@@ -125,7 +125,7 @@ public sealed class UncommittedUsersTests
         await Eventually.Is(async () => await RaftGroupServers.AskTextAsync(leader, "ACL", "USERS") == "[default]");
     }
 
-    /// <summary>Sends a change, and waits until the leader has executed it. Its reply stays unread.</summary>
+    /// <summary>Sends an ACL change and waits until the leader has executed it, without reading the reply.</summary>
     private static async Task ExecuteAsync(TestConnection author, TestConnection observer, string change, string command)
     {
         author.Send(CommandRunner.Words(change));

@@ -6,7 +6,7 @@ internal static class UserConnections
 {
     public const string NoKeys = "NOPERM this user has no permissions to access one of the keys used as arguments";
 
-    /// <summary>Signs in with the password that the tests give all users.</summary>
+    /// <summary>Authenticates as the specified user with the shared test password.</summary>
     public static TestConnection As(this TestConnection connection, string user)
     {
         connection.Do($"AUTH {user} s3cret");
@@ -15,7 +15,7 @@ internal static class UserConnections
 
     public static string Text(this TestConnection connection, string line) => connection.Ask(line).ToString();
 
-    /// <summary>Sends requests that have to succeed.</summary>
+    /// <summary>Sends the commands as one pipeline and asserts that none of them fails.</summary>
     public static void Do(this TestConnection connection, params string[] lines) =>
         Assert.All(connection.AskAll([.. lines.Select(CommandRunner.Words)]), reply => Assert.False(reply.IsError, reply.ToString()));
 }

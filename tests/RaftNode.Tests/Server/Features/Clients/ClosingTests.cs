@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Clients;
 
-/// <summary>The ends of clients' connections: how they end, and that they do.</summary>
+/// <summary>Tests that client connections are closed correctly by QUIT and CLIENT KILL.</summary>
 public sealed class ClosingTests : IAsyncLifetime
 {
     private RaftNodeProcess _server = null!;

@@ -3,7 +3,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Clients;
 
-/// <summary>The parts of CLIENT TRACKING that the conformance cases cannot hold: IDs, limits, and differences from Redis.</summary>
+/// <summary>
+/// Tests the CLIENT TRACKING behavior that the conformance tests can't cover: client IDs, limits, and differences from Redis.
+/// </summary>
 public sealed class TrackingTests : IDisposable
 {
     private readonly InProcessServer _server = new("enable-debug-command yes", "tracking-table-max-keys 3");

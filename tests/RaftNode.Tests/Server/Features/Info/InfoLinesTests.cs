@@ -3,7 +3,9 @@ using RedisLib.Connections;
 
 namespace RaftNode.Tests.Server.Features.Info;
 
-/// <summary>Several features add lines to a section of INFO, and clients believe the last one of a name.</summary>
+/// <summary>
+/// Tests that INFO has no duplicate fields. Several features add fields to the same section, and clients use the last value of a duplicate.
+/// </summary>
 public sealed class InfoLinesTests
 {
     [Fact]

@@ -6,10 +6,12 @@ public sealed class EvictionTests
 {
     private const long LimitBytes = 24 << 20;
 
-    /// <summary>The memory of one write, and of what comes and goes of the server's own.</summary>
+    /// <summary>
+    /// The allowed excess over the memory limit, in bytes. It covers one write and fluctuations in the server's own memory usage.
+    /// </summary>
     private const long Slack = 1 << 20;
 
-    /// <summary>More than twice as many as there is room for.</summary>
+    /// <summary>The number of keys to write, which is more than twice as many as fit within the memory limit.</summary>
     private const int Keys = 100_000;
 
     [Theory]
@@ -169,7 +171,10 @@ public sealed class EvictionTests
         Assert.Equal(":55", await later.AskAsync("OBJECT FREQ key"));
     }
 
-    /// <summary>One policy runs in a process, where the managed memory counts too.</summary>
+    /// <summary>
+    /// Starts a server with the specified eviction policy. For <c>allkeys-random</c>, the server runs in its own process so that managed
+    /// memory is counted too.
+    /// </summary>
     private static Task<RaftNodeProcess> StartAsync(string policy, params string[] settings)
     {
         string[] arguments = ["--maxmemory", $"{LimitBytes}", "--maxmemory-policy", policy, .. settings];

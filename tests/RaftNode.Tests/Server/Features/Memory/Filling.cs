@@ -3,7 +3,7 @@ using System.Text;
 
 namespace RaftNode.Tests.Server.Features.Memory;
 
-/// <summary>Fills servers with more than they may hold.</summary>
+/// <summary>Provides helpers for filling a server beyond its memory limit.</summary>
 internal static class Filling
 {
     public const int ValueBytes = 400;
@@ -12,10 +12,10 @@ internal static class Filling
 
     private static readonly string Letters = new('x', ValueBytes);
 
-    /// <summary>Sends a request so many times, and answers the errors.</summary>
-    /// <param name="client">Sends them, a thousand at a time.</param>
-    /// <param name="request">{0} is a number that never comes again, {1} 400 letters.</param>
-    /// <param name="first">The first number.</param>
+    /// <summary>Sends a request repeatedly, in pipelines of 1,000, and returns the error replies.</summary>
+    /// <param name="client">The client that sends the requests.</param>
+    /// <param name="request">A format string, where {0} is a unique number and {1} is a 400-character value.</param>
+    /// <param name="first">The number of the first request.</param>
     /// <param name="count">The number of requests.</param>
     public static async Task<IReadOnlyList<string>> FillAsync(this TextClient client, string request, int first, int count)
     {
@@ -41,13 +41,13 @@ internal static class Filling
         return errors;
     }
 
-    /// <summary>A figure of INFO.</summary>
+    /// <summary>Returns the value of a numeric INFO field.</summary>
     public static async Task<long> FigureAsync(this TextClient client, string name)
     {
         var line = (await client.TextAsync("INFO")).Split("\r\n").First(line => line.StartsWith(name + ":", StringComparison.Ordinal));
         return long.Parse(line[(name.Length + 1)..], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Returns the number of keys.</summary>
+    /// <summary>Returns the number of keys in the selected database.</summary>
     public static async Task<int> CountAsync(this TextClient client) => int.Parse((await client.AskAsync("DBSIZE"))![1..], CultureInfo.InvariantCulture);
 }

@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Memory;
 
-/// <summary>A group that holds less than it is given.</summary>
+/// <summary>Tests eviction in a Raft group that receives more data than its memory limit allows.</summary>
 [Trait("Duration", "Long")]
 public sealed class GroupEvictionTests
 {

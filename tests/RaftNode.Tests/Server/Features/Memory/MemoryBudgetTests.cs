@@ -7,7 +7,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Memory;
 
-/// <summary>Buffers follow <c>maxmemory</c> and the container's limit.</summary>
+/// <summary>Tests that the server's buffers stay within a budget derived from <c>maxmemory</c> and the container's memory limit.</summary>
 public sealed class MemoryBudgetTests
 {
     private const int ValueBytes = 10_000;
@@ -52,7 +52,7 @@ public sealed class MemoryBudgetTests
         await WriteAsync(server, count: 150_000, valueBytes: 1000, pipeline: 500);
         await WriteAsync(server, count: 2500, valueBytes: 100_000, pipeline: 5);
 
-        // The runtime's files count as resident, but the kernel can drop them.
+        // The runtime's memory-mapped files count as resident memory, but the kernel can reclaim those pages.
         const long FileBytes = 32L << 20;
         Assert.InRange(PeakOf(server), 0, ContainerBytes + FileBytes);
     }
@@ -145,7 +145,7 @@ public sealed class MemoryBudgetTests
         Assert.InRange(await reader.FigureAsync("tracking_total_keys"), 10_000, 17_000);
     }
 
-    /// <summary>Creates a pipeline whose replies are as large as its requests, and that ends with QUIT.</summary>
+    /// <summary>Creates a pipeline of ECHO commands followed by QUIT, and returns it with the total size of the expected replies.</summary>
     private static (byte[] Requests, long ReplyBytes) Echoes(int count) => (
         Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat($"ECHO {Value}\r\n", count)) + "QUIT\r\n"),
         (count * $"${ValueBytes}\r\n{Value}\r\n".Length) + "+OK\r\n".Length);
@@ -184,7 +184,7 @@ public sealed class MemoryBudgetTests
         return total;
     }
 
-    /// <summary>Writes random bytes, which a snapshot can't compress, to the keys <c>valueBytes:0</c> and up.</summary>
+    /// <summary>Writes random, incompressible values to consecutively numbered keys, starting at <c>valueBytes:0</c>.</summary>
     private static async Task WriteAsync(RaftNodeProcess server, int count, int valueBytes, int pipeline)
     {
         var value = new byte[valueBytes];
@@ -205,7 +205,7 @@ public sealed class MemoryBudgetTests
         return connection;
     }
 
-    /// <summary>Writes pipelined values until the server replies with OOM.</summary>
+    /// <summary>Sends pipelined writes until the server replies with an OOM error.</summary>
     private static async Task FillAsync(RaftNodeProcess server)
     {
         const int Pipeline = 100;

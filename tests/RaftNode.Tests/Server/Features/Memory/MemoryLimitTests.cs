@@ -8,14 +8,20 @@ public sealed class MemoryLimitTests
 {
     private const int LimitMegabytes = 24;
 
-    /// <summary>The memory of one write of a pipeline, and that by which the server's own clients, buffers and garbage come and go.</summary>
+    /// <summary>
+    /// The allowed deviation from the memory limit, in bytes. It covers one pipelined write and fluctuations in client state, buffers, and
+    /// garbage.
+    /// </summary>
     private const long Slack = 3 << 20;
 
     private const int Batch = 1000;
 
     private const int ValueBytes = 400;
 
-    /// <summary>Growing in every way: new keys and longer values; {0} is a number that never comes again, {1} 400 letters.</summary>
+    /// <summary>
+    /// Write commands that add keys or grow existing values. In each format string, {0} is a unique number and {1} is a 400-character
+    /// value.
+    /// </summary>
     private static readonly string[] Writes =
     [
         "SET string:{0} {1}", "APPEND appended {1}", "MSET m1:{0} {1} m2:{0} {1}", "SETRANGE ranged:{0} 400 {1}", "INCR counter:{0}", "RPUSH list {1}",
@@ -92,7 +98,7 @@ public sealed class MemoryLimitTests
         }
     }
 
-    /// <summary>Sends a batch of a write, and answers whether the last of them was refused; all are answered.</summary>
+    /// <summary>Sends a batch of writes, reads all replies, and returns whether the last write was rejected with an OOM error.</summary>
     private static async Task<bool> IsRefusedAsync(TextClient client, string write, int number)
     {
         var letters = new string('x', ValueBytes);

@@ -44,7 +44,8 @@ public sealed class MemoryReleaseTests
 
         var (resident, used) = (await client.FigureAsync("used_memory_rss"), await client.FigureAsync("used_memory"));
 
-        // A tick has to see the data. The key is removed by one, since no command asks for it.
+        // Wait for a timer tick, so that the server samples its peak memory usage. No command accesses this key, so only a tick can expire
+        // it.
         Assert.Equal("+OK", await client.AskAsync("SET tick 1 PX 1"));
         await Eventually.Is(async () => await client.FigureAsync("expired_keys") == 1);
         Assert.Equal(("+OK", "+OK"), (await client.AskAsync("SELECT 1"), await client.AskAsync("FLUSHDB")));

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence;
 
-/// <summary>Data stays, whichever way a server is to keep it from now on.</summary>
+/// <summary>Tests that existing data is preserved when a server restarts with a different persistence mode.</summary>
 public sealed class FormerDataTests : IDisposable
 {
     private const string Snapshots = "save 3600 1";
@@ -110,7 +110,10 @@ public sealed class FormerDataTests : IDisposable
         Assert.True(File.Exists(old + ".old.1"));
     }
 
-    /// <summary>Whoever misses data that the log has turns the log on, which would remove it.</summary>
+    /// <summary>
+    /// Verifies that enabling the AOF preserves an existing AOF that wasn't loaded. An operator who is missing data is likely to enable the
+    /// AOF to recover it.
+    /// </summary>
     [Fact]
     public async Task A_log_that_was_not_loaded_is_kept_when_another_one_begins()
     {
@@ -173,7 +176,9 @@ public sealed class FormerDataTests : IDisposable
 
     private InProcessServer Start(string[] settings) => new([$"dir {_folder.Path}", .. settings]);
 
-    /// <summary>Starts a server, asks it, ends it in order, and answers its replies in a line.</summary>
+    /// <summary>
+    /// Starts a server, sends the requests, shuts the server down gracefully, and returns the replies separated by spaces.
+    /// </summary>
     private string Run(string[] settings, params string[] requests)
     {
         using var server = Start(settings);

@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>RAFT.CACHE on real servers. The simulation's CacheScripts measure the waits.</summary>
+/// <summary>Tests RAFT.CACHE against real servers. The wait times are covered by <c>CacheScripts</c> in the simulation tests.</summary>
 public sealed class CacheLeaseTests
 {
     [Fact]
@@ -52,7 +52,7 @@ public sealed class CacheLeaseTests
         await using var group = await InProcess.FormGroupAsync(1, "--raft.election-timeout", "600000");
         var server = group.Servers[0];
 
-        // On a busy machine the lease may end before the first write.
+        // Retry, because on a busy machine the lease may expire before the first write.
         await Eventually.Is(async () =>
         {
             await using var cache = await OpenAsync(server);
@@ -102,7 +102,7 @@ public sealed class CacheLeaseTests
     private static Task<RaftGroupServers> FormWithEndlessLeasesAsync() =>
         InProcess.FormGroupAsync(1, "--raft.election-timeout", "3600000", "--raft.cache-lease", "3600000");
 
-    /// <summary>Opens a cache of the keys a and b, and returns its connection for leases.</summary>
+    /// <summary>Opens a near cache that tracks the keys <c>a</c> and <c>b</c>, and returns its lease connection.</summary>
     private static async Task<TextClient> OpenAsync(RaftNodeProcess server)
     {
         var cache = await TextClient.ConnectAsync(server.Endpoint);

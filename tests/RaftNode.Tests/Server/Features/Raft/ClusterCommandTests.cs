@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>CLUSTER, as clients and people who know Redis Cluster use it at the members of a group.</summary>
+/// <summary>Tests that the nodes of a Raft group support the CLUSTER subcommands that Redis Cluster clients and operators expect.</summary>
 public sealed class ClusterCommandTests
 {
     [Fact]

@@ -3,10 +3,13 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>A leader whose latest snapshot is damaged on the disk while it runs.</summary>
+/// <summary>Tests a leader whose latest snapshot becomes corrupt on disk while the leader is running.</summary>
 public sealed class DecayedSnapshotTests
 {
-    /// <summary>The RDB checksum is off, so the newcomer would load the wrong byte without noticing.</summary>
+    /// <summary>
+    /// Verifies that a new node doesn't receive the corrupt snapshot. The RDB checksum is disabled, so the node wouldn't detect the
+    /// corruption itself.
+    /// </summary>
     [Fact]
     public async Task A_newcomer_gets_a_new_snapshot_in_place_of_the_damaged_one()
     {
@@ -34,18 +37,18 @@ public sealed class DecayedSnapshotTests
 
         await Eventually.Is(async () => await AskTextAsync(away, "GET", "a") == "precious");
 
-        // Each further line would be an attempt that came to nothing.
+        // More than one log line would mean that an attempt to replace the snapshot failed.
         string[] Attempts() => [.. File.ReadLines(Path.Combine(leader.Folder, "log")).Where(line => line.Contains("is corrupt"))];
         await Eventually.Is(() => Attempts().Length > 0);
         Assert.Single(Attempts());
     }
 
-    /// <summary>Takes two snapshots, which shortens the log, and changes a byte of the value in the second.</summary>
+    /// <summary>Takes two snapshots to compact the log, and then corrupts one byte of a value in the second snapshot.</summary>
     private static async Task DecayAsync(RaftNodeProcess leader)
     {
         foreach (var value in (string[])["first", "precious"])
         {
-            // Two writes, since the first one may still wait in the queue for a member that is away.
+            // Write twice, because the first write may still be in the send queue for a node that is down.
             await AskTextAsync(leader, "SET", "a", "0");
             Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", value));
             Assert.Equal("OK", await AskTextAsync(leader, "RAFT.SNAPSHOT"));

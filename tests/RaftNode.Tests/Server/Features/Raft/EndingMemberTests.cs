@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>A member that is ended sends its listening clients to the leader first.</summary>
+/// <summary>Tests that a node redirects clients with maintenance notifications enabled to the leader before it shuts down.</summary>
 public sealed class EndingMemberTests
 {
     [Theory]

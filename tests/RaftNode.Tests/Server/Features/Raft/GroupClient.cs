@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>A group of three and StackExchange.Redis connected with all of them, as an application has it.</summary>
+/// <summary>A fixture that provides a three-node Raft group and a StackExchange.Redis client that is connected to all nodes.</summary>
 public sealed class GroupClient : IAsyncLifetime
 {
     private RaftGroupServers _group = null!;
@@ -13,12 +13,12 @@ public sealed class GroupClient : IAsyncLifetime
 
     public IDatabase Database => Connection.GetDatabase();
 
-    /// <summary>The one server that the client takes for a master.</summary>
+    /// <summary>Gets the server that the client considers the master.</summary>
     public IServer Master => Connection.GetServers().Single(server => !server.IsReplica);
 
     public async Task InitializeAsync()
     {
-        // A busy machine does not make another one lead, unless a test has it so.
+        // Use a long election timeout so that a busy machine doesn't cause an unexpected leader change.
         _group = await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000");
         Connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions
         {

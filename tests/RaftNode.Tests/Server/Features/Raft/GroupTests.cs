@@ -5,7 +5,7 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Three servers that are one group, as clients see them.</summary>
+/// <summary>Tests a Raft group of real servers from a client's point of view.</summary>
 public sealed class GroupTests
 {
     private const string NoGroup = "NOCLUSTER No Raft Cluster: RAFT.CLUSTER INIT makes one, and RAFT.CLUSTER JOIN address joins one";
@@ -40,7 +40,8 @@ public sealed class GroupTests
         await AskTextAsync(follower, "PING");
         await AskTextAsync(leader, "DEBUG", "SLEEP", "0.3");
 
-        // The second is answered when the follower has it, and with it was told that the first is agreed upon. Nothing is asked of it until then.
+        // The second write completes once the follower has received it, along with the commit index of the first write.
+        // Don't send the follower any commands until then.
         await AskTextAsync(leader, "SET", "a", "1");
         await AskTextAsync(leader, "SET", "a", "2");
 
@@ -132,7 +133,9 @@ public sealed class GroupTests
         }
     }
 
-    /// <summary>J5, B15: what a leader without a majority was asked for is neither answered as done nor read.</summary>
+    /// <summary>
+    /// Verifies that a leader without a quorum neither acknowledges nor exposes uncommitted writes (scenarios J5 and B15).
+    /// </summary>
     [Fact]
     public async Task A_leader_that_lost_its_majority_answers_nothing_that_was_not_agreed_upon()
     {
@@ -151,7 +154,7 @@ public sealed class GroupTests
         writer.Send(Words("SET", "a", "lost"));
         reader.Send(Words("GET", "a"));
 
-        // Whoever knows that a key is watched may read on another member next, and has to see what was changed before.
+        // WATCH must wait too. After its reply, the client may read from another node and must see all earlier changes.
         watcher.Send(Words("WATCH", "a"));
 
         Assert.StartsWith("TIMEOUT", writer.Receive().AsString(), StringComparison.Ordinal);
@@ -207,7 +210,7 @@ public sealed class GroupTests
             await AskTextAsync(leader, "RPUSH", "list", $"{i}");
         }
 
-        // Two generations of snapshots are kept: the log begins after the older one.
+        // Take two snapshots, because two are retained and the log is compacted only up to the older one.
         Assert.Equal("OK", await AskTextAsync(leader, "RAFT.SNAPSHOT"));
         await AskTextAsync(leader, "SET", "a", "1");
         Assert.Equal("OK", await AskTextAsync(leader, "RAFT.SNAPSHOT"));
@@ -217,7 +220,9 @@ public sealed class GroupTests
         Assert.Equal("1", await RaftGroupServers.InfoAsync(away, "raft_snapshots_received"));
     }
 
-    /// <summary>No member could take a snapshot of the longest ones.</summary>
+    /// <summary>
+    /// Verifies that deduplication records a request without storing its oversized reply. The largest replies wouldn't fit in a snapshot.
+    /// </summary>
     [Fact]
     public async Task Of_an_answer_that_is_too_long_it_is_known_that_there_was_one()
     {
@@ -229,7 +234,7 @@ public sealed class GroupTests
         Assert.StartsWith("ERR the request was executed before", await AskTextAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long"), StringComparison.Ordinal);
     }
 
-    /// <summary>B13: whoever leads knows what was answered, also after a snapshot and a restart.</summary>
+    /// <summary>Verifies that every leader deduplicates a retried request, even after a snapshot and a restart (scenario B13).</summary>
     [Fact]
     public async Task A_numbered_request_has_its_effect_once_however_often_it_is_sent()
     {
@@ -292,7 +297,7 @@ public sealed class GroupTests
 
         Assert.All(replies, reply => Assert.Equal("1", reply.AsString()));
 
-        // A pipeline may arrive in pieces.
+        // The pipeline may arrive in several chunks.
         Assert.InRange(long.Parse((await RaftGroupServers.InfoAsync(follower, "raft_read_rounds"))!) - before, 1, 10);
     }
 
@@ -358,7 +363,9 @@ public sealed class GroupTests
         Assert.Contains("raftnode_raft_proposals_failed_total 0\n", metrics, StringComparison.Ordinal);
     }
 
-    /// <summary>A rolling restart: the lead is handed over before the leader ends, and nobody has to wait for an election.</summary>
+    /// <summary>
+    /// Verifies that the leader transfers leadership before it exits, so a rolling restart doesn't wait for an election timeout.
+    /// </summary>
     [Theory]
     [InlineData(null)]
     [InlineData("SHUTDOWN")]
@@ -394,7 +401,7 @@ public sealed class GroupTests
         var transfer = $"RAFT.TRANSFER_LEADER {await InfoAsync(next, "raft_node_id")}";
         next.Pause();
 
-        // What comes in one piece is executed in one go.
+        // Commands that arrive together are executed together, so the PONG shows that the transfer has started.
         client.SendAll([CommandRunner.Words("PING"), CommandRunner.Words(transfer)]);
         Assert.Equal("PONG", client.Receive().AsString());
 
@@ -419,7 +426,7 @@ public sealed class GroupTests
         Assert.Equal(NoGroup, await AskTextAsync(server, "GET", "a"));
         taken.Stop();
 
-        // A process that another test is just starting has a copy of the socket.
+        // Retry, because a child process that another test is starting may briefly hold a copy of the socket.
         await Eventually.Is(async () => (await AskTextAsync(server, "RAFT.CLUSTER", "INIT")).StartsWith("OK", StringComparison.Ordinal));
     }
 

@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Commands that wait for what the group does.</summary>
+/// <summary>Tests commands that wait for the Raft group, such as WAIT.</summary>
 public sealed class GroupWaitTests
 {
     [Fact]
@@ -58,7 +58,9 @@ public sealed class GroupWaitTests
         Assert.StartsWith("UNBLOCKED", waiting.Receive().AsString(), StringComparison.Ordinal);
     }
 
-    /// <summary>The reply to a client that had waited is not taken for a part of the reply that waits for the group.</summary>
+    /// <summary>
+    /// Verifies that an earlier reply to a blocked client isn't treated as part of a later reply that is waiting for a commit.
+    /// </summary>
     [Fact]
     public async Task Who_has_waited_for_a_snapshot_is_told_of_a_lost_majority_as_everybody_is()
     {

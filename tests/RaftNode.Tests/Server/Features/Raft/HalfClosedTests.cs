@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Clients that ask and send nothing more, as <c>printf 'GET a\r\n' | socat - TCP:host:port</c> does.</summary>
+/// <summary>
+/// Tests clients that send requests and then half-close the connection, as <c>printf 'GET a\r\n' | socat - TCP:host:port</c> does.
+/// </summary>
 public sealed class HalfClosedTests
 {
     [Theory]
@@ -23,7 +25,7 @@ public sealed class HalfClosedTests
             Assert.Equal(isProxy == "yes" ? "+OK\r\n" : "-MOVED", (await AskAsync(follower, "SET b 1\r\n")).Split(' ')[0]);
         }
 
-        // Who waits for a key and is gone takes nothing.
+        // A blocked client that has disconnected must not consume an element.
         foreach (var server in group.Servers)
         {
             Assert.DoesNotContain("element", await AskAsync(server, "BLPOP list 0\r\n"), StringComparison.Ordinal);

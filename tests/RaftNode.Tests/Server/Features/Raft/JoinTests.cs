@@ -3,7 +3,10 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Joining a group with settings or addresses that are wrong: the answer names them, and what is right is taken at once.</summary>
+/// <summary>
+/// Tests joining a Raft group. Invalid settings or addresses must produce a specific error, and a corrected request must succeed
+/// immediately.
+/// </summary>
 public sealed class JoinTests
 {
     [Fact]
@@ -86,7 +89,10 @@ public sealed class JoinTests
             $"^ERR failed to connect to cluster for join: {group.Servers[0].Endpoint}: .*NOAUTH", await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
     }
 
-    /// <summary>Followers send it to the leader, which refuses it: asking the next one changes nothing.</summary>
+    /// <summary>
+    /// Verifies that a duplicate node ID fails immediately. Followers redirect the request to the leader, so trying the next address
+    /// wouldn't help.
+    /// </summary>
     [Fact]
     public async Task A_server_whose_id_somebody_else_has_is_told_so_at_once_whomever_it_asks()
     {

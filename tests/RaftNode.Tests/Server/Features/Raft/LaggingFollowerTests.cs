@@ -6,14 +6,14 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>A follower whose leader says how far its data has to be, and never sends that.</summary>
+/// <summary>Tests a follower whose leader returns a read index but never sends the entries up to that index.</summary>
 public sealed class LaggingFollowerTests
 {
     private const string ClusterId = "0123456789abcdef0123456789abcdef";
     private const ulong Leader = 2;
     private const long Term = 7;
 
-    /// <summary>More entries than there are.</summary>
+    /// <summary>A read index beyond the end of the log.</summary>
     private const long FarAhead = 1000;
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class LaggingFollowerTests
         await using var servers = await InProcess.StartMembersAsync(0);
         var port = FreePorts.Next();
 
-        // CREATE and the read wait for multiples of the election timeout, and this follower can win no election.
+        // Use a short election timeout, because CREATE and the read wait for multiples of it. This follower can't win an election.
         var follower = await servers.AddServerAsync("--raft.port", $"{port}", "--raft.election-timeout", "600");
         leader.SetMembers(TransportNodes.Members([(1, port), (Leader, leader.Port)]));
         string[] members = ["1", $"127.0.0.1:{port}", $"{follower.Endpoint}", $"{Leader}", $"127.0.0.1:{leader.Port}", "127.0.0.1:1"];

@@ -8,13 +8,13 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Long requests go ahead in chunks, and a group goes on meanwhile.</summary>
+/// <summary>Tests that large requests are replicated in chunks while the Raft group continues to serve other requests.</summary>
 [Trait("Duration", "Long")]
 public sealed class LongRequestTests
 {
     private const int LongBytes = 24 << 20;
 
-    /// <summary>A busy machine does not make another one lead.</summary>
+    /// <summary>Settings with a long election timeout, so that a busy machine doesn't cause a leader change.</summary>
     private static readonly string[] Patient = ["--raft.election-timeout", "3000"];
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class LongRequestTests
     private static async Task<long> LastIndexAsync(RaftNodeProcess server) =>
         long.Parse((await RaftGroupServers.InfoAsync(server, "raft_current_index"))!, CultureInfo.InvariantCulture);
 
-    /// <summary>On a busy machine all that a long request does takes long.</summary>
+    /// <summary>Returns connection options with a long command timeout, because large requests are slow on a busy machine.</summary>
     private static NodeConnectionOptions OptionsFor(RaftNodeProcess server) => new() { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) };
 
     private static Task AreEqualAsync(RaftGroupServers group, RaftNodeProcess leader) => Eventually.Is(async () =>

@@ -4,7 +4,7 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Members that were started again at other ports are found there, by the others and by clients.</summary>
+/// <summary>Tests that peers and clients discover the new address of a node that restarts on different ports.</summary>
 public sealed class MovedMemberTests
 {
     [Fact]
@@ -78,7 +78,7 @@ public sealed class MovedMemberTests
         var server = group.Servers[0];
         await AskTextAsync(server, "RAFT.CLUSTER", "CREATE", "0123456789abcdef0123456789abcdef", "1", "1", "mapped:1", "mapped:2");
 
-        // Long enough to have told another one.
+        // Restart the node and wait long enough for it to have announced a different address.
         await group.RestartAsync(server);
         await Eventually.Is(async () => int.Parse((await AskTextAsync(server, "INFO", "server")).Split("uptime_in_seconds:")[1].Split('\r')[0], CultureInfo.InvariantCulture) > 2);
         Assert.Contains("mapped:2@1 ", await AskTextAsync(server, "CLUSTER", "NODES"), StringComparison.Ordinal);

@@ -4,10 +4,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Messages that are published in a group, as subscribers get them.</summary>
+/// <summary>Tests the delivery of pub/sub messages in a Raft group.</summary>
 public sealed class PublishedMessagesTests
 {
-    /// <summary>An entry takes no more requests once it is as long as one of these.</summary>
+    /// <summary>The size of a value, in bytes, that is large enough to fill a log entry on its own.</summary>
     private const int EntryBytes = 50_000;
 
     private const int Entries = 10;
@@ -59,7 +59,10 @@ public sealed class PublishedMessagesTests
         Assert.Equal("[message, news, tomorrow]", $"{subscriber.Receive()}");
     }
 
-    /// <summary>Followers hear with a heartbeat what the group has agreed upon, unless somebody waits for it.</summary>
+    /// <summary>
+    /// Verifies that followers learn the commit index immediately when a message is waiting for delivery. Otherwise, they learn it from the
+    /// next heartbeat.
+    /// </summary>
     [Fact]
     public async Task Subscribers_of_a_follower_need_not_wait_for_a_heartbeat()
     {
@@ -68,7 +71,7 @@ public sealed class PublishedMessagesTests
         var others = group.Servers.Where(server => server != former).ToArray();
         foreach (var server in others)
         {
-            // Longer than the test waits for a message.
+            // Make the heartbeat interval longer than the test waits for a message.
             await group.RestartAsync(server, "--raft.election-timeout", "240000", "--raft.request-timeout", "60000");
             await Eventually.Is(async () => await RaftGroupServers.InfoAsync(server, "raft_leader_id") == await RaftGroupServers.InfoAsync(former, "raft_node_id"));
         }
@@ -90,13 +93,15 @@ public sealed class PublishedMessagesTests
         return subscriber;
     }
 
-    /// <summary>Cuts a leader off, which goes on writing to its own log, and waits for the next one, whose entries will take the place of those.</summary>
+    /// <summary>
+    /// Isolates the leader, appends uncommitted entries to its log, and returns the new leader, whose entries will overwrite them.
+    /// </summary>
     private static async Task<RaftNodeProcess> ReplaceAsync(RaftGroupServers group, RaftNodeProcess leader)
     {
         var others = await Task.WhenAll(group.Servers.Where(server => server != leader).Select(server => RaftGroupServers.InfoAsync(server, "raft_node_id")));
         var agreed = await PersistedAsync(leader);
 
-        // Nothing is proposed behind a reply that waits until the group has agreed.
+        // Turn off replies, because the server doesn't propose further writes while an earlier reply is waiting for a commit.
         using var writer = new TestConnection(leader.Endpoint.Port);
         writer.Send(CommandRunner.Words("CLIENT REPLY OFF"));
         Assert.Equal("OK", $"{await RaftGroupServers.AskAsync(leader, ["RAFT.DEBUG", "CUTOFF", .. others.Select(id => id!)])}");

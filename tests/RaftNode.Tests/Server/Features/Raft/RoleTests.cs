@@ -3,7 +3,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Clients look in many places for what a server is, and find the same in each.</summary>
+/// <summary>
+/// Tests that all commands that report a node's role agree with each other, because different clients use different commands.
+/// </summary>
 public sealed class RoleTests
 {
     private const string Master = "master";
@@ -38,7 +40,7 @@ public sealed class RoleTests
         {
             using var connection = new TestConnection(server.Endpoint.Port);
 
-            // A follower hears of the leader a moment after that leads.
+            // A follower learns about a new leader shortly after the election.
             await Eventually.Is(() => connection.Ask("CLUSTER SLOTS").AsArray().Count == 1);
 
             var master = server == leader ? "" : $"{leader.Endpoint}";
@@ -49,7 +51,7 @@ public sealed class RoleTests
         }
     }
 
-    /// <summary>The role of a server in its own words, in those of clients, and whose replica it is where that is told.</summary>
+    /// <summary>Returns the node's role and its master's address as reported by HELLO, INFO, and ROLE.</summary>
     private static IEnumerable<(string Role, string Master)> RolesOfItself(TestConnection connection)
     {
         var hello = Map(connection.Ask("HELLO"));
@@ -57,7 +59,7 @@ public sealed class RoleTests
         var info = connection.Ask("INFO replication server cluster").AsString().Split("\r\n")
             .Select(line => line.Split(':', 2)).Where(line => line.Length == 2).ToDictionary(line => line[0], line => line[1]);
 
-        // Its keys are those of one server, and clients of a cluster are served too.
+        // The node reports standalone mode because the keyspace isn't sharded, but it also supports cluster clients.
         Assert.Equal(("standalone", "standalone", "1"), ($"{hello["mode"]}", info["redis_mode"], info["cluster_enabled"]));
         var master = info.TryGetValue("master_host", out var host) ? $"{host}:{info["master_port"]}" : "";
         yield return ($"{hello["role"]}", master);
@@ -70,7 +72,7 @@ public sealed class RoleTests
         let fields = line.Split(' ')
         select (fields[1].Split('@')[0], InWordsOfToday(fields[2].Replace("myself,", "", StringComparison.Ordinal)));
 
-    /// <summary>The first one that serves a range is its master.</summary>
+    /// <summary>Returns the address and role of each node in CLUSTER SLOTS. The first node of a slot range is the master.</summary>
     private static IEnumerable<(string Address, string Role)> Slots(TestConnection connection) =>
         connection.Ask("CLUSTER SLOTS").AsArray()[0].AsArray().Skip(2).Select((node, place) => ($"{node.AsArray()[0]}:{node.AsArray()[1]}", place == 0 ? Master : Replica));
 

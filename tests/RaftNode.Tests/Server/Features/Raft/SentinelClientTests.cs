@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>Clients of Sentinel find the next leader.</summary>
+/// <summary>Tests that Sentinel clients discover the new leader of a Raft group.</summary>
 public sealed class SentinelClientTests
 {
     [Fact]
@@ -51,7 +51,7 @@ public sealed class SentinelClientTests
 
         var answers = await AskToTheEndAsync(served);
 
-        // What is asked in one go is answered as a whole or not at all: whoever gets no answer cannot know whether it has happened.
+        // A pipeline must get either all of its replies or none, because a client can't know the outcome of a request without a reply.
         var moved = $"MOVED 12539 {next.Endpoint}";
         Assert.Empty(answers[^1]);
         Assert.All(answers.SkipLast(1), answer => Assert.Equal($"{moved}, {moved}, {moved}", answer));
@@ -59,7 +59,7 @@ public sealed class SentinelClientTests
         Assert.Equal($"MOVED 12539 {next.Endpoint}", visitor.Ask("SET key value").AsString());
     }
 
-    /// <summary>Asks three things in one go until the connection ends, and answers what was said each time.</summary>
+    /// <summary>Sends pipelines of three writes until the connection is closed, and returns the replies to each pipeline.</summary>
     private static async Task<IReadOnlyList<string>> AskToTheEndAsync(TestConnection connection)
     {
         var answers = new List<string>();

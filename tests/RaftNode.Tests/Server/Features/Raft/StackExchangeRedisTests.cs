@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>The client that most .NET applications have takes a group for a master with replicas, and all of its calls work.</summary>
+/// <summary>Tests that StackExchange.Redis works with a Raft group, which it treats as a master with replicas.</summary>
 public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<GroupClient>
 {
     private static readonly CommandFlags[] Preferences =

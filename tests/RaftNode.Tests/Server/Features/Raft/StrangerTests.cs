@@ -3,7 +3,7 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>The servers that may connect as members of a group.</summary>
+/// <summary>Tests which servers are allowed to connect to a Raft group as peers.</summary>
 public sealed class StrangerTests
 {
     private const string ClusterId = "0123456789abcdef0123456789abcdef";
@@ -40,7 +40,7 @@ public sealed class StrangerTests
         Assert.Equal(term, await RaftGroupServers.InfoAsync(leader, "raft_current_term"));
     }
 
-    /// <summary>All whom it knows are gone: the leader is somebody of whom it has never heard.</summary>
+    /// <summary>Verifies that a returning node follows a leader it has never seen, after all the peers it knew have been removed.</summary>
     [Fact]
     public async Task A_member_that_was_away_while_all_others_were_replaced_finds_back()
     {
@@ -73,7 +73,9 @@ public sealed class StrangerTests
         await Eventually.Is(async () => await AskTextAsync(away, "DEBUG", "DIGEST") == await AskTextAsync(last, "DEBUG", "DIGEST"));
     }
 
-    /// <summary>The removal stands in the log of the former leader, which the others never had.</summary>
+    /// <summary>
+    /// Verifies that a node ignores an uncommitted removal of the new leader. The removal exists only in the former leader's log.
+    /// </summary>
     [Fact]
     public async Task A_leader_is_followed_though_its_removal_had_been_asked_for_and_was_never_agreed_upon()
     {

@@ -4,7 +4,9 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Raft;
 
-/// <summary>A snapshot that is written whole while its leader is cut off, so that its thread waits for the commit.</summary>
+/// <summary>
+/// Tests a snapshot that is fully written while the leader is isolated, so the snapshot thread must wait for the entries to commit.
+/// </summary>
 public sealed class UncommittedSnapshotTests
 {
     private const string Drafts = "snapshot*.new";
@@ -57,7 +59,7 @@ public sealed class UncommittedSnapshotTests
         var others = await Task.WhenAll(group.Servers.Except([leader]).Select(server => InfoAsync(server, "raft_node_id")));
         var client = new TestConnection(leader.Endpoint.Port);
 
-        // One packet lets the write in before the leader can notice that it is alone.
+        // Send everything in one packet so that the leader accepts the write before it detects that it is isolated.
         client.SendAll([Words($"RAFT.DEBUG CUTOFF {string.Join(' ', others)}"), Words("SET key uncommitted"), Words("RAFT.SNAPSHOT")]);
         await Eventually.Is(() => FilesOf(leader, Drafts).Any(HasTheValue));
         return client;

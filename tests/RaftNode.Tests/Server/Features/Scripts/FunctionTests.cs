@@ -3,7 +3,7 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Scripts;
 
-/// <summary>Libraries of functions are data: they are kept wherever keys are.</summary>
+/// <summary>Tests that function libraries are persisted and replicated in the same way as keys.</summary>
 public sealed class FunctionTests
 {
     private const string Library = "#!lua name=counters\nredis.register_function('count', function(keys) return redis.call('incr', keys[1]) end)";

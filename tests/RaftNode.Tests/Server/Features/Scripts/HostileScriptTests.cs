@@ -5,12 +5,14 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Scripts;
 
-/// <summary>Scripts that would end a server, or hold it up for ever, are refused or ended.</summary>
+/// <summary>Tests that the server rejects or aborts scripts that would crash it or block it indefinitely.</summary>
 public sealed class HostileScriptTests
 {
     private const int Links = 100_000;
 
-    /// <summary>Calls and conditions in a chain are as deep as they are many, and the process has no more than its stack.</summary>
+    /// <summary>
+    /// Verifies that a very long expression chain is rejected. Each link adds a level of nesting, which could overflow the stack.
+    /// </summary>
     [Theory]
     [InlineData("return f", "()")]
     [InlineData("local a return a", " and a")]

@@ -3,7 +3,9 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Scripts;
 
-/// <summary>Scripts that were loaded are data of a group: libraries load theirs once, and count on them from then on.</summary>
+/// <summary>
+/// Tests that loaded scripts are replicated in a Raft group. Client libraries load a script once and expect it to remain available.
+/// </summary>
 public sealed class LoadedScriptTests
 {
     private const string Text = "return redis.call('incr',KEYS[1])";
@@ -44,7 +46,7 @@ public sealed class LoadedScriptTests
 
         await Task.WhenAll(group.Servers.Select(server => group.RestartAsync(server)));
 
-        // Who leads first after a start may not lead for long. An attempt of unknown fate may have counted, so each has a key of its own.
+        // Retry, because the first leader after a restart may not last. A failed attempt may have been applied, so use a new key each time.
         var attempt = 0;
         await Eventually.Is(async () => await AskTextAsync(await group.LeaderAsync(), "EVALSHA", hash, "1", $"n{++attempt}") == "1");
         await Eventually.Is(async () => await AskTextAsync(await group.LeaderAsync(), "EVALSHA", windowsHash, "0") == "7");

@@ -61,7 +61,7 @@ public sealed class ReadOnlyScriptTests
         client.Ask(reads[1]);
         Assert.Equal("[v]", client.Ask("EXEC").ToString());
 
-        // Each of these is routed as a read, so none may get to write.
+        // Each of these scripts is routed as a read, so its write must fail.
         foreach (var options in new[] { "flags=no-writes", "flags=no-writes flags=", "no-writes", @"\x00 flags=no-writes" })
         {
             Assert.Equal("ERR", client.Ask($@"EVAL ""#!lua {options}\nreturn redis.call('del','k')"" 0").ErrorCode);

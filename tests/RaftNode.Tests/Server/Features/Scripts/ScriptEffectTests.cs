@@ -2,7 +2,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Scripts;
 
-/// <summary>Changes of scripts are in logs as data, and not as scripts.</summary>
+/// <summary>Tests that the AOF and the Raft log record the effects of a script rather than the script itself.</summary>
 public sealed class ScriptEffectTests
 {
     [Fact]

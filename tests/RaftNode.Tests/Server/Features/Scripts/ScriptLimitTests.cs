@@ -1,6 +1,6 @@
 namespace RaftNode.Tests.Server.Features.Scripts;
 
-/// <summary>Whatever a script does, the server goes on.</summary>
+/// <summary>Tests that the server keeps running when a script exceeds a resource limit.</summary>
 public sealed class ScriptLimitTests
 {
     private const string TooLong = "busy-reply-threshold";
@@ -21,7 +21,7 @@ public sealed class ScriptLimitTests
     [InlineData("return cjson.decode(string.rep('[',1e6))", "too many nested data structures")]
     public void A_script_that_takes_too_much_is_ended(string script, string problem)
     {
-        // What is to fail for another reason has the time to, however busy the machine is.
+        // Use a long time limit for scripts that should fail for another reason, so that a busy machine doesn't time them out first.
         using var server = new InProcessServer([$"busy-reply-threshold {(problem == TooLong ? 500 : 60_000)}"]);
         using var connection = server.Connect();
 

@@ -1,10 +1,12 @@
 namespace RaftNode.Tests.Server.Features.Scripts;
 
-/// <summary>A script that fills memory. It takes so much of the machine that groups beside it would lose their leaders.</summary>
+/// <summary>
+/// Tests a script that exhausts its memory limit. The test runs alone because its load would cause leader changes in other tests.
+/// </summary>
 [Collection(AloneCollection.Name)]
 public sealed class ScriptMemoryTests
 {
-    /// <summary>The system may take its time to hand out a gigabyte.</summary>
+    /// <summary>The reply timeout. It is long because the operating system can be slow to allocate a gigabyte.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
     [Fact]

@@ -3,7 +3,9 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Tls;
 
-/// <summary>Tests the names that outgoing connections send and check. The value 1 of <c>portable</c> selects the runtime's TLS.</summary>
+/// <summary>
+/// Tests SNI and peer name verification on outgoing TLS connections. Setting <c>portable</c> to 1 selects the .NET TLS implementation.
+/// </summary>
 public sealed class OutgoingTlsTests : IDisposable
 {
     private readonly Certificates _certificates = new();

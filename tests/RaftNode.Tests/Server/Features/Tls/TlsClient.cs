@@ -6,7 +6,9 @@ using System.Text;
 
 namespace RaftNode.Tests.Server.Features.Tls;
 
-/// <summary>Sends inline commands over TLS. It takes any certificate of the server, and tells which one it was.</summary>
+/// <summary>
+/// A test client that sends inline commands over TLS. It accepts any server certificate and exposes the certificate's subject.
+/// </summary>
 internal sealed class TlsClient(SslStream stream) : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
@@ -33,7 +35,7 @@ internal sealed class TlsClient(SslStream stream) : IDisposable
         return new TlsClient(stream);
     }
 
-    /// <summary>Returns the subject of the server's certificate, or null if the server does not serve this client.</summary>
+    /// <summary>Returns the subject of the server's certificate, or <see langword="null"/> if the connection or a PING fails.</summary>
     public static async Task<string?> ProbeAsync(
         int port, (string File, string Key)? certificate = null, SslProtocols protocols = SslProtocols.None)
     {

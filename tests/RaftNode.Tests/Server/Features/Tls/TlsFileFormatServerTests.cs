@@ -4,7 +4,10 @@ namespace RaftNode.Tests.Server.Features.Tls;
 
 public sealed class TlsFileFormatServerTests
 {
-    /// <summary>The value 1 of <paramref name="portable"/> selects the runtime's TLS.</summary>
+    /// <summary>
+    /// Tests PFX files and CA directories with both TLS implementations. Setting <paramref name="portable"/> to 1 selects the .NET
+    /// implementation.
+    /// </summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -6,7 +6,10 @@ namespace RaftNode.Tests.Server.Features.Tls;
 
 public sealed class TlsGroupTests : IAsyncLifetime
 {
-    /// <summary>The variable that names a folder with a released build, with which the rolling change then begins.</summary>
+    /// <summary>
+    /// The name of an environment variable that specifies the directory of a released build. If it is set, the rolling TLS migration starts
+    /// from that build.
+    /// </summary>
     private const string ReleasedBuild = "RAFTNODE_RELEASED_BUILD";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -95,7 +98,7 @@ public sealed class TlsGroupTests : IAsyncLifetime
         Assert.Contains("need tls-port", await AskClearAsync(0, "CONFIG SET tls-cluster yes"));
     }
 
-    /// <summary>The two procedures of docs/reference/tls.md.</summary>
+    /// <summary>Tests the two procedures in docs/reference/tls.md: migrating to TLS and rotating the CA.</summary>
     [Fact]
     [Trait("Duration", "Long")]
     public async Task A_group_changes_to_tls_and_to_a_new_authority_without_a_failed_write()
@@ -131,20 +134,23 @@ public sealed class TlsGroupTests : IAsyncLifetime
         ReplaceAuthority(next.AuthorityFile);
         await SetAllAsync($"tls-ca-cert-file {_certificates.AuthorityFile}");
 
-        // Only new connections show that the members trust each other's new certificates.
+        // Restart a node, because only new connections prove that the nodes trust each other's new certificates.
         await RestartAsync(0, "yes");
         await EachAsync(encrypted, async member => Assert.Equal("CN=renewed", await TlsClient.ProbeAsync(_ports[member], own)));
         await encrypted.EndAsync();
     }
 
-    /// <summary>The servers read the file now and then, and a copy onto it would meet their lock.</summary>
+    /// <summary>
+    /// Replaces the CA file with an atomic rename. The servers read the file periodically, so overwriting it could conflict with their file
+    /// lock.
+    /// </summary>
     private void ReplaceAuthority(string source)
     {
         File.Copy(source, $"{_certificates.AuthorityFile}.new");
         File.Move($"{_certificates.AuthorityFile}.new", _certificates.AuthorityFile, overwrite: true);
     }
 
-    /// <summary>Forms a group whose first member has OpenSSL, and whose second has the portable engine.</summary>
+    /// <summary>Forms a two-node group in which the first node uses OpenSSL and the second uses the .NET TLS implementation.</summary>
     private async Task FormPairAsync(string[] settings)
     {
         for (var member = 0; member < 2; member++)
@@ -166,7 +172,10 @@ public sealed class TlsGroupTests : IAsyncLifetime
             [.. _certificates.Settings, "--tls-port", $"{_ports[member]}", "--tls-auth-clients", "optional", "--tls-cluster", tlsCluster]);
     }
 
-    /// <summary>Changes one member after the other, and waits each time until it publishes by way of the leader and writes go on.</summary>
+    /// <summary>
+    /// Applies a change to one node at a time. After each change, waits until the node can publish through the leader and the writer makes
+    /// progress.
+    /// </summary>
     private async Task EachAsync(Writer writer, Func<int, Task> change)
     {
         for (var member = 0; member < _ports.Length; member++)
@@ -203,7 +212,7 @@ public sealed class TlsGroupTests : IAsyncLifetime
         return (await connection.SendAsync(RedisCommand.Create(words[0], [.. words[1..].Select(word => (RedisArgument)word)]))).ToString();
     }
 
-    /// <summary>Counts up a key until it is ended. A failed, lost or repeated write fails the test.</summary>
+    /// <summary>Increments a key until stopped. A failed, lost, or duplicated write fails the test.</summary>
     private sealed class Writer : IAsyncDisposable
     {
         private readonly PeriodicTimer _pace = new(TimeSpan.FromMilliseconds(10));

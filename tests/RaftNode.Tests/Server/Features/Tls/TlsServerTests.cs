@@ -6,7 +6,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Tls;
 
-/// <summary>A server with all three ports, which requires certificates of its clients.</summary>
+/// <summary>A fixture that provides a server with plaintext, TLS, and HTTPS ports. The TLS port requires client certificates.</summary>
 public class TlsServer : IAsyncLifetime
 {
     public Certificates Certificates { get; } = new();

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Redis's own programs take our log, and we take theirs.</summary>
+/// <summary>Tests that redis-server and redis-check-aof accept RaftNode's AOF, and that RaftNode loads the AOF of redis-server.</summary>
 public sealed class AofExchangeTests : IDisposable
 {
     private readonly LogFolder _folder = new();
@@ -89,7 +89,7 @@ public sealed class AofExchangeTests : IDisposable
         for (var i = 0; i < 1000; i++)
         {
             var request = requests.Next();
-            // Redis lets those that wait do so until its timer comes round.
+            // Skip commands that start with B. In Redis, a blocking command doesn't time out until the next timer tick.
             if (request[0][0] != (byte)'B')
             {
                 connection.Ask(request);

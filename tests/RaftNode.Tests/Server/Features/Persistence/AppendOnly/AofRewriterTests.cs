@@ -10,7 +10,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Rewrites on a disk that fails where it cannot be made to in a whole server.</summary>
+/// <summary>Tests AOF rewrites with disk failures that can't be injected into a running server.</summary>
 public sealed class AofRewriterTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -6,7 +6,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Data that was written is there again, and a damaged log is refused.</summary>
+/// <summary>Tests that the AOF restores data after a restart and that a corrupt AOF is rejected.</summary>
 public sealed class AppendOnlyTests : IDisposable
 {
     private const string SetA = "*3|$3|SET|$1|a|$1|1|";
@@ -376,7 +376,7 @@ public sealed class AppendOnlyTests : IDisposable
         }
     }
 
-    /// <summary>Stands for any defect of the server: it fails at a word.</summary>
+    /// <summary>A logger that simulates a server bug by throwing when a message ends with "defect".</summary>
     private sealed class FailingLog : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)

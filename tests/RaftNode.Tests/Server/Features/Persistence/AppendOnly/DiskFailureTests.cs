@@ -3,7 +3,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>A disk that takes no more, which a limit of the length of files stands for: a write is taken in part, and then none.</summary>
+/// <summary>
+/// Tests AOF behavior when the disk is full. A file size limit simulates the full disk: one write is partial, and later writes fail.
+/// </summary>
 public sealed class DiskFailureTests
 {
     private const string Refusal = "MISCONF Errors writing to the AOF file: ";

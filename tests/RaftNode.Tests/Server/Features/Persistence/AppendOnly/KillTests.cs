@@ -3,14 +3,14 @@ using TestServers;
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
 /// <summary>
-/// A server that is killed while it is written to, at any moment and again and again, has all that it has answered, and no file that is
-/// written meanwhile is there in part.
+/// Tests that a server killed at a random point under write load keeps every acknowledged write and leaves no partial files after a
+/// restart.
 /// </summary>
 public sealed class KillTests
 {
     private const int Writers = 4;
 
-    /// <summary>The number of keys that are there before: so many that a snapshot takes a while.</summary>
+    /// <summary>The number of keys to create in advance, so that writing a snapshot takes some time.</summary>
     private const int OldKeys = 20_000;
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class KillTests
 
     private static string SnapshotOf(RaftNodeProcess server) => Path.Combine(server.Folder, "dump.rdb");
 
-    /// <summary>A snapshot is there as a whole, or not at all.</summary>
+    /// <summary>Asserts that the snapshot file, if it exists, is complete and valid.</summary>
     private static async Task CheckSnapshotAsync(RaftNodeProcess server)
     {
         if (File.Exists(SnapshotOf(server)))
@@ -73,7 +73,7 @@ public sealed class KillTests
         }
     }
 
-    /// <summary>Asks for the same snapshot over and over until the server is gone.</summary>
+    /// <summary>Repeatedly sends BGSAVE or BGREWRITEAOF on a background thread until the server is killed.</summary>
     private sealed class Disturbance
     {
         private readonly Thread _thread;
@@ -85,7 +85,7 @@ public sealed class KillTests
             _thread.Start();
         }
 
-        /// <summary>Waits until the connection is broken, and answers how many were begun.</summary>
+        /// <summary>Waits until the connection is closed, and returns the number of saves or rewrites that were started.</summary>
         public int WaitForEnd()
         {
             _thread.Join();
@@ -104,7 +104,7 @@ public sealed class KillTests
             }
             catch (Exception problem) when (problem is IOException or System.Net.Sockets.SocketException)
             {
-                // The server is gone.
+                // The server was killed.
             }
         }
     }

@@ -5,33 +5,33 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>A folder for data with an append-only log in it, and what tests do to its files.</summary>
+/// <summary>A temporary data directory that contains an AOF, with helpers for reading and modifying its files.</summary>
 internal sealed class LogFolder : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
 
     public string Path => _directory.Path;
 
-    /// <summary>The folder of the log itself.</summary>
+    /// <summary>Gets the path of the directory that contains the AOF files.</summary>
     public string Files => System.IO.Path.Combine(Path, "appendonlydir");
 
     public string Manifest => PathOf("appendonly.aof.manifest");
 
-    /// <summary>The increment that was begun last.</summary>
+    /// <summary>Gets the path of the latest incremental AOF file.</summary>
     public string Increment => Directory.GetFiles(Files, "*.incr.aof").Order(StringComparer.Ordinal).Last();
 
-    /// <summary>The names of all files of the log.</summary>
+    /// <summary>Gets the sorted names of all files in the AOF directory.</summary>
     public IEnumerable<string> Names => Directory.GetFiles(Files).Select(path => System.IO.Path.GetFileName(path)).Order(StringComparer.Ordinal);
 
     public string PathOf(string name) => System.IO.Path.Combine(Files, name);
 
-    /// <summary>Starts a server that appends to the log.</summary>
+    /// <summary>Starts a server that uses this directory and has the AOF enabled.</summary>
     public InProcessServer Start(params string[] settings) => new(["dir " + Path, "save \"\"", "appendonly yes", .. settings]);
 
-    /// <summary>Starts a server as <see cref="Start(string[])"/> does, one that logs.</summary>
+    /// <summary>Starts a server that uses this directory, has the AOF enabled, and writes to the specified logger.</summary>
     public InProcessServer Start(ILogger log, params string[] settings) => new(log, ["dir " + Path, "save \"\"", "appendonly yes", .. settings]);
 
-    /// <summary>Writes a log of one increment; <c>|</c> stands for a line end.</summary>
+    /// <summary>Writes an AOF that consists of one incremental file. Each <c>|</c> in the text is replaced with CRLF.</summary>
     public void Write(string log)
     {
         Directory.CreateDirectory(Files);
@@ -39,7 +39,7 @@ internal sealed class LogFolder : IDisposable
         File.WriteAllBytes(PathOf("appendonly.aof.1.incr.aof"), Bytes(log));
     }
 
-    /// <summary>Returns the output of redis-check-aof for the log.</summary>
+    /// <summary>Runs redis-check-aof on the AOF and returns its output.</summary>
     public string Check()
     {
         using var check = Process.Start(new ProcessStartInfo("redis-check-aof", Manifest) { RedirectStandardOutput = true, UseShellExecute = false })!;

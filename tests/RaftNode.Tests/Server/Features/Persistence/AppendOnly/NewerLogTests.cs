@@ -3,7 +3,10 @@ using RaftNode.Tests.Raft.Transport;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Requests of logs that no recording has. Those of Redis 8.10 are made from its documentation, and not by that server.</summary>
+/// <summary>
+/// Tests loading AOF commands that don't appear in any recorded fixture. The Redis 8.10 commands are based on its documentation rather than
+/// captured from a server.
+/// </summary>
 public sealed class NewerLogTests : IDisposable
 {
     private readonly LogFolder _folder = new();

@@ -2,7 +2,7 @@ using RaftNode.Server.Features.Persistence.AppendOnly;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Rewrites that fail get rarer.</summary>
+/// <summary>Tests the exponential backoff after failed AOF rewrites.</summary>
 public sealed class RewriteLimitTests
 {
     private readonly ManualTime _time = new();

@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>A log that gets shorter, while it is written to and whatever happens meanwhile.</summary>
+/// <summary>Tests AOF rewrites, including concurrent writes, failures, and configuration changes.</summary>
 public sealed class RewriteTests : IDisposable
 {
     private const string Started = "Background append only file rewriting started";
@@ -347,7 +347,9 @@ public sealed class RewriteTests : IDisposable
         }
     }
 
-    /// <summary>Waits until the base of a number counts, and nothing is left of the files before.</summary>
+    /// <summary>
+    /// Waits until the manifest lists the base file with the specified sequence number and no longer lists any history files.
+    /// </summary>
     private Task IsRewrittenAsync(int number) => Eventually.Is(() =>
     {
         var manifest = File.ReadAllText(_folder.Manifest);

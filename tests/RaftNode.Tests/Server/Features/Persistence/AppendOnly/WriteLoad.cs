@@ -3,7 +3,10 @@ using RaftNode.Tests.Commands;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Connections that write under keys of their own until the server is gone, each step counted when it is sent and when it is answered.</summary>
+/// <summary>
+/// Generates write load on multiple connections until the server is killed. Each connection uses its own keys and counts the steps that
+/// were sent and acknowledged.
+/// </summary>
 internal sealed class WriteLoad
 {
     private readonly Writer[] _writers;
@@ -20,14 +23,14 @@ internal sealed class WriteLoad
         }
     }
 
-    /// <summary>Waits until so many steps were answered.</summary>
+    /// <summary>Waits until the specified number of steps have been acknowledged.</summary>
     public Task WaitForAsync(int answered)
     {
         Volatile.Write(ref _wanted, answered);
         return _reached.Task;
     }
 
-    /// <summary>Waits until all connections are broken.</summary>
+    /// <summary>Waits until all connections are closed.</summary>
     public void WaitForEnd()
     {
         foreach (var writer in _writers)
@@ -36,7 +39,10 @@ internal sealed class WriteLoad
         }
     }
 
-    /// <summary>All that was answered is there, and nothing that was not sent. What was there at the first check stays.</summary>
+    /// <summary>
+    /// Asserts that the server has every acknowledged write and no write that wasn't sent, and that the counters haven't changed since the
+    /// first check.
+    /// </summary>
     public void Check(TestConnection connection)
     {
         foreach (var writer in _writers)
@@ -80,7 +86,7 @@ internal sealed class WriteLoad
             Assert.Equal(_found ?? count, count);
             _found = count;
 
-            // The steps of a connection are in order: the last one may be there in part, though not a transaction.
+            // A connection's steps are applied in order. The last step may be partially applied, but its transaction must be atomic.
             var list = connection.Ask($"LRANGE {name}:list 0 -1").AsArray().Select(value => Number(value.AsString())).ToArray();
             Assert.Equal(Enumerable.Range(1, list.Length).Select(number => (long)number), list);
             Assert.InRange(list.Length, _answered, count);
@@ -110,7 +116,7 @@ internal sealed class WriteLoad
             }
             catch (Exception problem) when (problem is IOException or SocketException)
             {
-                // The server is gone.
+                // The server was killed.
             }
             catch (Exception problem)
             {

@@ -3,13 +3,13 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.Snapshots;
 
-/// <summary>A server that is killed while it saves, at any moment and again and again, has the last save that was completed, whole.</summary>
+/// <summary>Tests that a server killed at a random point during a background save restarts from the last completed snapshot.</summary>
 public sealed class KilledSaveTests
 {
-    /// <summary>The number of keys that are there before: so many that a save takes a while.</summary>
+    /// <summary>The number of keys to create in advance, so that a save takes some time.</summary>
     private const int OldKeys = 50_000;
 
-    /// <summary>Some saves take so many questions how far they are.</summary>
+    /// <summary>The maximum number of replies to wait for before killing the server. This many progress polls span several saves.</summary>
     private const int MostAnswers = 2000;
 
     [Fact]

@@ -4,7 +4,7 @@ using RaftNode.Tests.Commands;
 
 namespace RaftNode.Tests.Server.Features.Persistence.Snapshots;
 
-/// <summary>A connection that changes two numbers at once and saves them in the background, over and over until the server is gone.</summary>
+/// <summary>Repeatedly increments two counters in a transaction and runs BGSAVE until the server is killed.</summary>
 internal sealed class SaveLoad
 {
     private readonly Thread _thread;
@@ -13,9 +13,9 @@ internal sealed class SaveLoad
     private Exception? _failure;
     private int _answered;
 
-    /// <summary>Begins.</summary>
-    /// <param name="port">Of the server.</param>
-    /// <param name="wanted">After so many answers it may be killed.</param>
+    /// <summary>Starts the load on a background thread.</summary>
+    /// <param name="port">The server's port.</param>
+    /// <param name="wanted">The number of replies to receive before the test may kill the server.</param>
     public SaveLoad(int port, int wanted)
     {
         _wanted = wanted;
@@ -23,15 +23,15 @@ internal sealed class SaveLoad
         _thread.Start();
     }
 
-    /// <summary>The least value that the numbers had when the last completed save began; null when none was completed.</summary>
+    /// <summary>Gets the minimum counter value in the last completed save, or <see langword="null"/> if no save has completed.</summary>
     public long? Saved { get; private set; }
 
-    /// <summary>The greatest value that the numbers can have.</summary>
+    /// <summary>Gets the highest value that the counters can have.</summary>
     public long Sent { get; private set; }
 
     public Task WaitAsync() => _reached.Task;
 
-    /// <summary>Waits until the connection is broken.</summary>
+    /// <summary>Waits until the connection is closed.</summary>
     public void WaitForEnd()
     {
         _thread.Join();
@@ -55,7 +55,7 @@ internal sealed class SaveLoad
         }
         catch (Exception problem) when (problem is IOException or SocketException)
         {
-            // The server is gone.
+            // The server was killed.
         }
         catch (Exception problem)
         {

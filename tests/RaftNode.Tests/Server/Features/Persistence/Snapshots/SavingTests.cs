@@ -42,7 +42,7 @@ public sealed class SavingTests : IDisposable
         using var connection = server.Connect();
         Fill(connection, count: 1000);
 
-        // In one piece, so that no slice of the first one's work is done in between.
+        // Send the commands as one pipeline so that the first save makes no progress between them.
         var replies = AskAll(connection, "BGSAVE", "BGSAVE", "BGSAVE SCHEDULE", "SAVE", "BGSAVE NOW", "BGSAVE SCHEDULE NOW");
 
         Assert.Equal("Background saving started", replies[0]);
@@ -206,7 +206,7 @@ public sealed class SavingTests : IDisposable
     private static Task<string> LimitAsync(RaftNodeProcess server, string bytes) =>
         Tool.RunAsync("prlimit", ["--pid", server.ProcessId.ToString(CultureInfo.InvariantCulture), $"--fsize={bytes}:unlimited"]);
 
-    /// <summary>Returns the number of times that the server has tried to save.</summary>
+    /// <summary>Returns the number of saves that the server has attempted.</summary>
     private static int SavesOf(TestConnection connection) =>
         int.Parse(Ask(connection, "INFO persistence").Split("rdb_saves:")[1].Split('\r')[0], CultureInfo.InvariantCulture);
 

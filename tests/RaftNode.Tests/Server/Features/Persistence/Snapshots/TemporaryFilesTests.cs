@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Persistence.Snapshots;
 
-/// <summary>The files that are removed at the start. No process has the numbers that these names have.</summary>
+/// <summary>
+/// Tests which temporary files are deleted at startup. The large process IDs in the file names don't belong to any running process.
+/// </summary>
 public sealed class TemporaryFilesTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();

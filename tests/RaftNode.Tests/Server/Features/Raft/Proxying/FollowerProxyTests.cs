@@ -3,10 +3,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Raft.Proxying;
 
-/// <summary>Clients of a follower that forwards what they ask.</summary>
+/// <summary>Tests a follower that forwards client requests to the leader.</summary>
 public sealed class FollowerProxyTests
 {
-    /// <summary>A busy machine does not make another one lead, unless a test has it so.</summary>
+    /// <summary>The settings that enable follower proxying.</summary>
     private static readonly string[] Forwarding = ["--raft.follower-proxy", "yes"];
 
     [Theory]
@@ -51,7 +51,9 @@ public sealed class FollowerProxyTests
         Assert.Equal("OK", proxied.Ask("SET a 1").AsString());
     }
 
-    /// <summary>A follower that hears nothing of the leader has older data, which a client may read that does not watch.</summary>
+    /// <summary>
+    /// Verifies that reads go to the leader after WATCH. Without WATCH, the client may read stale data from the isolated follower.
+    /// </summary>
     [Fact]
     public async Task What_a_client_watches_it_reads_at_the_leader_though_it_takes_older_data_elsewhere()
     {
@@ -146,7 +148,9 @@ public sealed class FollowerProxyTests
         }
     }
 
-    /// <summary>The follower would wait 40 seconds for another leader.</summary>
+    /// <summary>
+    /// Verifies that the follower uses the leader's new port. Otherwise, the follower would wait 40 seconds for a new leader.
+    /// </summary>
     [Fact]
     public async Task A_leader_that_listens_on_another_port_is_asked_there()
     {
@@ -184,7 +188,9 @@ public sealed class FollowerProxyTests
         }
     }
 
-    /// <summary>Watched keys may have changed unseen, so the client has to look again.</summary>
+    /// <summary>
+    /// Verifies that a leader change aborts a transaction with watched keys, because changes to those keys may have been missed.
+    /// </summary>
     [Fact]
     public async Task A_watch_ends_with_the_leader_that_it_was_at()
     {
@@ -276,7 +282,7 @@ public sealed class FollowerProxyTests
         waiting.Send(CommandRunner.Words("BLPOP l 0"));
         await Eventually.Is(async () => (await RaftGroupServers.AskAsync(leader, "INFO", "clients")).AsString().Contains("blocked_clients:1", StringComparison.Ordinal));
 
-        // The short limit holds only while the leader is paused: a busy machine could exceed it at any other time.
+        // Use the short timeout only while the leader is paused. At any other time, a busy machine could exceed it.
         leader.Pause();
         Assert.Equal("OK", asking.Ask("CONFIG SET raft.proxy-response-timeout 300").AsString());
         Assert.StartsWith("TIMEOUT no reply from leader", asking.Ask("SET a 1").AsString(), StringComparison.Ordinal);
@@ -287,7 +293,9 @@ public sealed class FollowerProxyTests
         Assert.Equal("[l, a]", $"{waiting.Receive()}");
     }
 
-    /// <summary>Nobody knows whether a leader that hangs has executed what it was sent.</summary>
+    /// <summary>
+    /// Verifies that requests forwarded to an unresponsive leader fail with TIMEOUT, because the leader may or may not have executed them.
+    /// </summary>
     [Fact]
     public async Task What_a_leader_was_asked_that_hangs_is_answered_once_there_is_another()
     {
@@ -362,7 +370,7 @@ public sealed class FollowerProxyTests
         using var publisher = new TestConnection(FollowerOf(group, await group.LeaderAsync()).Endpoint.Port);
         Assert.All(subscribers, subscriber => Assert.Equal("[subscribe, news, 1]", $"{subscriber.Ask("SUBSCRIBE news")}"));
 
-        // The leader's subscriber, and that of the server that was asked.
+        // The count includes the subscribers on the leader and on the node that received the PUBLISH.
         Assert.Equal(2, publisher.Ask("PUBLISH news today").AsInt64());
 
         Assert.All(subscribers, subscriber => Assert.Equal("[message, news, today]", $"{subscriber.Receive()}"));

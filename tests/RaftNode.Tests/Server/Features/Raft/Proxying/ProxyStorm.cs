@@ -5,39 +5,39 @@ using RedisLib.Resp;
 namespace RaftNode.Tests.Server.Features.Raft.Proxying;
 
 /// <summary>
-/// A client that sends pipelines whose replies tell to which request they belong, and looks at each of them. When its connection ends it makes
-/// another one.
+/// A stress test client that sends random pipelines and verifies that each reply matches its request. The client reconnects when its
+/// connection is closed.
 /// </summary>
-/// <param name="number">Which client it is.</param>
-/// <param name="ports">The ports of the servers that it may ask.</param>
+/// <param name="number">The client's number, which is also its random seed.</param>
+/// <param name="ports">The ports of the servers that the client can connect to.</param>
 internal sealed class ProxyStorm(int number, IReadOnlyList<int> ports)
 {
-    /// <summary>The errors that a client may get instead of a reply while leaders change.</summary>
+    /// <summary>The error codes that a client is allowed to receive during a leader change.</summary>
     private static readonly string[] Excuses = ["TIMEOUT", "NOTLEADER", "MOVED", "CLUSTERDOWN", "EXECABORT", "UNBLOCKED", "LOADING"];
 
     private readonly Random _random = new(number);
     private readonly List<(string Line, Func<RespValue, bool> Fits)> _pipeline = [];
     private int _sent;
 
-    /// <summary>The number of replies that were the right ones.</summary>
+    /// <summary>Gets the number of correct replies.</summary>
     public int Right { get; private set; }
 
-    /// <summary>The number of times that it was told that something was not done, or may not have been.</summary>
+    /// <summary>Gets the number of requests that failed with an allowed error.</summary>
     public int Excused { get; private set; }
 
-    /// <summary>The number of connections that it has had.</summary>
+    /// <summary>Gets the number of connections that the client has opened.</summary>
     public int Connections { get; private set; }
 
-    /// <summary>The number of times that its counter was increased for certain.</summary>
+    /// <summary>Gets the number of acknowledged counter increments.</summary>
     public int Increments { get; private set; }
 
-    /// <summary>The number of times that the counter may have been increased beside that.</summary>
+    /// <summary>Gets the number of counter increments whose outcome is unknown.</summary>
     public int Unknown { get; private set; }
 
-    /// <summary>The name of its counter.</summary>
+    /// <summary>Gets the key of this client's counter.</summary>
     public string Counter => $"storm:{number}";
 
-    /// <summary>Asks until it is told to end.</summary>
+    /// <summary>Sends pipelines until cancellation is requested.</summary>
     public void Run(CancellationToken end)
     {
         while (!end.IsCancellationRequested)
@@ -53,7 +53,7 @@ internal sealed class ProxyStorm(int number, IReadOnlyList<int> ports)
             }
             catch (IOException)
             {
-                // It was killed. What it was not answered any more may have been done.
+                // The connection was killed. Requests without a reply may have been executed.
                 Unknown += _pipeline.Count(request => request.Line.StartsWith("INCR", StringComparison.Ordinal));
             }
         }
@@ -90,7 +90,7 @@ internal sealed class ProxyStorm(int number, IReadOnlyList<int> ports)
         }
     }
 
-    /// <summary>Whether the server that was asked answers by itself, whoever leads.</summary>
+    /// <summary>Returns whether a node executes the command locally instead of forwarding it to the leader.</summary>
     private static bool IsOwn(string line) => line == "MULTI" || line.StartsWith("ECHO", StringComparison.Ordinal);
 
     private void Add(int kind)
@@ -105,7 +105,7 @@ internal sealed class ProxyStorm(int number, IReadOnlyList<int> ports)
                 Add($"INCR {Counter}", reply => reply.AsInt64() > Increments && reply.AsInt64() <= Increments + Unknown + 1);
                 break;
             case 2:
-                // The key is there when it was set before, and its value is its own name.
+                // The key exists only if it was set earlier, in which case its value equals its name.
                 var key = $"{number}:{_random.Next(1, _sent + 1)}";
                 Add($"GET {key}", reply => reply.IsNull || reply.AsString() == key);
                 break;

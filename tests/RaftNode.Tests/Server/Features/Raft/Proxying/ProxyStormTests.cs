@@ -7,7 +7,7 @@ public sealed class ProxyStormTests
     private const int Clients = 6;
     private const int Rounds = 20;
 
-    /// <summary>J9: replies of one request, or of one client, never go to another.</summary>
+    /// <summary>Verifies that a reply is never delivered for the wrong request or to the wrong client (scenario J9).</summary>
     [Fact]
     public async Task J9_each_reply_is_that_of_its_request_while_leaders_change_and_connections_are_killed()
     {
@@ -21,7 +21,7 @@ public sealed class ProxyStormTests
             {
                 await DisturbAsync(group, round);
 
-                // Between two disturbances each client gets something done.
+                // Wait for every client to make progress before injecting the next fault.
                 var before = storms.Select(storm => storm.Right).ToArray();
                 await Eventually.Is(() => running.Any(task => task.IsCompleted) || storms.Zip(before).All(pair => pair.First.Right > pair.Second + 20));
             }

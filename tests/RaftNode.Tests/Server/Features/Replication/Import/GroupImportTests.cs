@@ -7,7 +7,10 @@ using ScriptedMaster = RaftNode.Tests.Server.Features.Replication.Replica.Script
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
-/// <summary>A group of one follows a redis-server. A near cache that does not answer stops its commits at a chosen entry.</summary>
+/// <summary>
+/// Tests a single-node Raft group that imports data from redis-server. Some tests stall commits at a specific entry by using a near cache
+/// that doesn't acknowledge invalidations.
+/// </summary>
 public sealed class GroupImportTests(ImportServers servers) : IClassFixture<ImportServers>, IAsyncLifetime
 {
     private readonly TestConnection _master = servers.Master;

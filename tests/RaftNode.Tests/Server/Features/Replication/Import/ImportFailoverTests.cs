@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
-/// <summary>A group of three follows a redis-server that takes writes all the time.</summary>
+/// <summary>Tests failover in a three-node Raft group while it imports data from a redis-server under continuous write load.</summary>
 [Trait("Duration", "Long")]
 public sealed class ImportFailoverTests : IAsyncLifetime
 {

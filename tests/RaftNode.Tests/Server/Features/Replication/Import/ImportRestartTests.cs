@@ -5,7 +5,7 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
-/// <summary>A group that follows a master starts again from its files, or from its backup.</summary>
+/// <summary>Tests restarting an importing Raft group from its files or restoring it from a backup.</summary>
 [Trait("Duration", "Long")]
 public sealed class ImportRestartTests : IAsyncLifetime
 {
@@ -113,7 +113,10 @@ public sealed class ImportRestartTests : IAsyncLifetime
         Assert.DoesNotContain("import_state:none", info, StringComparison.Ordinal);
     }
 
-    /// <summary>A member that starts waits for the end of its former leases, so they must not be endless any more.</summary>
+    /// <summary>
+    /// Restarts the node with a short election timeout. A restarted node waits for its earlier leases to expire, which would otherwise take
+    /// an hour.
+    /// </summary>
     private Task RestartAsync(params string[] settings) =>
         _servers.Group.RestartAsync(_servers.Member, ["--raft.election-timeout", "600", .. settings]);
 }

@@ -4,7 +4,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
-/// <summary>A redis-server and a group that can follow it. As a fixture, the group is one member whose leases never end.</summary>
+/// <summary>
+/// Provides a redis-server and a Raft group that can import from it. By default, the group has one node, and its leases last longer than
+/// any test.
+/// </summary>
 public sealed class ImportServers : IAsyncLifetime
 {
     internal const string Password = "the-password-of-the-master";
@@ -46,7 +49,7 @@ public sealed class ImportServers : IAsyncLifetime
         return connection.Text(line);
     }
 
-    /// <summary>Returns the content of a node's log and snapshots as one string.</summary>
+    /// <summary>Returns the contents of a node's log and snapshot files as one string.</summary>
     internal static string ReadRaftFiles(RaftNodeProcess member) => string.Concat(
         new DirectoryInfo(Path.Combine(member.Folder, "raft")).GetFiles("*", SearchOption.AllDirectories)
             .Where(file => file.Length > 0).Select(ReadShared));
@@ -90,7 +93,10 @@ public sealed class ImportServers : IAsyncLifetime
         return cache;
     }
 
-    /// <summary>The snapshot is larger than the window, so back pressure stops it until the returned cache closes.</summary>
+    /// <summary>
+    /// Starts an import and stalls it partway through the snapshot. The snapshot is larger than the import window, so backpressure blocks
+    /// the import until the returned cache is closed.
+    /// </summary>
     internal async Task<TestConnection> StallWithinSnapshotAsync()
     {
         Master.Do("DEBUG POPULATE 1000 key 2000");

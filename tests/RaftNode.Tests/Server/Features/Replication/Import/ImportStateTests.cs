@@ -4,7 +4,7 @@ using RaftNode.Server.Features.Replication.Shared;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
-/// <summary>The text is stored in logs and snapshots, so it is frozen.</summary>
+/// <summary>Tests the text format of the import state. The format must not change, because it is stored in logs and snapshots.</summary>
 public sealed class ImportStateTests
 {
     [Fact]

@@ -3,7 +3,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
-/// <summary>Imported data that older nodes can't hold raises the group's protocol version, as a client's write does.</summary>
+/// <summary>
+/// Tests that importing data that older nodes don't support raises the group's protocol version, just as a client write does.
+/// </summary>
 public sealed class ImportVersionTests
 {
     private const string OlderWrite = "XADD stream 1-1 field value";
@@ -32,7 +34,7 @@ public sealed class ImportVersionTests
         await Eventually.Is(() => HasNewerData(member));
         Assert.Contains(VersionRecord, ImportServers.ReadRaftFiles(member), StringComparison.Ordinal);
 
-        // The record doesn't take the command's place in the log.
+        // Verify that the log contains the command itself, not just the version record.
         Assert.Equal("OK", ImportServers.Ask(member, "REPLICAOF NO ONE"));
         await group.RestartAsync(member);
         await Eventually.Is(() => HasNewerData(group.Servers[0]));

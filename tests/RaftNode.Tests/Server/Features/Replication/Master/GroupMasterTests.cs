@@ -6,7 +6,7 @@ namespace RaftNode.Tests.Server.Features.Replication.Master;
 
 public sealed class GroupMasterTests
 {
-    /// <summary>The lead changes only when the test hands it over.</summary>
+    /// <summary>Settings with a very long election timeout, so that the leader changes only when the test transfers leadership.</summary>
     private static readonly string[] Steady = ["--raft.election-timeout", "3600000", "--repl-ping-replica-period", "3600"];
 
     [Fact]

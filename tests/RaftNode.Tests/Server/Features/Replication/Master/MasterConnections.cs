@@ -27,7 +27,7 @@ internal static class MasterConnections
     public static Task HasDataOfAsync(this TestConnection replica, TestConnection master) =>
         Eventually.Is(() => replica.Text("DEBUG DIGEST") == master.Text("DEBUG DIGEST"), Patience);
 
-    /// <summary>Sends commands of all kinds, each in a transaction, in which it cannot block.</summary>
+    /// <summary>Sends random commands. Each command is wrapped in a transaction so that it can't block.</summary>
     public static void WriteAtRandom(this TestConnection master, int seed, int count)
     {
         var requests = new Tests.Commands.RandomRequests(new Random(seed), hasNewer: false);

@@ -6,7 +6,9 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Master;
 
-/// <summary>Each replica gets a format that it can load, or an error. The handshakes are those of the real servers.</summary>
+/// <summary>
+/// Tests that each replica receives either a format that it can load or an error. The handshakes match those of the real servers.
+/// </summary>
 public sealed class ReplicaCompatibilityTests : IDisposable
 {
     private const string Redis7 = "capa psync2";

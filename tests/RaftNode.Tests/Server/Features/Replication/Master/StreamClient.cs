@@ -4,14 +4,14 @@ using System.Text;
 
 namespace RaftNode.Tests.Server.Features.Replication.Master;
 
-/// <summary>A replica that reads only when the test says so, and executes nothing.</summary>
+/// <summary>A fake replica that reads the replication stream on demand and doesn't execute any commands.</summary>
 internal sealed class StreamClient(int port) : IDisposable
 {
     private readonly TcpClient _client = new("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = 60_000 };
 
     public string Id { get; private set; } = "";
 
-    /// <summary>The number of bytes of the stream up to the last command that it has read.</summary>
+    /// <summary>Gets the replication offset at the end of the last command that was read.</summary>
     public long Offset { get; private set; }
 
     public void Send(string line) => _client.GetStream().Write(Encoding.ASCII.GetBytes(line + "\r\n"));
@@ -22,7 +22,7 @@ internal sealed class StreamClient(int port) : IDisposable
         return Line();
     }
 
-    /// <summary>Asks for a full synchronisation, and returns the snapshot.</summary>
+    /// <summary>Requests a full resynchronization and returns the snapshot.</summary>
     public string Synchronize()
     {
         var answer = Ask("PSYNC ? -1").Split(' ');
@@ -34,12 +34,12 @@ internal sealed class StreamClient(int port) : IDisposable
 
     public string Snapshot() => Read(Length());
 
-    /// <summary>Returns the next commands.</summary>
+    /// <summary>Reads the specified number of commands from the replication stream.</summary>
     public string[] Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
     public string Next() => string.Join(' ', Enumerable.Range(0, Length()).Select(_ => Read(Length() + 2)[..^2]));
 
-    /// <summary>Returns all that comes until the master closes the connection.</summary>
+    /// <summary>Reads all remaining data until the master closes the connection.</summary>
     public string Rest() => new StreamReader(_client.GetStream(), Encoding.Latin1).ReadToEnd();
 
     public void Dispose() => _client.Dispose();

@@ -7,7 +7,10 @@ namespace RaftNode.Tests.Server.Features.Replication.Replica;
 
 public sealed class DataProtectionTests
 {
-    /// <summary>A copy of three keys, one with a TTL, at offset 100 of the stream "old" from the process "first".</summary>
+    /// <summary>
+    /// A replica's data set of three keys, one with a TTL, at offset 100 of replication ID "old", received from a master with run ID
+    /// "first".
+    /// </summary>
     private static readonly ReplicaCopy Copy = new(new("old", 100), "first", Keys: 3, ExpiringKeys: 1, IsInGroup: false);
 
     [Theory]
@@ -70,7 +73,7 @@ public sealed class DataProtectionTests
             await replica.CatchesUpWith(first);
             first.Do("SET early 1");
 
-            // SAVE fails until the child process of the synchronization has exited.
+            // Retry, because SAVE fails until the child process for the full resynchronization has exited.
             await Eventually.Is(() => !hasFile || first.Say("SAVE") == "OK");
             first.Do("SET late 1");
             await replica.CatchesUpWith(first);

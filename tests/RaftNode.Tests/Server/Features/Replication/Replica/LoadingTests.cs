@@ -6,7 +6,10 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Replica;
 
-/// <summary>The test turns the replica's event loop itself, and so meets it in the middle of a snapshot.</summary>
+/// <summary>
+/// Tests a replica while it is loading a snapshot. The test runs the replica's event loop manually so that it can send commands during the
+/// load.
+/// </summary>
 public sealed class LoadingTests
 {
     [Fact]

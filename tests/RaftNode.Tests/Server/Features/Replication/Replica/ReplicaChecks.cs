@@ -2,10 +2,12 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Replica;
 
-/// <summary>The questions that tests ask of masters and replicas.</summary>
+/// <summary>Provides helpers for querying masters and replicas in tests.</summary>
 internal static class ReplicaChecks
 {
-    /// <summary>The text of a reply, be it a string, a number or an error; null for nil.</summary>
+    /// <summary>
+    /// Sends a command and returns its string, integer, or error reply as text, or <see langword="null"/> for a null reply.
+    /// </summary>
     public static string? Say(this TestConnection server, string line) =>
         server.Ask(line) is { IsNull: false } text ? text.AsString() : null;
 

@@ -5,12 +5,12 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Replica;
 
-/// <summary>A master that sends what a test says, with a RaftNode that follows it.</summary>
+/// <summary>A fake master that sends the data a test specifies, together with a RaftNode server that replicates from it.</summary>
 internal sealed class ScriptedMaster : IDisposable
 {
     public const string Id = "0123456789012345678901234567890123456789";
 
-    /// <summary>The entry of an RDB file for SET old 1.</summary>
+    /// <summary>The RDB encoding of the key <c>old</c> with the string value <c>1</c>.</summary>
     public const string OldKey = "\0\u0003old\u00011";
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -31,7 +31,7 @@ internal sealed class ScriptedMaster : IDisposable
 
     public string Follow => $"replicaof 127.0.0.1 {((IPEndPoint)_listener.LocalEndpoint).Port}";
 
-    /// <summary>The bytes of the stream that <see cref="Apply"/> has sent.</summary>
+    /// <summary>Gets the number of replication stream bytes that <see cref="Apply"/> has sent.</summary>
     public long Offset { get; private set; }
 
     public static string Encode(params string[] lines) => string.Concat(lines.Select(line => line.Split(' '))
@@ -49,7 +49,9 @@ internal sealed class ScriptedMaster : IDisposable
         return master;
     }
 
-    /// <summary>Ends the link, answers the next handshake up to PSYNC, and returns that.</summary>
+    /// <summary>
+    /// Closes the current replication link, accepts the next connection, completes the handshake, and returns the replica's PSYNC command.
+    /// </summary>
     public async Task<string> AcceptAsync()
     {
         _link?.Dispose();
@@ -67,7 +69,7 @@ internal sealed class ScriptedMaster : IDisposable
 
     public void Send(string bytes) => _link!.BaseStream.Write(Encoding.Latin1.GetBytes(bytes));
 
-    /// <summary>Sends commands, and waits until the replica has acknowledged them.</summary>
+    /// <summary>Sends commands and waits until the replica has acknowledged them.</summary>
     public Task Apply(params string[] lines)
     {
         var bytes = Encode([.. lines, "REPLCONF GETACK *"]);
