@@ -62,11 +62,11 @@ internal sealed class InProcessServer : IDisposable
         var start = TimeProvider.System.GetTimestamp();
         do
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EndDeadline, $"The server did not end within {EndDeadline}.");
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < EndDeadline, $"The server did not shut down within {EndDeadline}.");
             _server.Stop();
         }
         while (!_server.Ended.Wait(TimeSpan.FromMilliseconds(200)));
         _folder.Dispose();
-        Assert.True(_server.LeakedBytes == 0, $"The server has left {_server.LeakedBytes} bytes of native memory.");
+        Assert.True(_server.LeakedBytes == 0, $"The server leaked {_server.LeakedBytes} bytes of native memory.");
     }
 }

@@ -80,7 +80,7 @@ internal sealed class ProxyStorm(int number, IReadOnlyList<int> ports)
     private void Judge(string line, Func<RespValue, bool> fits, RespValue reply)
     {
         var isExcuse = reply.IsError && Excuses.Contains(reply.AsString().Split(' ')[0]);
-        Assert.True(isExcuse ? !IsOwn(line) : fits(reply), $"client {number}: {line} was answered {reply}");
+        Assert.True(isExcuse ? !IsOwn(line) : fits(reply), $"Client {number} received an unexpected reply to '{line}': {reply}");
         Right += isExcuse ? 0 : 1;
         Excused += isExcuse ? 1 : 0;
         if (line.StartsWith("INCR", StringComparison.Ordinal))

@@ -32,7 +32,8 @@ public sealed class ProxyStormTests
             await Task.WhenAll(running);
         }
 
-        Assert.All(storms, storm => Assert.True(storm.Excused < storm.Right, $"{storm.Excused} requests were refused, {storm.Right} were answered"));
+        Assert.All(storms, storm => Assert.True(
+            storm.Excused < storm.Right, $"{storm.Excused} requests failed and {storm.Right} succeeded."));
         var leader = await group.LeaderAsync();
         foreach (var storm in storms)
         {
