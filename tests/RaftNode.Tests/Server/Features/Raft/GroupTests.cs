@@ -433,7 +433,7 @@ public sealed class GroupTests
     [Theory]
     [InlineData("SAVE", "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it")]
     [InlineData("BGREWRITEAOF", "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it")]
-    [InlineData("CONFIG SET maxclients 100 AppendOnly YES", "ERR CONFIG SET failed (possibly related to argument 'appendonly') - the log of the Raft group keeps the data")]
+    [InlineData("CONFIG SET maxclients 100 AppendOnly YES", "ERR CONFIG SET failed (possibly related to argument 'appendonly') - the AOF can't be enabled because the Raft log already persists the data")]
     public async Task Beside_the_log_of_a_group_no_other_files_are_made(string command, string error)
     {
         await using var group = await InProcess.StartMembersAsync(1);

@@ -99,7 +99,7 @@ public sealed class LoadedScriptTests
         using var connection = server.Connect();
         var hash = connection.Ask("SCRIPT LOAD \"return 7\"").AsString();
 
-        Assert.Contains("SCRIPT FLUSH forgets them", connection.Ask($"SCRIPT LOAD \"return 8 --{new string('x', 16 << 20)}\"").ToString(), StringComparison.Ordinal);
+        Assert.Contains("Use SCRIPT FLUSH to remove them", connection.Ask($"SCRIPT LOAD \"return 8 --{new string('x', 16 << 20)}\"").ToString(), StringComparison.Ordinal);
         Assert.Equal("7", connection.Ask($"EVALSHA {hash} 0").ToString());
     }
 

@@ -95,7 +95,7 @@ public sealed class TlsGroupTests : IAsyncLifetime
 
         Assert.StartsWith("OK", await AskClearAsync(0, "RAFT.CLUSTER INIT"));
         await LogsAsync(0, "tls-port is not set, so this node uses plaintext");
-        Assert.Contains("need tls-port", await AskClearAsync(0, "CONFIG SET tls-cluster yes"));
+        Assert.Contains("require tls-port", await AskClearAsync(0, "CONFIG SET tls-cluster yes"));
     }
 
     /// <summary>Tests the two procedures in docs/reference/tls.md: migrating to TLS and rotating the CA.</summary>

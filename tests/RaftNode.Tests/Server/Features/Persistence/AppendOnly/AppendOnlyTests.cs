@@ -119,7 +119,7 @@ public sealed class AppendOnlyTests : IDisposable
 
         var problem = Assert.Throws<AofException>(() => _folder.Start("aof-load-truncated no"));
 
-        Assert.Contains($"appendonly.aof.1.incr.aof: what begins at offset {LogFolder.Bytes(SetA).Length} is not complete", problem.Message, StringComparison.Ordinal);
+        Assert.Contains($"appendonly.aof.1.incr.aof: the command at offset {LogFolder.Bytes(SetA).Length} is incomplete", problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]
