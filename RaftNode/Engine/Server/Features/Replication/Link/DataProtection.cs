@@ -53,7 +53,7 @@ internal static class DataProtection
         {
             var cause = master.Identity == MasterInfo.UnknownIdentity
                 ? "the master has a new replication ID and denies INFO (grant masteruser +info), so it may have restarted with older data"
-                : $"the master was restarted or replaced, and may have older data (keys: {master.Keys} on the master, {copy.Keys} here)";
+                : $"the master has restarted or was replaced, and may have older data (keys: {master.Keys} there, {copy.Keys} here)";
             throw new DataProtectedException(
                 $"{cause}. The local data is unchanged. Send REPLICAOF NO ONE to keep it, or REPLICAOF host port to replace it");
         }
