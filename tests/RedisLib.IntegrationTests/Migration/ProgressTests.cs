@@ -60,7 +60,7 @@ public sealed class ProgressTests
         await using var migration = new RedisMigration(source.Options.To(target.Options) with { LinkTimeout = TimeSpan.FromSeconds(10) });
         await source.AskAsync("XADD orders IDMPAUTO shop * item 1");
 
-        await AssertRefusedAsync("key 'orders' of database 0 has idempotent IDs", migration.RunAsync());
+        await AssertRefusedAsync("key 'orders' in database 0 has idempotent IDs", migration.RunAsync());
 
         Assert.Equal("OK", await source.AskAsync("SET probe 1"));
     }

@@ -80,13 +80,13 @@ public sealed class CacheLeaseTests
         await using var cache = await OpenAsync(server);
         (TextClient Client, string Request, string Reply)[] steps =
         [
-            (plain, "RAFT.CACHE LEASE 0", "begin with RAFT.CACHE OPEN"),
+            (plain, "RAFT.CACHE LEASE 0", "send RAFT.CACHE OPEN first"),
             (cache, "RAFT.CACHE LEASE", "supports OPEN"),
             (cache, "RAFT.CACHE ACK 1", "number of invalidations"),
             (cache, "RAFT.CACHE ACK -1", "number of invalidations"),
-            (cache, "RAFT.CACHE OPEN", "connect again"),
-            (cache, "GET a", "another connection"),
-            (cache, "EVAL \"return 1\" 0", "another connection"),
+            (cache, "RAFT.CACHE OPEN", "reconnect first"),
+            (cache, "GET a", "a separate connection"),
+            (cache, "EVAL \"return 1\" 0", "a separate connection"),
             (plain, "CONFIG SET raft.cache-lease 0", "+OK"),
             (plain, "RAFT.CACHE OPEN", "raft.cache-lease is 0"),
             (cache, "RAFT.CACHE LEASE 0", ":0"),

@@ -8,7 +8,8 @@ namespace RaftNode.Tests.Server.Features.Raft;
 /// <summary>Tests a Raft group of real servers from a client's point of view.</summary>
 public sealed class GroupTests
 {
-    private const string NoGroup = "NOCLUSTER No Raft Cluster: RAFT.CLUSTER INIT makes one, and RAFT.CLUSTER JOIN address joins one";
+    private const string NoGroup =
+        "NOCLUSTER No Raft Cluster: use RAFT.CLUSTER INIT to create one, or RAFT.CLUSTER JOIN <address> to join one";
 
     [Fact]
     public async Task What_was_written_is_on_all_members_and_survives_the_leader()
@@ -431,8 +432,8 @@ public sealed class GroupTests
     }
 
     [Theory]
-    [InlineData("SAVE", "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it")]
-    [InlineData("BGREWRITEAOF", "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it")]
+    [InlineData("SAVE", "ERR not supported in Raft mode: data is persisted in the Raft log. Use RAFT.SNAPSHOT to compact the log")]
+    [InlineData("BGREWRITEAOF", "ERR not supported in Raft mode: data is persisted in the Raft log. Use RAFT.SNAPSHOT to compact the log")]
     [InlineData("CONFIG SET maxclients 100 AppendOnly YES", "ERR CONFIG SET failed (possibly related to argument 'appendonly') - the AOF can't be enabled because the Raft log already persists the data")]
     public async Task Beside_the_log_of_a_group_no_other_files_are_made(string command, string error)
     {

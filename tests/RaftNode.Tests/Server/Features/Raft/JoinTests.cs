@@ -72,7 +72,7 @@ public sealed class JoinTests
 
         var answer = await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}");
 
-        Assert.StartsWith("ERR this server is member 2 of the group now, but speaks with no other one: member ", answer, StringComparison.Ordinal);
+        Assert.StartsWith("ERR joined the group as node 2, but cannot communicate with any other node: member ", answer, StringComparison.Ordinal);
         Assert.Contains("(raft.secret)", answer, StringComparison.Ordinal);
         Assert.Matches(@"^CLUSTERDOWN No raft leader: .*\(raft\.secret\)$", await AskTextAsync(newcomer, "SET", "a", "1"));
         await newcomer.RestartAsync([.. arguments, RaftGroupServers.Secret]);
@@ -132,7 +132,7 @@ public sealed class JoinTests
         var (first, newcomer) = (group.Servers[0], group.Servers[1]);
         await AskTextAsync(first, "RAFT.CLUSTER", "INIT");
 
-        Assert.StartsWith("ERR a server cannot join itself", await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"localhost:{newcomer.Endpoint.Port}"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR a node cannot join itself", await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"localhost:{newcomer.Endpoint.Port}"), StringComparison.Ordinal);
         Assert.Equal("OK", await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"{newcomer.Endpoint}", $"{first.Endpoint}"));
     }
 
@@ -188,7 +188,7 @@ public sealed class JoinTests
         Assert.Equal("OK", await AskTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
         var next = await group.LeaderAsync(except: leader);
 
-        const string Reason = "NOCLUSTER This server was removed from its Raft Cluster: end it and start it again, then it can join one";
+        const string Reason = "NOCLUSTER This server was removed from its Raft Cluster: restart it before joining a Raft group again";
         await Eventually.Is(async () => await AskTextAsync(leader, "GET", "a") == Reason);
         Assert.Equal(Reason, $"NOCLUSTER {await RaftGroupServers.InfoAsync(leader, "raft_problem")}");
         Assert.Null(await RaftGroupServers.InfoAsync(next, "raft_problem"));

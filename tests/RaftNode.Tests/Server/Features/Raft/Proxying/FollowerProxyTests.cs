@@ -46,7 +46,7 @@ public sealed class FollowerProxyTests
         using var atLeader = new TestConnection(leader.Endpoint.Port);
 
         Assert.Equal("OK", atLeader.Ask("CONFIG SET requirepass secret").AsString());
-        Assert.StartsWith("NOTLEADER Failed to proxy command: the leader at ", proxied.Ask("SET a 1").AsString(), StringComparison.Ordinal);
+        Assert.StartsWith("NOTLEADER Failed to proxy command: cannot reach the leader at ", proxied.Ask("SET a 1").AsString(), StringComparison.Ordinal);
         Assert.Equal("OK", proxied.Ask("CONFIG SET requirepass secret").AsString());
         Assert.Equal("OK", proxied.Ask("SET a 1").AsString());
     }

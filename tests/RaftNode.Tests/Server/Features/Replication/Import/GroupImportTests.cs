@@ -66,7 +66,7 @@ public sealed class GroupImportTests(ImportServers servers) : IClassFixture<Impo
         Assert.All(
             [paused.Receive().ToString(), queued.Text("EXEC"), Ask("RAFT.ONCE 1 2 0 INCR n"), Ask("EVAL \"redis.call('incr', 'n')\" 0")],
             reply => Assert.Contains("READONLY", reply, StringComparison.Ordinal));
-        Assert.StartsWith("ERR RAFT.IMPORT is for the log", Ask("RAFT.IMPORT \"1 none\""));
+        Assert.StartsWith("ERR RAFT.IMPORT is an internal command", Ask("RAFT.IMPORT \"1 none\""));
         Assert.Equal(["1", "1", "OK", "2"], [Ask("RAFT.ONCE 1 1 0 INCR n"), Ask("GET n"), Ask("REPLICAOF NO ONE"), Ask("INCR n")]);
     }
 
@@ -219,7 +219,7 @@ public sealed class GroupImportTests(ImportServers servers) : IClassFixture<Impo
 
     [Fact]
     public void A_group_does_not_follow_its_own_member() =>
-        Assert.StartsWith("ERR REPLICAOF names a member", Ask($"REPLICAOF 127.0.0.1 {_member.Endpoint.Port}"));
+        Assert.StartsWith("ERR REPLICAOF cannot target a node", Ask($"REPLICAOF 127.0.0.1 {_member.Endpoint.Port}"));
 
     private string Ask(string line) => ImportServers.Ask(_member, line);
 

@@ -30,7 +30,7 @@ public sealed class ImportRestartTests : IAsyncLifetime
         Assert.StartsWith("LOADING", await _servers.AskAsync("GET key:1"));
         var moment = await _servers.AskAsync("RAFT.BACKUP");
         var refusal = await Assert.ThrowsAnyAsync<IOException>(() => SoleMember.RestoreAsync(folder.Path, backup.Path, moment));
-        Assert.Contains("only a part", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("still importing its master's snapshot", refusal.Message, StringComparison.Ordinal);
 
         await _servers.AskAsync($"CONFIG SET masterauth {ImportServers.Password}");
         await _servers.AllHaveTheMastersDataAsync();

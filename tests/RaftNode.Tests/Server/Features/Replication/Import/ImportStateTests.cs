@@ -36,5 +36,5 @@ public sealed class ImportStateTests
 
     [Fact]
     public void A_later_version_is_refused() =>
-        Assert.Contains("update", Assert.Throws<FormatException>(() => ImportState.Parse("2 none")).Message, StringComparison.Ordinal);
+        Assert.Contains("Upgrade", Assert.Throws<FormatException>(() => ImportState.Parse("2 none")).Message, StringComparison.Ordinal);
 }

@@ -181,7 +181,7 @@ public sealed class MasterStreamTests : IDisposable
         Directory.Delete(_master.Ask("CONFIG GET dir").AsArray()[1].ToString(), recursive: true);
         using var second = new StreamClient(_server.Port);
 
-        Assert.StartsWith("-ERR the snapshot cannot be written to the master's dir", second.Ask("SYNC"));
+        Assert.StartsWith("-ERR failed to write the snapshot to the master's disk", second.Ask("SYNC"));
         Directory.CreateDirectory(_master.Ask("CONFIG GET dir").AsArray()[1].ToString());
     }
 
@@ -264,7 +264,7 @@ public sealed class MasterStreamTests : IDisposable
     [InlineData("PSYNC ? -1 FAILOVER", "can't be sent to a master")]
     [InlineData("REPLCONF capa", "syntax error")]
     [InlineData("REPLCONF colour red", "Unrecognized REPLCONF option: colour")]
-    [InlineData("REPLCONF ip-address \"a\\r\\nrole:slave\"", "takes an address")]
+    [InlineData("REPLCONF ip-address \"a\\r\\nrole:slave\"", "must be an IP address")]
     [InlineData("FAILOVER TO replica.example 7001", "is not a replica")]
     [InlineData("FAILOVER FORCE", "requires both")]
     [InlineData("FAILOVER TIMEOUT 0", "greater than 0")]

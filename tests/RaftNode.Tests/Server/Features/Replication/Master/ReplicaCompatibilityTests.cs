@@ -89,9 +89,9 @@ public sealed class ReplicaCompatibilityTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Valkey8, Expire, "key 'h' of database 0 has hash fields that expire", "HPERSIST h FIELDS 1 a")]
-    [InlineData(Valkey9, Release, "key 's' of database 0 has entries that XNACK has released", "XACK s g 1")]
-    [InlineData(Valkey9, Produce, "key 's' of database 0 has idempotent IDs", "XCFGSET s IDMP-DURATION 1")]
+    [InlineData(Valkey8, Expire, "key 'h' in database 0 has hash fields with a TTL", "HPERSIST h FIELDS 1 a")]
+    [InlineData(Valkey9, Release, "key 's' in database 0 has entries released by XNACK", "XACK s g 1")]
+    [InlineData(Valkey9, Produce, "key 's' in database 0 has idempotent IDs", "XCFGSET s IDMP-DURATION 1")]
     public async Task Valkey_is_told_what_it_cannot_take_until_that_is_gone(string handshake, string write, string reason, string remedy)
     {
         _master.Do(write);

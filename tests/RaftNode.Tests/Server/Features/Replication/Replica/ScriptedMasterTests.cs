@@ -25,11 +25,11 @@ public sealed class ScriptedMasterTests
     }
 
     [Theory]
-    [InlineData("JSON.SET is no write command", "MULTI", "DEL old", "JSON.SET k $ 1", "EXEC")]
-    [InlineData("Raise the setting databases", "MULTI", "DEL old", "SELECT 16", "EXEC")]
-    [InlineData("LPUSH has failed in database 0: WRONGTYPE", "LPUSH old x")]
-    [InlineData("SET has failed", "SET old 2 NOVEL")]
-    [InlineData("SHUTDOWN is no write command", "SHUTDOWN")]
+    [InlineData("JSON.SET is not a supported write command", "MULTI", "DEL old", "JSON.SET k $ 1", "EXEC")]
+    [InlineData("Increase the 'databases' setting", "MULTI", "DEL old", "SELECT 16", "EXEC")]
+    [InlineData("LPUSH failed in database 0: WRONGTYPE", "LPUSH old x")]
+    [InlineData("SET failed", "SET old 2 NOVEL")]
+    [InlineData("SHUTDOWN is not a supported write command", "SHUTDOWN")]
     public async Task A_command_that_cannot_be_applied_stops_the_link_until_REPLICAOF(string cause, params string[] lines)
     {
         using var master = await StartAsync();
