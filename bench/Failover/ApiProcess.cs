@@ -4,7 +4,7 @@ using TestServers;
 
 namespace Failover;
 
-/// <summary>The API as a process of its own, for one topology.</summary>
+/// <summary>Runs the API service as a separate process, configured for one topology.</summary>
 internal sealed class ApiProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -17,7 +17,7 @@ internal sealed class ApiProcess : IAsyncDisposable
 
     public HttpClient Http { get; }
 
-    /// <summary>Starts it and returns when it serves.</summary>
+    /// <summary>Starts the API service and waits until it is healthy.</summary>
     public static async Task<ApiProcess> StartAsync(RedisMode mode, Client client, string connectionString)
     {
         var address = $"http://127.0.0.1:{FreePorts.Next()}";
@@ -32,7 +32,7 @@ internal sealed class ApiProcess : IAsyncDisposable
         var process = Process.Start(start) ?? throw new InvalidOperationException("dotnet did not start.");
         process.BeginOutputReadLine();
 
-        // A request that waits longer than any deadline of the API is a finding of its own.
+        // Use a timeout longer than any of the API's own timeouts, so that reaching it indicates a bug.
         var api = new ApiProcess(process, new HttpClient { BaseAddress = new Uri(address), Timeout = TimeSpan.FromSeconds(10) });
         await Eventually.Is(async () => (await api.Http.GetAsync("health")).IsSuccessStatusCode, TimeSpan.FromSeconds(30));
         return api;
@@ -46,7 +46,7 @@ internal sealed class ApiProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    /// <summary>The API is built beside this program, in the same configuration.</summary>
+    /// <summary>Returns the path of the API service's assembly, built in the same configuration as this benchmark.</summary>
     private static string Find()
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);

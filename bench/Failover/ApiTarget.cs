@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Failover;
 
-/// <summary>The HTTP API, as its users reach it.</summary>
+/// <summary>Sends the benchmark load through the HTTP API.</summary>
 internal sealed class ApiTarget(HttpClient http, string mode) : ITarget
 {
     public async ValueTask<string> WriteAsync(string key, string value)

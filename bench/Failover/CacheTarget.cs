@@ -7,7 +7,10 @@ using RedisLib;
 
 namespace Failover;
 
-/// <summary>A distributed cache as an application has it: ours, or that of Microsoft.Extensions.Caching.StackExchangeRedis with its defaults.</summary>
+/// <summary>
+/// Sends the benchmark load through <c>IDistributedCache</c>, using either RedisLib or Microsoft.Extensions.Caching.StackExchangeRedis with
+/// its default settings.
+/// </summary>
 internal sealed class CacheTarget : ITarget, IAsyncDisposable
 {
     private static readonly DistributedCacheEntryOptions Options = new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromHours(1) };
@@ -36,8 +39,8 @@ internal sealed class CacheTarget : ITarget, IAsyncDisposable
         _cache = _services.GetRequiredService<IDistributedCache>();
     }
 
-    /// <summary>Writes an entry.</summary>
-    /// <returns>Nothing: a cache does not say who has it.</returns>
+    /// <summary>Writes a cache entry.</summary>
+    /// <returns>An empty string, because the cache API doesn't report which node served the write.</returns>
     public async ValueTask<string> WriteAsync(string key, string value)
     {
         await _cache.SetAsync(key, Encoding.UTF8.GetBytes(value), Options);

@@ -2,7 +2,10 @@ using RedisLib;
 
 namespace Failover;
 
-/// <summary>Four connections with near caches. All of them read each key, and each write also sets a key that they have cached.</summary>
+/// <summary>
+/// Sends the benchmark load through four connections with near caches. Every connection performs each read, and each write also updates a
+/// cached key.
+/// </summary>
 internal sealed class CachingTarget(RedisOptions options) : ITarget, IAsyncDisposable
 {
     private readonly IRedisConnection[] _clients =
@@ -15,12 +18,12 @@ internal sealed class CachingTarget(RedisOptions options) : ITarget, IAsyncDispo
         var writer = new LibraryTarget(_clients[0]);
         var writing = writer.WriteAsync(key, value).AsTask();
 
-        // The value of a key that the load reads is its name.
+        // The load expects each key that it reads to have its own name as its value.
         await Task.WhenAll(writing, _lastRead is { } cached ? writer.WriteAsync(cached, cached).AsTask() : Task.CompletedTask);
         return await writing;
     }
 
-    /// <summary>Returns the value if all connections agree on it.</summary>
+    /// <summary>Reads a key on all connections and returns the value, or <see langword="null"/> if the results differ.</summary>
     public async ValueTask<string?> ReadAsync(string key)
     {
         var values = await Task.WhenAll(_clients.Select(async client => (await client.ReadAsync(key)).Text));

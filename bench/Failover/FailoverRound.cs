@@ -5,7 +5,7 @@ using TestServers;
 
 namespace Failover;
 
-/// <summary>One failover under load, on servers of its own.</summary>
+/// <summary>Measures one failover under load, using a fresh set of servers.</summary>
 internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, Fault fault, Client client) : IAsyncDisposable
 {
     private const int ReadKeys = 64;
@@ -14,7 +14,9 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
     private static readonly TimeSpan CalmAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    /// <summary>The time after which the operator of a master with replicas promotes one: as long as sentinels wait.</summary>
+    /// <summary>
+    /// The delay before a replica is manually promoted in the master-replica topology. It matches the Sentinel failure detection time.
+    /// </summary>
     private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(1);
 
     private readonly Stack<IAsyncDisposable> _started = new();
@@ -23,7 +25,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
     private IRedisConnection _connection = null!;
     private string _tag = "";
 
-    /// <summary>Runs the round.</summary>
+    /// <summary>Runs the failover and returns the measurements.</summary>
     public async Task<RoundResult> RunAsync()
     {
         await StartAsync();
@@ -103,7 +105,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         _tag = await TagAsync();
     }
 
-    /// <summary>In a cluster, a hash tag of the shard that will be hit: only its keys are affected.</summary>
+    /// <summary>Returns a hash tag that maps keys to the cluster shard that will fail, or an empty string for other topologies.</summary>
     private async Task<string> TagAsync()
     {
         if (mode != RedisMode.Cluster)
@@ -118,7 +120,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
             .First(tag => slots.Any(range => range.First <= HashSlot.Of(tag) && HashSlot.Of(tag) <= range.Last));
     }
 
-    /// <summary>Lets a paused master go on, so that what is read at the end is what the topology has agreed on.</summary>
+    /// <summary>Resumes the paused master and waits until it becomes a replica, so that the final reads see the converged data.</summary>
     private async Task ResumeAsync(RedisEndpoint victim)
     {
         _servers.Resume(victim);

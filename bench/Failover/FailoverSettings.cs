@@ -3,7 +3,9 @@ using RedisLib;
 
 namespace Failover;
 
-/// <summary>The settings from the command line; see <see cref="Usage"/>. Without a mode, a fault or a client all are tried.</summary>
+/// <summary>
+/// The command-line settings, as described in <see cref="Usage"/>. If no mode, fault or client is specified, all of them are measured.
+/// </summary>
 internal sealed record FailoverSettings(
     IReadOnlyList<RedisMode> Modes, IReadOnlyList<Fault> Faults, IReadOnlyList<Client> Clients, Through Through, int Rounds, int RequestsPerSecond)
 {
@@ -16,11 +18,13 @@ internal sealed record FailoverSettings(
 
     private static readonly Client[] Both = [Client.RedisLib, Client.StackExchange];
 
-    /// <summary>The rounds of redis-servers that run at a time. They mostly wait for the servers' timers.</summary>
+    /// <summary>
+    /// Gets the number of redis-server rounds to run in parallel. These rounds spend most of their time waiting for server timeouts.
+    /// </summary>
     public int ParallelRounds { get; init; } = 1;
 
-    /// <summary>Reads the arguments.</summary>
-    /// <exception cref="FormatException">One is unknown or out of range.</exception>
+    /// <summary>Parses the command-line arguments.</summary>
+    /// <exception cref="FormatException">An argument is unknown or out of range.</exception>
     public static FailoverSettings Parse(IReadOnlyList<string> arguments)
     {
         var settings = new FailoverSettings(Enum.GetValues<RedisMode>(), [Fault.Kill, Fault.Pause], Both, Through.Api, 20, 50);
@@ -46,7 +50,7 @@ internal sealed record FailoverSettings(
             return settings with { Clients = [Client.RedisLib, Client.NearCache], Through = Through.Library };
         }
 
-        // The library that this program has is our own.
+        // Library mode supports only RedisLib.
         return settings.Through == Through.Library ? settings with { Clients = [Client.RedisLib] } : settings;
     }
 
@@ -56,38 +60,40 @@ internal sealed record FailoverSettings(
             : throw new FormatException($"{text}: write a number from 1 to {most}.");
 }
 
-/// <summary>The fault that hits the master.</summary>
+/// <summary>Specifies the fault to inject into the master.</summary>
 internal enum Fault
 {
-    /// <summary>SIGKILL: the connections are closed by the kernel.</summary>
+    /// <summary>Kills the process with SIGKILL. The kernel closes its connections.</summary>
     Kill,
 
-    /// <summary>SIGSTOP: the connections stay open and nothing is answered, as after a power-off.</summary>
+    /// <summary>Suspends the process with SIGSTOP. Connections stay open but get no replies, as after a power failure.</summary>
     Pause,
 }
 
-/// <summary>The client library of the API, as its setting <c>Redis:Client</c> names it.</summary>
+/// <summary>Specifies the client library. For the API service, this is the value of the <c>Redis:Client</c> setting.</summary>
 internal enum Client
 {
-    /// <summary>Our own.</summary>
+    /// <summary>The RedisLib client.</summary>
     RedisLib,
 
-    /// <summary>StackExchange.Redis.</summary>
+    /// <summary>The StackExchange.Redis client.</summary>
     StackExchange,
 
-    /// <summary>Our own with near caches, in this process, by turns with our own without them.</summary>
+    /// <summary>
+    /// RedisLib with near caches, running in this process. Its rounds are interleaved with rounds that use no near cache.
+    /// </summary>
     NearCache,
 }
 
-/// <summary>The layer that the load goes through.</summary>
+/// <summary>Specifies the layer that the load is sent through.</summary>
 internal enum Through
 {
-    /// <summary>The HTTP API, a process of its own.</summary>
+    /// <summary>The HTTP API, running as a separate process.</summary>
     Api,
 
-    /// <summary>The client library, in this process.</summary>
+    /// <summary>The client library, running in this process.</summary>
     Library,
 
-    /// <summary>IDistributedCache, in this process.</summary>
+    /// <summary>The <c>IDistributedCache</c> implementation, running in this process.</summary>
     Cache,
 }

@@ -3,24 +3,29 @@ using RedisLib.Administration;
 
 namespace Failover;
 
-/// <summary>The servers of a topology, one of which is hit.</summary>
+/// <summary>Represents the servers of a topology in which a fault can be injected.</summary>
 internal interface IServers : IAsyncDisposable
 {
-    /// <summary>The specification that an administrator needs to form the topology.</summary>
+    /// <summary>Gets the specification that a topology administrator needs to form the topology.</summary>
     TopologySpecification Specification { get; }
 
-    /// <summary>The endpoints that clients ask first.</summary>
+    /// <summary>Gets the seed endpoints that clients connect to first.</summary>
     IReadOnlyList<RedisEndpoint> Seeds { get; }
 
-    /// <summary>Does to a server what is to be tried.</summary>
+    /// <summary>Injects a fault into the specified server.</summary>
     Task HitAsync(RedisEndpoint victim, Fault fault);
 
-    /// <summary>Lets a paused server go on.</summary>
+    /// <summary>Resumes a paused server.</summary>
     void Resume(RedisEndpoint victim);
 
-    /// <summary>Waits until all that a master has acknowledged would outlive it. It may write a key of that master for this.</summary>
+    /// <summary>
+    /// Waits until all writes that the master has acknowledged are replicated. The implementation may write the specified key to do so.
+    /// </summary>
     Task WaitForReplicasAsync(RedisEndpoint master, string key);
 
-    /// <summary>Returns the time from a moment of local time until the servers themselves had a new master; null where they do not say.</summary>
+    /// <summary>
+    /// Returns the time from the specified local timestamp until a new master was promoted, or <see langword="null"/> if the server logs
+    /// show no promotion.
+    /// </summary>
     TimeSpan? TimeUntilPromotion(DateTime moment);
 }

@@ -1,12 +1,12 @@
 namespace Failover;
 
-/// <summary>The target that the load is driven against.</summary>
+/// <summary>Represents the API that the benchmark load is sent through.</summary>
 internal interface ITarget
 {
     /// <summary>Writes a key.</summary>
-    /// <returns>The node that acknowledged it.</returns>
+    /// <returns>The node that acknowledged the write.</returns>
     ValueTask<string> WriteAsync(string key, string value);
 
-    /// <summary>Reads a key.</summary>
+    /// <summary>Reads the value of a key.</summary>
     ValueTask<string?> ReadAsync(string key);
 }

@@ -3,7 +3,7 @@ using RedisLib;
 
 namespace Failover;
 
-/// <summary>The client library itself.</summary>
+/// <summary>Sends the benchmark load directly through RedisLib.</summary>
 internal sealed class LibraryTarget(IRedisConnection connection) : ITarget
 {
     public async ValueTask<string> WriteAsync(string key, string value) =>

@@ -2,39 +2,38 @@ using System.Collections.Concurrent;
 
 namespace Failover;
 
-/// <summary>One request that has ended.</summary>
-/// <param name="IsWrite">Whether it was a write.</param>
-/// <param name="Key">Its key.</param>
-/// <param name="Started">The time at which it began, from the start of the loop.</param>
-/// <param name="Duration">The time that it took.</param>
-/// <param name="ServedBy">The node that acknowledged a write, or null.</param>
-/// <param name="Error">The kind of failure, or null.</param>
+/// <summary>Describes a completed request.</summary>
+/// <param name="IsWrite">Whether the request was a write.</param>
+/// <param name="Key">The key that was accessed.</param>
+/// <param name="Started">The start time, relative to the start of the load.</param>
+/// <param name="Duration">The request's latency.</param>
+/// <param name="ServedBy">The node that acknowledged the write, or <see langword="null"/> for reads and failed writes.</param>
+/// <param name="Error">The kind of failure, or <see langword="null"/> on success.</param>
 internal sealed record Outcome(bool IsWrite, string Key, TimeSpan Started, TimeSpan Duration, string? ServedBy, string? Error)
 {
-    /// <summary>The time at which it ended, from the start of the loop.</summary>
+    /// <summary>Gets the completion time, relative to the start of the load.</summary>
     public TimeSpan Ended => Started + Duration;
 }
 
 /// <summary>
-/// Sends requests at a fixed rate, whether or not earlier ones have ended: every second one writes a key of its own, the others
-/// read a key that is known to be there.
+/// Generates an open-loop load at a fixed rate. Requests alternate between writing a new key and reading an existing key.
 /// </summary>
-/// <param name="target">The target that they are sent to.</param>
-/// <param name="requestsPerSecond">The number of requests a second.</param>
-/// <param name="prefix">The beginning of the keys that are written.</param>
-/// <param name="readKey">The key of the n-th read; it is there already.</param>
+/// <param name="target">The target that receives the requests.</param>
+/// <param name="requestsPerSecond">The request rate.</param>
+/// <param name="prefix">The prefix for written keys.</param>
+/// <param name="readKey">Returns the existing key to read for a given request number.</param>
 internal sealed class LoadLoop(ITarget target, int requestsPerSecond, string prefix, Func<int, string> readKey)
 {
     private readonly ConcurrentQueue<Outcome> _outcomes = new();
     private readonly long _start = TimeProvider.System.GetTimestamp();
 
-    /// <summary>The time since the loop began.</summary>
+    /// <summary>Gets the time elapsed since the load started.</summary>
     public TimeSpan Elapsed => TimeProvider.System.GetElapsedTime(_start);
 
-    /// <summary>The requests that have ended so far.</summary>
+    /// <summary>Gets the requests that have completed so far.</summary>
     public IReadOnlyCollection<Outcome> Outcomes => _outcomes;
 
-    /// <summary>Runs until it is told to stop, and until the last request has ended.</summary>
+    /// <summary>Sends requests until cancellation is requested, and then waits for the outstanding requests to complete.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var requests = new List<Task>();

@@ -1,7 +1,7 @@
 using Failover;
 using RedisLib;
 
-// Fails a topology over again and again under a steady load and tells what its users would have noticed.
+// Repeatedly fails over each topology under a steady load and reports the impact on clients.
 FailoverSettings settings;
 try
 {
@@ -16,7 +16,7 @@ catch (FormatException exception)
 var summary = new Summary();
 foreach (var mode in settings.Modes)
 {
-    // An operator is not allowed to replace a master that is only silent.
+    // Skip the pause fault for master-replica, because a manual failover can't replace a master that is merely unresponsive.
     foreach (var fault in settings.Faults.Where(fault => mode != RedisMode.MasterReplica || fault == Fault.Kill))
     {
         await RunAsync(mode, fault);
@@ -31,11 +31,11 @@ async Task RunAsync(RedisMode mode, Fault fault)
     Console.WriteLine($"{mode}, {fault} of a master, through the {settings.Through}, {settings.Rounds} rounds, {settings.RequestsPerSecond} requests/s");
     Console.WriteLine("round  client         writes back  promoted  reads gap  slowest call  acknowledged  lost  switches  errors");
 
-    // An election is so short that the start of another round would show in its time.
+    // Run Raft rounds one at a time. Elections are so fast that starting another round would distort the measurement.
     var atOnce = new ParallelOptions { MaxDegreeOfParallelism = mode == RedisMode.Raft ? 1 : settings.ParallelRounds };
     await Parallel.ForAsync(1, settings.Rounds + 1, atOnce, async (number, _) =>
     {
-        // By turns, so that what else the machine does meets both alike.
+        // Interleave the clients so that background load on the machine affects them equally.
         foreach (var client in settings.Clients)
         {
             await using var round = new FailoverRound(settings, mode, fault, client);

@@ -5,10 +5,10 @@ using TestServers;
 
 namespace Failover;
 
-/// <summary>RaftNode servers, which are to be a Raft group.</summary>
+/// <summary>The RaftNode servers for a Raft group failover benchmark.</summary>
 internal sealed class RaftServers(RaftGroupServers group) : IServers
 {
-    /// <summary>The log of each server, in its own folder.</summary>
+    /// <summary>The name of the log file in each server's data directory.</summary>
     private const string LogFile = "server.log";
 
     public TopologySpecification Specification => group.Specification;

@@ -5,7 +5,7 @@ using TestServers;
 
 namespace Failover;
 
-/// <summary>redis-servers: a master with replicas, with sentinels, or as a cluster.</summary>
+/// <summary>The redis-server processes for a master-replica, Sentinel or Cluster failover benchmark.</summary>
 internal sealed class RedisServers(ServerGroup group) : IServers
 {
     public TopologySpecification Specification => group.Specification;
@@ -31,7 +31,7 @@ internal sealed class RedisServers(ServerGroup group) : IServers
         await node.WaitUntilConnectedAsync();
         var replicas = (group.DataNodes.Count / (group is ClusterServers cluster ? cluster.Masters : 1)) - 1;
 
-        // WAIT counts from the last write of its own connection.
+        // WAIT only covers writes made on the same connection, so write a key first.
         await node.ExecuteAsync(RedisCommand.Create("SET", key, 1));
         await node.ExecuteAsync(RedisCommand.Create("WAIT", replicas, 0));
     }

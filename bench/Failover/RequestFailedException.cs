@@ -1,5 +1,5 @@
 namespace Failover;
 
-/// <summary>A request was answered with an error.</summary>
-/// <param name="kind">The kind of failure, as it is counted.</param>
+/// <summary>The exception that is thrown when the API returns an error response.</summary>
+/// <param name="kind">The failure category used in the error counts.</param>
 internal sealed class RequestFailedException(string kind) : Exception(kind);

@@ -1,21 +1,21 @@
 namespace Failover;
 
-/// <summary>The result of one round.</summary>
-/// <param name="WriteGap">The longest time without an acknowledged write.</param>
-/// <param name="Promotion">The time from the fault until the servers had a new master, by their own logs.</param>
-/// <param name="ReadGap">The longest time without an answered read.</param>
-/// <param name="Slowest">The longest that a request took, whatever its end.</param>
-/// <param name="Errors">The number of requests that failed, by kind.</param>
-/// <param name="Acknowledged">Writes acknowledged.</param>
-/// <param name="Lost">Of those, how many are not there at the end.</param>
-/// <param name="Switches">The number of times that the node which acknowledges changed; more than one is a second failover.</param>
+/// <summary>The measurements from one failover round.</summary>
+/// <param name="WriteGap">The longest interval without an acknowledged write.</param>
+/// <param name="Promotion">The time from the fault until a new master was promoted, according to the server logs.</param>
+/// <param name="ReadGap">The longest interval without a successful read.</param>
+/// <param name="Slowest">The highest latency of any request, including failed ones.</param>
+/// <param name="Errors">The number of failed requests by kind.</param>
+/// <param name="Acknowledged">The number of acknowledged writes.</param>
+/// <param name="Lost">The number of acknowledged writes that were lost.</param>
+/// <param name="Switches">The number of times that the node serving writes changed. More than one indicates a second failover.</param>
 internal sealed record RoundResult(
     TimeSpan WriteGap, TimeSpan? Promotion, TimeSpan ReadGap, TimeSpan Slowest, IReadOnlyDictionary<string, int> Errors, int Acknowledged, int Lost, int Switches)
 {
-    /// <summary>Works the figures out.</summary>
-    /// <param name="outcomes">All requests.</param>
-    /// <param name="promotion">The time until the servers had a new master.</param>
-    /// <param name="lost">The number of acknowledged writes that are gone.</param>
+    /// <summary>Computes the measurements for a round.</summary>
+    /// <param name="outcomes">All completed requests.</param>
+    /// <param name="promotion">The time until a new master was promoted.</param>
+    /// <param name="lost">The number of acknowledged writes that were lost.</param>
     public static RoundResult From(IReadOnlyCollection<Outcome> outcomes, TimeSpan? promotion, int lost)
     {
         var writes = outcomes.Where(outcome => outcome is { IsWrite: true, Error: null }).ToList();

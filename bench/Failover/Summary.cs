@@ -2,13 +2,13 @@ using RedisLib;
 
 namespace Failover;
 
-/// <summary>The figures of all rounds: a table with a row for each topology, fault and client, as <c>bench/README.md</c> has it.</summary>
+/// <summary>Aggregates all rounds into the table used in <c>bench/README.md</c>, with one row per topology, fault and client.</summary>
 internal sealed class Summary
 {
     private readonly Lock _lock = new();
     private readonly OrderedDictionary<(RedisMode Mode, Fault Fault, Client Client), List<RoundResult>> _rows = [];
 
-    /// <summary>Takes in a round.</summary>
+    /// <summary>Adds the result of a round.</summary>
     public void Add(RedisMode mode, Fault fault, Client client, RoundResult result)
     {
         lock (_lock)
@@ -18,7 +18,7 @@ internal sealed class Summary
         }
     }
 
-    /// <summary>Prints the table.</summary>
+    /// <summary>Prints the summary as a Markdown table.</summary>
     public void Print()
     {
         Console.WriteLine("| | client | writes back: median, longest | in time | until the servers had promoted: median, longest | longest gap between reads | slowest call | failed requests | acknowledged writes lost |");
@@ -35,7 +35,7 @@ internal sealed class Summary
         }
     }
 
-    /// <summary>The time within which writes are to be back.</summary>
+    /// <summary>Returns the target time for writes to recover after the fault.</summary>
     private static TimeSpan Bar(RedisMode mode, Fault fault) => TimeSpan.FromSeconds(mode switch
     {
         RedisMode.Raft => fault == Fault.Kill ? 0.5 : 1.5,

@@ -5,7 +5,9 @@ using TestServers;
 
 namespace Handovers;
 
-/// <summary>Clients that send one INCR a millisecond while the group is disturbed. They repeat no request themselves.</summary>
+/// <summary>
+/// Generates a load of one <c>INCR</c> per millisecond during leadership transfers. The load generators don't retry requests.
+/// </summary>
 internal static class Loads
 {
     public const string Key = "count";
@@ -43,10 +45,11 @@ internal static class Loads
         async Task IncrementAsync() => await connection.GetDatabase().StringIncrementAsync(Key);
     }
 
-    /// <summary>
-    /// Runs a program that finds the leader in REDIS_HOST and REDIS_PORT. It prints its name once it is connected, and sends requests until
-    /// its input ends. Then it prints the numbers of all requests and of the failed ones, each on a line.
-    /// </summary>
+    /// <summary>Runs an external load generator that connects to the leader at <c>REDIS_HOST</c> and <c>REDIS_PORT</c>.</summary>
+    /// <remarks>
+    /// The process prints its name after connecting and sends requests until its standard input is closed. It then prints the total and
+    /// failed request counts on separate lines.
+    /// </remarks>
     public static async Task<(string Name, int Requests, int Failed)> RunProgramAsync(
         RaftNodeProcess leader, string[] command, Func<Task> disturbAsync)
     {

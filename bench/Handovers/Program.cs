@@ -1,12 +1,12 @@
 using Handovers;
 using TestServers;
 
-// Hands the lead of a group over three times and then ends its leader, while a client increments a key 1,000 times a second.
-//   Handovers [OPTION=VALUE...]   StackExchange.Redis, with these options in its connection string
-//   Handovers COMMAND...          a program, see Loads.cs
+// Transfers leadership three times and then shuts down the leader, while a client increments a key 1,000 times per second.
+//   Handovers [OPTION=VALUE...]   Uses StackExchange.Redis with these connection string options.
+//   Handovers COMMAND...          Uses an external load generator (see Loads.cs).
 var pause = TimeSpan.FromSeconds(2);
 
-// A busy machine must not cause an election, which is no planned handover.
+// Use a long election timeout so that a busy machine doesn't trigger an unplanned election.
 await using var group = await RaftGroupServers.FormAsync(3, "--raft.election-timeout", "3000");
 var (name, requests, failed) = Array.TrueForAll(args, word => word.Contains('='))
     ? await Loads.RunStackExchangeAsync(group, args, DisturbAsync)
@@ -17,7 +17,7 @@ return failed == 0 && executed == $"{requests}" ? 0 : 1;
 
 async Task DisturbAsync()
 {
-    // The first leader stays up, since redis-py returns to the address that it was given.
+    // Keep the first leader running, because redis-py reconnects to its original address.
     var first = await group.LeaderAsync();
     var others = group.Servers.Where(server => server != first).ToArray();
     foreach (var next in others.Append(others[0]))

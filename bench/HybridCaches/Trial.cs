@@ -2,10 +2,12 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace HybridCaches;
 
-/// <summary>One instance raises prices. The others read each price right before the write, and as soon as the write has returned.</summary>
+/// <summary>
+/// Tests cache consistency. One instance updates prices, and the other instances read each price immediately before and after the write.
+/// </summary>
 internal sealed class Trial(HybridCache writer, HybridCache[] readers)
 {
-    /// <summary>The keys that are tried side by side, so that their writes share the syncs of the disks.</summary>
+    /// <summary>The number of keys that are updated concurrently, which lets their writes share fsyncs.</summary>
     private const int Keys = 32;
 
     private static readonly HybridCacheEntryOptions OnlyCached = new() { Flags = HybridCacheEntryFlags.DisableUnderlyingData };
@@ -42,7 +44,7 @@ internal sealed class Trial(HybridCache writer, HybridCache[] readers)
         }
     }
 
-    /// <summary>A read counts as local if it is complete when the call returns.</summary>
+    /// <summary>Reads a key on all readers. A read counts as local if it completes synchronously.</summary>
     private Task<(bool IsLocal, int Price)[]> ReadAsync(string key) => Task.WhenAll(readers.Select(async reader =>
     {
         var read = reader.GetOrCreateAsync(key, _ => ValueTask.FromResult(0), OnlyCached);
@@ -50,5 +52,5 @@ internal sealed class Trial(HybridCache writer, HybridCache[] readers)
     }));
 }
 
-/// <summary>The reads after writes, those with an old value or none, and the local reads before and after writes.</summary>
+/// <summary>The numbers of reads after writes, stale reads, missing values, and local reads before and after writes.</summary>
 internal sealed record Counts(int Reads, int Old, int Missing, int LocalBefore, int LocalAfter);

@@ -1,7 +1,7 @@
 namespace RaftNode.Bench;
 
-/// <summary>The settings from the command line.</summary>
-/// <param name="Measure">The name of the measure to run.</param>
+/// <summary>The command-line settings for the benchmark.</summary>
+/// <param name="Measure">The name of the benchmark to run.</param>
 internal sealed record BenchSettings(string Measure)
 {
     public const string Usage =
@@ -10,29 +10,37 @@ internal sealed record BenchSettings(string Measure)
         + " [--rounds N] [--shorten N] [--setting LINE]"
         + " [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N] [--megabytes N]";
 
-    /// <summary>The number of times that each is measured, by turns.</summary>
+    /// <summary>Gets the number of interleaved measurement rounds.</summary>
     public int Rounds { get; init; } = 5;
 
-    /// <summary>Divides the requests of a round of throughput. On a shared machine many short rounds scatter less.</summary>
+    /// <summary>
+    /// Gets the factor by which to reduce the work per round. On a shared machine, many short rounds give more stable results.
+    /// </summary>
     public int Shorten { get; init; } = 1;
 
-    /// <summary>The one load to measure, or null for all; the program to measure the start of.</summary>
+    /// <summary>
+    /// Gets the name of the only workload to run, or <see langword="null"/> to run all. For the startup benchmark, this is the path of an
+    /// additional executable.
+    /// </summary>
     public string? Only { get; init; }
 
-    /// <summary>The folder of another build of RaftNode, which replaces redis-server in throughput, memory and group; or null.</summary>
+    /// <summary>
+    /// Gets the directory of another RaftNode build to use as the baseline instead of redis-server in the throughput, memory and group
+    /// benchmarks.
+    /// </summary>
     public string? Against { get; init; }
 
-    /// <summary>The number of members of the measured Raft group; the one of another build has three.</summary>
+    /// <summary>Gets the number of nodes in the measured Raft group. A baseline group from another build always has three nodes.</summary>
     public int Members { get; init; } = 3;
 
-    /// <summary>The <c>maxmemory</c> of the memory measurements, in MiB.</summary>
+    /// <summary>Gets the <c>maxmemory</c> value for the memory benchmarks, in MiB.</summary>
     public int Megabytes { get; init; } = 128;
 
-    /// <summary>Lines of redis.conf for both servers.</summary>
+    /// <summary>Gets additional redis.conf lines that apply to both servers.</summary>
     public string[] Lines { get; init; } = [];
 
-    /// <summary>Reads the command line.</summary>
-    /// <exception cref="FormatException">An argument is not known.</exception>
+    /// <summary>Parses the command-line arguments.</summary>
+    /// <exception cref="FormatException">An argument is unknown or invalid.</exception>
     public static BenchSettings Parse(IReadOnlyList<string> arguments)
     {
         var settings = new BenchSettings(arguments.Count > 0 ? arguments[0] : throw new FormatException(Usage));

@@ -4,10 +4,10 @@ using RedisLib.Connections;
 
 namespace RaftNode.Bench;
 
-/// <summary>Measures the cost of an expiry on every key: a million keys that expire some time, against a million that do not.</summary>
+/// <summary>Measures the throughput cost of TTLs by comparing a million keys that have a TTL with a million keys that don't.</summary>
 internal static class Expiry
 {
-    /// <summary>Of the requests a second without expiry so many may be missing, in percent.</summary>
+    /// <summary>The maximum acceptable drop in throughput when every key has a TTL, in percent.</summary>
     private const int Bar = 10;
 
     private static readonly BenchmarkLoad[] Loads =

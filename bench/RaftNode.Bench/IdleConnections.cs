@@ -3,12 +3,12 @@ using System.Net.Sockets;
 
 namespace RaftNode.Bench;
 
-/// <summary>Measures the memory that connections take while they ask for nothing.</summary>
+/// <summary>Measures the memory used by idle client connections.</summary>
 internal static class IdleConnections
 {
     private const int Count = 10_000;
 
-    /// <summary>In MB over the process that has none.</summary>
+    /// <summary>The maximum acceptable memory growth for all connections together, in MB.</summary>
     private const double Bar = 150;
 
     public static async Task RunAsync()

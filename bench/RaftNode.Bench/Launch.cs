@@ -5,23 +5,23 @@ using TestServers;
 
 namespace RaftNode.Bench;
 
-/// <summary>A way to start a server.</summary>
-/// <param name="Name">For the table.</param>
-/// <param name="Program">The program.</param>
-/// <param name="Arguments">The arguments before the settings.</param>
+/// <summary>Describes how to launch a server.</summary>
+/// <param name="Name">The name shown in the results.</param>
+/// <param name="Program">The executable to run.</param>
+/// <param name="Arguments">The arguments that precede the server settings.</param>
 internal sealed record Launch(string Name, string Program, params string[] Arguments)
 {
-    /// <summary>A start that takes longer is given up.</summary>
+    /// <summary>The maximum time to wait for a server to start.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     public static Launch Peer { get; } = new("redis-server", "redis-server");
 
-    /// <summary>Ours, as it was built with this program.</summary>
+    /// <summary>Gets the launch command for the RaftNode build that was compiled with this benchmark.</summary>
     public static Launch Built { get; } = new("RaftNode", "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "RaftNode.dll"));
 
-    /// <summary>Starts it, asks it until it answers PING with PONG, and ends it.</summary>
-    /// <param name="directory">The directory of its files.</param>
-    /// <returns>Milliseconds from the start of the process to the first PONG.</returns>
+    /// <summary>Starts the server, polls until it replies to <c>PING</c>, and then kills it.</summary>
+    /// <param name="directory">The server's data directory.</param>
+    /// <returns>The time from process start to the first <c>PONG</c>, in milliseconds.</returns>
     public async Task<double> TimeToPongAsync(string directory)
     {
         var port = FreePorts.Next();

@@ -5,7 +5,7 @@ using TestServers;
 
 namespace RaftNode.Bench;
 
-/// <summary>Measures the time that a million keys take to be loaded from an RDB file, the same one for both servers.</summary>
+/// <summary>Measures how long each server takes to load the same RDB file with a million keys.</summary>
 internal static class Loading
 {
     public static async Task RunAsync(BenchSettings settings)

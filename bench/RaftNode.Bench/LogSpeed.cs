@@ -9,26 +9,28 @@ using TestServers;
 
 namespace RaftNode.Bench;
 
-/// <summary>Measures the time that an entry of the consensus log takes to the disk, beside a bare write and sync of as many bytes in the same minutes.</summary>
+/// <summary>Measures the latency of a durable Raft log append, compared with a raw write and fsync of the same size.</summary>
 internal static class LogSpeed
 {
     private const int PayloadBytes = 200;
 
-    /// <summary>With what the log has around a payload in a batch of its own.</summary>
+    /// <summary>The bytes written per entry, including the log's framing overhead for a single-entry batch.</summary>
     private const int WriteBytes = PayloadBytes + 80;
 
-    /// <summary>The number of writes in a turn: so few that all ways have the same neighbours on the machine.</summary>
+    /// <summary>
+    /// The number of writes in each measurement pass. Passes are short so that all variants see the same background load.
+    /// </summary>
     private const int Writes = 500;
 
-    /// <summary>The number of turns of each way in a round.</summary>
+    /// <summary>The number of passes per variant in each round.</summary>
     private const int Turns = 6;
 
     private static readonly LogLimits Unprepared = new() { PreparedBytes = 0 };
 
-    /// <summary>Limits so small that segments are begun several times.</summary>
+    /// <summary>Log limits that are small enough to cause several segment rollovers per pass.</summary>
     private static readonly LogLimits SmallSegments = new() { SegmentBytes = 32 * 1024, PreparedBytes = 32 * 1024 };
 
-    /// <summary>Each writes one after the other and answers how long each took, in microseconds.</summary>
+    /// <summary>The variants to compare. Each performs sequential writes and returns their latencies in microseconds.</summary>
     private static readonly (string Name, Func<FolderDisk, List<double>> Run)[] Ways =
     [
         ("bare, file grows", disk => RunBare(disk, preparedBytes: 0)),
@@ -109,7 +111,7 @@ internal static class LogSpeed
             () => afterwards(log));
     }
 
-    /// <summary>Returns how long each write took, in microseconds. What is done afterwards is not measured.</summary>
+    /// <summary>Returns the latency of each write in microseconds, excluding the time spent in <paramref name="afterwards"/>.</summary>
     private static List<double> Measure(Action<int> write, Action afterwards)
     {
         var times = new List<double>(Writes);

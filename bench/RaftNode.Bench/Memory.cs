@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace RaftNode.Bench;
 
-/// <summary>Measures the machine's memory that both servers hold for the same data.</summary>
+/// <summary>Compares the resident memory of RaftNode and redis-server for the same data.</summary>
 internal static class Memory
 {
     private static readonly Data[] All =

@@ -1,7 +1,7 @@
 using RaftNode.Bench;
 using RaftNode.Bench.Groups;
 
-// Both servers on the same machine in the same minutes, by turns: what counts are the ratios.
+// The benchmarks interleave RaftNode and redis-server on the same machine. Compare the ratios, not the absolute numbers.
 try
 {
     var settings = BenchSettings.Parse(args);

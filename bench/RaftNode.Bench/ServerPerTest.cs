@@ -6,15 +6,15 @@ using TestServers;
 
 namespace RaftNode.Bench;
 
-/// <summary>Tests with a server each: in the test's process, against a process of redis-server.</summary>
+/// <summary>Measures the cost of starting a server for each test, comparing in-process RaftNode with a redis-server process.</summary>
 internal static class ServerPerTest
 {
     private const int Tests = 1000;
 
-    /// <summary>The servers that run at once while memory is measured.</summary>
+    /// <summary>The number of servers that run concurrently during the memory measurement.</summary>
     private const int AtOnce = 100;
 
-    /// <summary>A group takes longer to start, so there is one for so many tests.</summary>
+    /// <summary>The factor by which the test count is reduced for Raft groups, which take longer to start.</summary>
     private const int TestsPerGroup = 20;
 
     public static async Task RunAsync(BenchSettings settings)
@@ -92,7 +92,10 @@ internal static class ServerPerTest
         return new Started(group.Options, group.DisposeAsync);
     }
 
-    /// <summary>Waits for the line in the log and ends the server by a kill, since polling and SIGTERM would add their delays.</summary>
+    /// <summary>
+    /// Starts redis-server. It detects readiness from the log and stops the server with SIGKILL, because polling and SIGTERM would add
+    /// delays.
+    /// </summary>
     private static async Task<Started> StartPeerAsync()
     {
         var (port, folder) = (FreePorts.Next(), new TemporaryDirectory());
@@ -127,7 +130,7 @@ internal static class ServerPerTest
         return MegabytesOf(Environment.ProcessId);
     }
 
-    /// <summary>The resident memory without mapped files, which processes share.</summary>
+    /// <summary>Returns a process's resident memory in MB, excluding memory-mapped files that are shared between processes.</summary>
     private static double MegabytesOf(int processId)
     {
         var line = File.ReadLines($"/proc/{processId}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));

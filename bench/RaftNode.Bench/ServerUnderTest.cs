@@ -6,7 +6,7 @@ using TestServers;
 
 namespace RaftNode.Bench;
 
-/// <summary>One of the two servers that are compared: redis-server, or ours.</summary>
+/// <summary>Represents one of the servers being compared, either redis-server or RaftNode.</summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
     private readonly IAsyncDisposable _process;
@@ -25,10 +25,10 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 
     public int ProcessId { get; }
 
-    /// <summary>The machine's memory that the server holds (VmRSS), in bytes.</summary>
+    /// <summary>Gets the server's resident memory (VmRSS), in bytes.</summary>
     public long ResidentBytes => StatusBytes(ProcessId, "VmRSS:");
 
-    /// <summary>The processor time so far, in the server's own code and in the kernel.</summary>
+    /// <summary>Gets the user and kernel CPU time that the server has used so far.</summary>
     public (TimeSpan Own, TimeSpan System) ProcessorTime
     {
         get
@@ -38,29 +38,31 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         }
     }
 
-    /// <summary>Both, with the same settings of redis.conf: redis-server first.</summary>
+    /// <summary>Starts redis-server and RaftNode with the same redis.conf lines and returns them in that order.</summary>
     public static async Task<IReadOnlyList<ServerUnderTest>> StartBothAsync(params string[] lines) =>
         [await StartPeerAsync(lines), await StartOursAsync(lines)];
 
-    /// <summary>The build that <c>--against</c> names, or else redis-server.</summary>
+    /// <summary>
+    /// Starts the baseline server, which is the RaftNode build specified by <c>--against</c> or, by default, redis-server.
+    /// </summary>
     public static Task<ServerUnderTest> StartRivalAsync(BenchSettings settings) =>
         settings.Against is { } build ? StartBuildAsync(build, settings.Lines) : StartPeerAsync(settings.Lines);
 
-    /// <summary>redis-server as Debian has it.</summary>
+    /// <summary>Starts the redis-server that is installed on this machine.</summary>
     public static async Task<ServerUnderTest> StartPeerAsync(params string[] lines)
     {
         var process = await RedisProcess.StartAsync(lines);
         return new ServerUnderTest("redis-server", process.Endpoint, process.ProcessId, process);
     }
 
-    /// <summary>Ours, as it was built with this program.</summary>
+    /// <summary>Starts the RaftNode build that was compiled with this benchmark.</summary>
     public static async Task<ServerUnderTest> StartOursAsync(params string[] lines)
     {
         var process = await RaftNodeProcess.StartAsync([.. lines.SelectMany(Arguments)]);
         return new ServerUnderTest("RaftNode", process.Endpoint, process.ProcessId, process);
     }
 
-    /// <summary>Ours, as another build in a folder has it.</summary>
+    /// <summary>Starts a different RaftNode build from the specified directory.</summary>
     public static async Task<ServerUnderTest> StartBuildAsync(string folder, params string[] lines)
     {
         var environment = new Dictionary<string, string> { [RaftNodeProcess.BuildVariable] = folder };
@@ -68,17 +70,17 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         return new ServerUnderTest("other build", process.Endpoint, process.ProcessId, process);
     }
 
-    /// <summary>A figure that the system has of a process's memory, by the name of its line, in bytes.</summary>
+    /// <summary>Reads a memory statistic from a process's <c>/proc</c> status file and returns it in bytes.</summary>
     public static long StatusBytes(int processId, string name)
     {
         var line = File.ReadLines($"/proc/{processId}/status").First(text => text.StartsWith(name, StringComparison.Ordinal));
         return 1024 * long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>A connection to it.</summary>
+    /// <summary>Opens a connection to the server.</summary>
     public Task<NodeConnection> ConnectAsync() => ConnectAsync(Endpoint);
 
-    /// <summary>Opens a connection that tolerates slow commands.</summary>
+    /// <summary>Opens a connection with a long command timeout.</summary>
     public static async Task<NodeConnection> ConnectAsync(RedisEndpoint endpoint)
     {
         var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, CommandTimeout = TimeSpan.FromMinutes(1) });

@@ -6,10 +6,10 @@ using RedisLib.Connections;
 
 namespace RaftNode.Bench;
 
-/// <summary>Measures the time that commands take while a snapshot of a million keys is written.</summary>
+/// <summary>Measures command latency while the server writes a snapshot of a million keys.</summary>
 internal static class Snapshot
 {
-    /// <summary>The 99.9th percentile may be so long, in milliseconds.</summary>
+    /// <summary>The target for the 99.9th percentile latency, in milliseconds.</summary>
     private const double Bar = 10;
 
     private const int Callers = 8;

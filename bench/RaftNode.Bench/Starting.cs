@@ -4,10 +4,10 @@ using TestServers;
 
 namespace RaftNode.Bench;
 
-/// <summary>Measures the time that an empty server takes from the start of its process to its first PONG.</summary>
+/// <summary>Measures the startup time of an empty server, from process start to the first <c>PONG</c>.</summary>
 internal static class Starting
 {
-    /// <summary>In milliseconds.</summary>
+    /// <summary>The target startup time, in milliseconds.</summary>
     private const double Bar = 300;
 
     public static async Task RunAsync(BenchSettings settings)
@@ -15,7 +15,7 @@ internal static class Starting
         using var directory = new TemporaryDirectory();
         List<Launch> launches = [Launch.Peer, Launch.Built];
 
-        // What `dotnet publish` made, given by its path.
+        // Optionally also measure a published executable, specified by its path.
         if (settings.Only is { } program)
         {
             launches.Add(new Launch(Path.GetFileName(Path.GetDirectoryName(Path.GetFullPath(program))!), program));

@@ -3,12 +3,14 @@ using Bench;
 
 namespace RaftNode.Bench;
 
-/// <summary>Requests a second and the 99th percentile of redis-benchmark's loads, on both servers by turns.</summary>
+/// <summary>Measures throughput and p99 latency with redis-benchmark, alternating between the two servers.</summary>
 internal static class Throughput
 {
     private const int Connections = 50;
 
-    /// <summary>About what redis-server reaches here; it decides how many requests make a round of about a second.</summary>
+    /// <summary>
+    /// The number of requests in a round without pipelining, chosen so that a round takes about one second on redis-server.
+    /// </summary>
     private const int PlainRequests = 100_000;
     private const int PipelinedRequests = 600_000;
 
@@ -39,10 +41,11 @@ internal static class Throughput
         new("pfadd", 1.0, 1.0) { Command = ["PFADD", "visitors", "__rand_int__"], Keys = 100_000 },
     ];
 
-    /// <summary>
-    /// Prints a line a load: medians of both, and the median, least and greatest ratio of a round; and how much more processors' time
-    /// redis-server takes for a request, which tells the servers apart where redis-benchmark, one thread, is slower than both.
-    /// </summary>
+    /// <summary>Runs each workload and prints both servers' median throughput and the median, minimum and maximum ratios.</summary>
+    /// <remarks>
+    /// The output also compares CPU time per request, which distinguishes the servers when the single-threaded redis-benchmark is the
+    /// bottleneck.
+    /// </remarks>
     public static async Task RunAsync(BenchSettings settings)
     {
         await using var peer = await ServerUnderTest.StartRivalAsync(settings);
@@ -76,14 +79,14 @@ internal static class Throughput
         List<Measured> ofOurs = [];
         foreach (var server in (ServerUnderTest[])[peer, ours])
         {
-            // The first one is the compiler's and the allocator's.
+            // Warm up the JIT compiler and the allocator.
             await PrepareAsync(server, load);
             await RedisBenchmark.RunAsync(server.Endpoint, load);
         }
 
         for (var round = 0; round < settings.Rounds; round++)
         {
-            // Who comes second finds the machine as the first has left it, so they change places.
+            // Alternate which server goes first, because each run affects the state of the machine for the next one.
             var turns = round % 2 == 0 ? (peer, ours) : (ours, peer);
             foreach (var server in (ServerUnderTest[])[turns.Item1, turns.Item2])
             {
@@ -107,12 +110,12 @@ internal static class Throughput
             + $"{Figures.Median(ofOurs.Select(result => result.P99Milliseconds)),10:F2}{Figures.Median(latencies),11:F2}"
             + $"{CostOf(ofPeer),14}{CostOf(ofOurs),14}"));
 
-        // The kernel counts in ticks of 10 ms, so a mean over all rounds is more exact than a median.
+        // The kernel counts CPU time in 10 ms ticks, so the mean over all rounds is more accurate than the median.
         string CostOf(List<Measured> all) => $"{all.Average(one => one.Own.TotalMicroseconds) / requests:F2}"
             + $"+{all.Average(one => one.System.TotalMicroseconds) / requests:F2}";
     }
 
-    /// <summary>Empties a server, and fills the list for LPOP, the keys for a spread GET and the stream for XRANGE.</summary>
+    /// <summary>Flushes a server and loads the data needed by the <c>LPOP</c>, random-key <c>GET</c> and <c>XRANGE</c> workloads.</summary>
     private static async Task PrepareAsync(ServerUnderTest server, BenchmarkLoad load)
     {
         await using var connection = await server.ConnectAsync();
@@ -124,7 +127,7 @@ internal static class Throughput
 
         if (load is { Test: "get_spread", Keys: { } keys })
         {
-            // Keys are drawn by chance: twice as many requests set 86 % of them.
+            // Keys are chosen at random, so sending twice as many requests as there are keys populates about 86% of them.
             await RedisBenchmark.RunAsync(server.Endpoint, load with { Test = "set", Command = null, Pipeline = 64, Requests = 2 * keys });
         }
 
@@ -136,19 +139,19 @@ internal static class Throughput
 
     private sealed record Measured(double RequestsPerSecond, double P99Milliseconds, TimeSpan Own, TimeSpan System);
 
-    /// <summary>A test of redis-benchmark and the ratios it is to reach.</summary>
-    /// <param name="Test">Its name.</param>
-    /// <param name="Plain">The ratio for -P 1.</param>
-    /// <param name="Pipelined">The ratio for -P 16.</param>
+    /// <summary>A redis-benchmark test and its target throughput ratios.</summary>
+    /// <param name="Test">The test name.</param>
+    /// <param name="Plain">The target ratio without pipelining (<c>-P 1</c>).</param>
+    /// <param name="Pipelined">The target ratio with pipelining (<c>-P 16</c>).</param>
     private sealed record Bar(string Test, double Plain, double Pipelined)
     {
-        /// <summary>The request, where redis-benchmark has no such test; or null.</summary>
+        /// <summary>Gets the custom command to send, or <see langword="null"/> to use a built-in redis-benchmark test.</summary>
         public string[]? Command { get; init; }
 
-        /// <summary>The number of keys or members that are drawn from, or null for one and the same.</summary>
+        /// <summary>Gets the number of distinct random keys or members, or <see langword="null"/> to always use the same one.</summary>
         public int? Keys { get; init; }
 
-        /// <summary>The number of times that a request is slower than a plain one.</summary>
+        /// <summary>Gets the cost of a request relative to a simple command. The request count is divided by this value.</summary>
         public int Weight { get; init; } = 1;
     }
 }

@@ -7,17 +7,19 @@ using TestServers;
 
 namespace RaftNode.Bench;
 
-/// <summary>Requests, handshakes and memory with TLS 1.3 and RSA 2048, on both servers by turns. A ratio above 1 favours ours.</summary>
+/// <summary>
+/// Compares the throughput, handshake rate and memory use of both servers with TLS 1.3 and RSA 2048. A ratio above 1 favors RaftNode.
+/// </summary>
 internal static class TlsCost
 {
     private const int Connections = 50;
 
-    // Each makes a round of about half a second.
+    // These counts are chosen so that each round takes about half a second.
     private const int PlainRequests = 40_000;
     private const int PipelinedRequests = 400_000;
     private const int Handshakes = 400;
 
-    /// <summary>Enough that the steps in which heaps grow do not count.</summary>
+    /// <summary>The number of idle connections to open, which is large enough to average out stepwise heap growth.</summary>
     private const int IdleConnections = 2000;
 
     public static async Task RunAsync(BenchSettings settings)
@@ -51,7 +53,7 @@ internal static class TlsCost
         List<double>[] rates = [[], []];
         var times = new TimeSpan[2];
 
-        // The round before the first is the compiler's and the allocator's.
+        // Round 0 warms up the JIT compiler and the allocator, and isn't measured.
         for (var round = 0; round <= settings.Rounds; round++)
         {
             foreach (var side in (int[])[round % 2, 1 - (round % 2)])
@@ -75,7 +77,7 @@ internal static class TlsCost
             + $"{Figures.Median(ratios),7:F2}{ratios.Min(),7:F2}{ratios.Max(),7:F2}{times[0] / times[1],11:F2}"));
     }
 
-    /// <summary>The growth of resident memory for each connection that has sent one PING.</summary>
+    /// <summary>Returns the growth in resident memory, in KB, per idle TLS connection that has sent one <c>PING</c>.</summary>
     private static async Task<double> KilobytesAsync(Target target, string authority, int count)
     {
         var (before, streams) = (target.Server.ResidentBytes, new List<SslStream>());

@@ -3,13 +3,13 @@ using RedisLib.Connections;
 
 namespace RedisLib.Bench;
 
-/// <summary>Callers that share one connection, each with one command in flight at a time.</summary>
+/// <summary>Generates load from concurrent callers that share one connection. Each caller has one command in flight at a time.</summary>
 internal static class ClientLoad
 {
     public const int ValueBytes = 64;
     public const string Key = "key";
 
-    /// <summary>Runs the load and answers how many commands a second were done.</summary>
+    /// <summary>Runs the load and returns the throughput in commands per second.</summary>
     public static async Task<double> RunAsync(NodeConnection connection, Scenario scenario, TimeSpan duration)
     {
         var start = Stopwatch.GetTimestamp();

@@ -16,8 +16,8 @@ switch (args)
         return;
 }
 
-// One connection of ours against redis-benchmark on the same server. The rounds of both take turns, because the speed of a
-// machine drifts by far more than the differences of interest; what counts is the ratio within a round.
+// Compares one RedisLib connection with redis-benchmark on the same server. Their rounds are interleaved because machine speed
+// drifts by more than the differences being measured, so only the ratio within a round is meaningful.
 var duration = TimeSpan.FromSeconds(1);
 
 await using var server = await RedisProcess.StartAsync();
@@ -25,7 +25,7 @@ await using var connection = new NodeConnection(new NodeConnectionOptions { Endp
 await connection.WaitUntilConnectedAsync();
 await connection.ExecuteAsync(RedisCommand.Create("SET", ClientLoad.Key, new byte[ClientLoad.ValueBytes]));
 
-// The first second of each load is the compiler's.
+// Run each scenario once to warm up the JIT compiler.
 foreach (var scenario in Scenario.All)
 {
     await ClientLoad.RunAsync(connection, scenario, duration);

@@ -2,13 +2,15 @@ using Bench;
 
 namespace RedisLib.Bench;
 
-/// <summary>One line of the table: a load on one connection of ours, and the load of redis-benchmark that it is held against.</summary>
-/// <param name="Command">GET or SET.</param>
+/// <summary>Describes a workload for one RedisLib connection and the redis-benchmark workload that it is compared with.</summary>
+/// <param name="Command">The command to send, either <c>GET</c> or <c>SET</c>.</param>
 /// <param name="Callers">The number of callers that share the connection.</param>
-/// <param name="PeerConnections">redis-benchmark's <c>-c</c>.</param>
-/// <param name="PeerPipeline">redis-benchmark's <c>-P</c>.</param>
-/// <param name="PeerRequestsPerSecond">About what it reaches, which decides how many requests make a round.</param>
-/// <param name="Target">The ratio aimed at, or null.</param>
+/// <param name="PeerConnections">The number of redis-benchmark connections (<c>-c</c>).</param>
+/// <param name="PeerPipeline">The redis-benchmark pipeline depth (<c>-P</c>).</param>
+/// <param name="PeerRequestsPerSecond">
+/// The approximate redis-benchmark throughput, which determines the number of requests per round.
+/// </param>
+/// <param name="Target">The target throughput ratio, or <see langword="null"/> if there is none.</param>
 internal sealed record Scenario(
     string Command, int Callers, int PeerConnections, int PeerPipeline, int PeerRequestsPerSecond, double? Target)
 {
@@ -22,7 +24,7 @@ internal sealed record Scenario(
         }),
     ];
 
-    /// <summary>Returns the load that redis-benchmark runs for about so long.</summary>
+    /// <summary>Returns a redis-benchmark workload that runs for approximately the specified duration.</summary>
     public BenchmarkLoad PeerLoad(TimeSpan duration) =>
         new(Command.ToLowerInvariant(), PeerConnections, PeerPipeline, ClientLoad.ValueBytes, (int)(PeerRequestsPerSecond * duration.TotalSeconds));
 }

@@ -1,16 +1,16 @@
 namespace Bench;
 
-/// <summary>Arithmetic on measured figures.</summary>
+/// <summary>Computes summary statistics for benchmark measurements.</summary>
 internal static class Figures
 {
-    /// <summary>The one in the middle; of an even number of figures the higher of the two.</summary>
+    /// <summary>Returns the median. For an even number of values, returns the higher of the two middle values.</summary>
     public static double Median(IEnumerable<double> values)
     {
         var sorted = values.Order().ToList();
         return sorted[sorted.Count / 2];
     }
 
-    /// <summary>The figure that a part of all, such as 0.999, does not exceed.</summary>
+    /// <summary>Returns the value at the specified quantile, such as 0.999.</summary>
     public static double Percentile(IReadOnlyCollection<double> values, double part) =>
         values.Order().ElementAt(Math.Min(values.Count - 1, (int)(values.Count * part)));
 }

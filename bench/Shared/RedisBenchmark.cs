@@ -4,11 +4,11 @@ using RedisLib;
 
 namespace Bench;
 
-/// <summary>Runs redis-benchmark, which comes with the server.</summary>
+/// <summary>Runs the redis-benchmark tool and parses its output.</summary>
 internal static class RedisBenchmark
 {
-    /// <summary>Runs a load against a server and waits for its end.</summary>
-    /// <exception cref="InvalidOperationException">It did not print a result; the message has what it printed.</exception>
+    /// <summary>Runs a workload against a server and waits for it to finish.</summary>
+    /// <exception cref="InvalidOperationException">redis-benchmark didn't print a result. The message includes its output.</exception>
     public static async Task<BenchmarkResult> RunAsync(RedisEndpoint server, BenchmarkLoad load)
     {
         List<string> arguments =
@@ -33,8 +33,8 @@ internal static class RedisBenchmark
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
 
-        // "GET","98039.22","0.259","0.080","0.231","0.439","0.711","3.055": requests a second, then average, min, p50, p95, p99 and max in ms.
-        // A command is told by its own name.
+        // The CSV columns are the test name, requests per second, and the average, min, p50, p95, p99 and max latency in ms. For example:
+        // "GET","98039.22","0.259","0.080","0.231","0.439","0.711","3.055". A custom command is reported under its own name.
         var line = output.Split('\n').LastOrDefault(text => text.StartsWith($"\"{load.Command?[0] ?? load.Test}", StringComparison.OrdinalIgnoreCase))
             ?? throw new InvalidOperationException($"redis-benchmark {string.Join(' ', arguments)} printed no result: {output}");
         var fields = line.Split("\",\"");
@@ -44,23 +44,28 @@ internal static class RedisBenchmark
     }
 }
 
-/// <summary>A load as redis-benchmark knows it.</summary>
+/// <summary>Describes a redis-benchmark workload.</summary>
 /// <param name="Test">The name of the test, such as <c>set</c>.</param>
 /// <param name="Connections">The number of connections (<c>-c</c>).</param>
-/// <param name="Pipeline">The number of requests that are sent at once on each (<c>-P</c>).</param>
-/// <param name="ValueBytes">The length of a value (<c>-d</c>).</param>
-/// <param name="Requests">The number of requests in all (<c>-n</c>).</param>
+/// <param name="Pipeline">The pipeline depth of each connection (<c>-P</c>).</param>
+/// <param name="ValueBytes">The value size in bytes (<c>-d</c>).</param>
+/// <param name="Requests">The total number of requests (<c>-n</c>).</param>
 internal sealed record BenchmarkLoad(string Test, int Connections, int Pipeline, int ValueBytes, int Requests)
 {
-    /// <summary>Further options of redis-benchmark, such as <c>--tls</c>.</summary>
+    /// <summary>Gets additional redis-benchmark options, such as <c>--tls</c>.</summary>
     public string[] Options { get; init; } = [];
 
-    /// <summary>Of how many keys or members one is drawn for each request (<c>-r</c>), or null for always the same.</summary>
+    /// <summary>
+    /// Gets the number of distinct random keys or members (<c>-r</c>), or <see langword="null"/> to always use the same one.
+    /// </summary>
     public int? Keys { get; init; }
 
-    /// <summary>The command of a load that redis-benchmark has no test for; <c>__rand_int__</c> is drawn for each request.</summary>
+    /// <summary>
+    /// Gets the custom command to run instead of a built-in test. redis-benchmark replaces <c>__rand_int__</c> with a random number in each
+    /// request.
+    /// </summary>
     public string[]? Command { get; init; }
 }
 
-/// <summary>The result of a load: half of the requests took no longer than the one time, 99 of 100 no longer than the other.</summary>
+/// <summary>The throughput, median latency and 99th percentile latency of a redis-benchmark run.</summary>
 internal readonly record struct BenchmarkResult(double RequestsPerSecond, double P50Milliseconds, double P99Milliseconds);

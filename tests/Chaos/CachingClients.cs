@@ -6,12 +6,12 @@ using TestServers;
 namespace Chaos;
 
 /// <summary>
-/// Four connections with near caches, which increment and read the same counters. A counter only grows, so a read is stale if its value
-/// is below one that any client had been told before the read began.
+/// Runs four near cache clients that increment and read the same counters. Counters only increase, so a read is stale if it returns less
+/// than a value that any client received before the read began.
 /// </summary>
 internal sealed class CachingClients : IAsyncDisposable
 {
-    /// <summary>The most reads in flight. They pile up while the group has no leader.</summary>
+    /// <summary>The maximum number of reads in flight. Reads accumulate while the group has no leader.</summary>
     private const int MaxOpenReads = 1024;
 
     private readonly Lock _lock = new();
@@ -39,7 +39,7 @@ internal sealed class CachingClients : IAsyncDisposable
             RedisConnection.Create(options),
             RedisConnection.Create(options with { NearCache = new() { MaxEntries = _counters.Length - 2 } }),
 
-            // This client keeps its links to a paused leader, so only the end of its lease protects it.
+            // This client stays connected to a paused leader, so only lease expiration protects it from stale reads.
             RedisConnection.Create(options with { CommandTimeout = options.OperationTimeout }),
             RedisConnection.Create(options with { TimeProvider = _links }),
         ];
@@ -48,10 +48,10 @@ internal sealed class CachingClients : IAsyncDisposable
     public Task RunAsync(int seed, CancellationToken ending) => Task.WhenAll(
         [HangAsync(new Random(seed), ending), .. _clients.Select((client, index) => UseAsync(client, new Random(seed + index), ending))]);
 
-    /// <summary>Compares the counters of the healed group with the acknowledged increments.</summary>
-    /// <returns>The figures of the run.</returns>
-    /// <exception cref="ViolationException">A read was stale, or a write is lost.</exception>
-    /// <exception cref="TimeoutException">Reads do not become local again.</exception>
+    /// <summary>Compares the final counter values with the acknowledged increments after the group has recovered.</summary>
+    /// <returns>A summary of the run's statistics.</returns>
+    /// <exception cref="ViolationException">A read was stale or a write was lost.</exception>
+    /// <exception cref="TimeoutException">The near cache didn't resume serving reads in time.</exception>
     public async Task<string> JudgeAsync(TimeSpan healedWithin)
     {
         foreach (var counter in _counters)
@@ -74,7 +74,10 @@ internal sealed class CachingClients : IAsyncDisposable
 
     private static Task PauseAsync(int milliseconds) => Task.Delay(TimeSpan.FromMilliseconds(milliseconds), TimeProvider.System);
 
-    /// <summary>On one machine an invalidation is faster than the group's disks. Only a hung link shows whether writes wait.</summary>
+    /// <summary>
+    /// Periodically stalls one client's connections. On a single machine, invalidations are faster than disk writes, so only a stalled
+    /// connection reveals whether writes wait for them.
+    /// </summary>
     private async Task HangAsync(Random random, CancellationToken ending)
     {
         while (!ending.IsCancellationRequested)
@@ -97,7 +100,7 @@ internal sealed class CachingClients : IAsyncDisposable
                 await IncrementAsync(writer, counter);
             }
 
-            // All clients read right after a write, and one that hangs does not hold up the others.
+            // Make all clients read right after a write. The reads aren't awaited, so a stalled client doesn't block the others.
             reads.RemoveAll(read => read.IsCompletedSuccessfully);
             reads.AddRange(_clients.Take(MaxOpenReads - reads.Count).Select(reader => ReadAsync(reader, counter)));
             await PauseAsync(random.Next(1, 15));
@@ -124,7 +127,7 @@ internal sealed class CachingClients : IAsyncDisposable
         }
         catch (RedisUnavailableException)
         {
-            // The counter may have grown or not.
+            // The increment may or may not have been applied.
         }
     }
 
@@ -154,10 +157,10 @@ internal sealed class CachingClients : IAsyncDisposable
 
     private sealed record Counter(string Key)
     {
-        /// <summary>The highest value that a client was told.</summary>
+        /// <summary>Gets or sets the highest value that any client has received.</summary>
         public long Highest { get; set; }
 
-        /// <summary>The replies to increments.</summary>
+        /// <summary>Gets the values returned by acknowledged increments.</summary>
         public HashSet<long> Acknowledged { get; } = [];
     }
 }

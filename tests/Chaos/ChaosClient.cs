@@ -8,10 +8,10 @@ using TestServers;
 
 namespace Chaos;
 
-/// <summary>A client that asks one thing after the other, follows redirections, and goes elsewhere when a server does not answer.</summary>
+/// <summary>A client that sends one operation at a time, follows redirects, and switches to another server after a timeout.</summary>
 internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history, int number, Random random) : IDisposable
 {
-    /// <summary>A server that does not answer for so long is left.</summary>
+    /// <summary>The time to wait for a server before switching to another one.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private TcpClient? _socket;
@@ -21,7 +21,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
     private int? _port;
     private long _answeredAt = Stopwatch.GetTimestamp();
 
-    /// <summary>The longest that it had no answer.</summary>
+    /// <summary>Gets the longest interval during which the client received no reply.</summary>
     public TimeSpan LongestGap { get; private set; }
 
     public async Task RunAsync(CancellationToken ending)
@@ -29,7 +29,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
         string? watched = null;
         while (!ending.IsCancellationRequested)
         {
-            // Connecting is no part of what is asked for.
+            // Connect before recording the operation, so that a connection failure doesn't count as an unknown outcome.
             if (!await TryConnectAsync())
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, CancellationToken.None);
@@ -45,8 +45,8 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
         Dispose();
     }
 
-    /// <summary>Reads until somebody answers.</summary>
-    /// <exception cref="ViolationException">Nobody does in time (I7).</exception>
+    /// <summary>Retries a read until it succeeds.</summary>
+    /// <exception cref="ViolationException">The read didn't succeed in time (invariant I7).</exception>
     public async Task ReadAtLastAsync(Operation operation, TimeSpan within)
     {
         var start = Stopwatch.GetTimestamp();
@@ -86,7 +86,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
             Answered();
             if (error is null && reply.IsNull && (operation.Expected is not null || operation.IsTransaction))
             {
-                // What was watched has changed, as far as the server can tell.
+                // The server aborted the transaction because a watched key may have changed.
                 history.Fail(operation);
                 return false;
             }
@@ -101,7 +101,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
         }
         catch (Exception problem) when (problem is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // Whether it has happened nobody knows.
+            // The operation may or may not have been applied.
             Leave();
         }
 

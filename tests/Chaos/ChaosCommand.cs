@@ -5,7 +5,9 @@ using Simulation.Checkers;
 
 namespace Chaos;
 
-/// <summary>Runs as many times as asked for, and says how many passed.</summary>
+/// <summary>
+/// Implements the chaos test's command-line interface. It performs the requested number of runs and reports how many passed.
+/// </summary>
 internal sealed class ChaosCommand(IReadOnlyList<string> arguments)
 {
     private static readonly string Usage =

@@ -4,19 +4,22 @@ using TestServers;
 
 namespace Chaos;
 
-/// <summary>Does to a group what happens to servers: kills and pauses them, cuts them off from each other, restarts all, moves the lead, replaces members.</summary>
+/// <summary>
+/// Injects faults into a Raft group of real processes: kills, pauses, network partitions, full restarts, leadership transfers and node
+/// replacements.
+/// </summary>
 internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action<string> tell)
 {
-    /// <summary>A command that changes the group waits for it to agree, which it may never do.</summary>
+    /// <summary>The timeout for administrative commands. A membership change waits for a quorum, which may never be available.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly HashSet<RaftNodeProcess> _dead = [];
     private readonly HashSet<RaftNodeProcess> _paused = [];
 
-    /// <summary>A member whose removal nobody has confirmed; null for none.</summary>
+    /// <summary>The node whose removal has an unknown outcome, or <see langword="null"/> if there is none.</summary>
     private (RaftNodeProcess Server, string Id)? _perhapsRemoved;
 
-    /// <summary>The number of faults that were caused.</summary>
+    /// <summary>Gets the number of faults injected so far.</summary>
     public int Faults { get; private set; }
 
     public async Task RunAsync(TimeSpan duration)
@@ -62,7 +65,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         }
     }
 
-    /// <summary>Ends all that was done.</summary>
+    /// <summary>Repairs all active faults.</summary>
     public async Task HealAsync()
     {
         tell("all is healed");
@@ -96,7 +99,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
 
     private async Task KillAsync(RaftNodeProcess server)
     {
-        // One that is paused stays so until it is resumed.
+        // Resume a paused process before killing it, because it otherwise stays suspended.
         if (_paused.Remove(server))
         {
             server.Resume();
@@ -124,7 +127,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         }
     }
 
-    /// <summary>Some on the one side, the rest on the other.</summary>
+    /// <summary>Splits the nodes into two random partitions.</summary>
     private async Task CutOffAsync()
     {
         var ids = await IdsAsync();
@@ -136,7 +139,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         }
     }
 
-    /// <summary>Cuts one server off from a single other one, which all others still hear and tell.</summary>
+    /// <summary>Cuts the link between two servers. Both can still communicate with all other servers.</summary>
     private async Task PairAsync()
     {
         var ids = await IdsAsync();
@@ -162,7 +165,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         }
     }
 
-    /// <summary>A member goes, and comes back as a new one with a new id at the same address (J11).</summary>
+    /// <summary>Removes a node and rejoins it with a new ID at the same address (scenario J11).</summary>
     private async Task ReplaceAsync()
     {
         var ids = await IdsAsync();
@@ -180,7 +183,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
                 return;
             }
 
-            // The answer may be lost, and the member removed all the same.
+            // The node may have been removed even though no successful reply arrived.
             _perhapsRemoved = (server, id);
         }
     }
@@ -212,7 +215,9 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         return ids;
     }
 
-    /// <summary>Asks a server that may be in no state to answer.</summary>
+    /// <summary>
+    /// Sends a command to a server that may be down or unresponsive. Failures are returned as text instead of being thrown.
+    /// </summary>
     private async Task<string> AskAsync(RaftNodeProcess server, params string[] words)
     {
         if (_dead.Contains(server) || _paused.Contains(server))

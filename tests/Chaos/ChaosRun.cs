@@ -6,17 +6,22 @@ using TestServers;
 
 namespace Chaos;
 
-/// <summary>A group of real servers, clients that use it, and everything that goes wrong meanwhile; in the end it is judged what clients were told.</summary>
+/// <summary>
+/// Runs clients against a Raft group of real server processes while injecting faults, and then checks the recorded history.
+/// </summary>
 internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
 {
     private const int Clients = 5;
 
-    /// <summary>After the last fault, writes have to succeed again within this (I7): elections take half a second, and the machine is busy.</summary>
+    /// <summary>
+    /// The time within which the group must recover after the last fault (invariant I7). Elections take about half a second, but the test
+    /// machine may be heavily loaded.
+    /// </summary>
     private static readonly TimeSpan HealedWithin = TimeSpan.FromSeconds(30);
 
     private readonly StringBuilder _story = new();
 
-    /// <summary>The record of what was done to the group, and when.</summary>
+    /// <summary>Gets the timestamped log of injected faults and other events.</summary>
     public string Story
     {
         get
@@ -28,16 +33,16 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         }
     }
 
-    /// <summary>Runs, and answers what there was to see.</summary>
-    /// <exception cref="ViolationException">A rule was broken.</exception>
+    /// <summary>Runs the chaos test and returns a summary of the results.</summary>
+    /// <exception cref="ViolationException">An invariant was violated.</exception>
     public async Task<string> RunAsync()
     {
-        // In every second run followers forward what they are asked.
+        // For odd seeds, followers forward requests to the leader.
         await using var group = await RaftGroupServers.FormAsync(
             nodes, "--raft.log-max-file-size", "1mb", "--busy-wait-microseconds", "0", "--raft.follower-proxy", seed % 2 == 0 ? "no" : "yes");
         foreach (var request in Programs.Loads)
         {
-            // On a busy machine another one may lead by then.
+            // Retry, because the leader can change at any time on a heavily loaded machine.
             await Eventually.Is(async () => !(await RaftGroupServers.AskAsync(await group.LeaderAsync(), request)).IsError);
         }
 
@@ -59,7 +64,7 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
 
         await Task.WhenAll(running);
 
-        // The last word: what is there in the end.
+        // Read the final value of every key.
         var reader = new ChaosClient(group, history, 0, new Random(seed));
         foreach (var read in Workload.ReadAll())
         {
@@ -114,7 +119,7 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         return digests;
     }
 
-    /// <summary>Asks a server that may have stopped to answer.</summary>
+    /// <summary>Sends a command to a server that may be unresponsive, and returns the reply or the error message.</summary>
     private static async Task<string> AnswerOfAsync(RaftNodeProcess server, params string[] request)
     {
         try

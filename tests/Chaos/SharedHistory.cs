@@ -2,21 +2,21 @@ using Simulation.Clients;
 
 namespace Chaos;
 
-/// <summary>The history of clients that run at the same time.</summary>
+/// <summary>A thread-safe operation history shared by concurrent clients.</summary>
 internal sealed class SharedHistory(Random random)
 {
     private readonly Lock _lock = new();
     private readonly History _history = new();
     private readonly Workload _workload = new(random);
 
-    /// <summary>All, once nobody adds to them any more.</summary>
+    /// <summary>Gets all recorded operations. Read this property only after all clients have stopped.</summary>
     public IReadOnlyList<Operation> Operations => _history.Operations;
 
     public int Succeeded => _history.Succeeded;
 
     public int Unknown => _history.Unknown;
 
-    /// <summary>Draws what a client asks for next, which counts as asked from now on.</summary>
+    /// <summary>Generates a client's next operation and records its invocation.</summary>
     public Operation Begin(int client, string? watched)
     {
         lock (_lock)
@@ -27,7 +27,7 @@ internal sealed class SharedHistory(Random random)
         }
     }
 
-    /// <summary>Counts something as asked from now on.</summary>
+    /// <summary>Records the invocation of an operation.</summary>
     public void Begin(Operation operation)
     {
         lock (_lock)

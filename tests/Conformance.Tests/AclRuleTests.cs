@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>ACL files of newer servers can name any of their commands and categories.</summary>
+/// <summary>Verifies that RaftNode accepts ACL rules that name any command or category of newer Redis and Valkey versions.</summary>
 public sealed partial class AclRuleTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
     [Fact]

@@ -3,15 +3,15 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>The connections of a case by their names.</summary>
+/// <summary>Manages the named connections of a test case.</summary>
 internal sealed class CaseConnections(RedisEndpoint endpoint, RespVersion version) : IAsyncDisposable
 {
-    /// <summary>The connection that nobody else uses.</summary>
+    /// <summary>The name of the internal connection that is used only for synchronization.</summary>
     private const string Own = "(own)";
 
     private readonly Dictionary<string, RawConnection> _connections = [];
 
-    /// <summary>The connection of a name, which is opened when it is not there yet.</summary>
+    /// <summary>Returns the connection with the specified name, opening it on first use.</summary>
     public async Task<RawConnection> GetAsync(string name)
     {
         if (!_connections.TryGetValue(name, out var connection))
@@ -23,7 +23,7 @@ internal sealed class CaseConnections(RedisEndpoint endpoint, RespVersion versio
         return connection;
     }
 
-    /// <summary>Does what a step says, and answers the reply that it has.</summary>
+    /// <summary>Executes a step and returns its reply, or <see langword="null"/> if the step doesn't expect one.</summary>
     public async Task<byte[]?> PlayAsync(Step step)
     {
         var connection = await GetAsync(step.Connection);
@@ -45,10 +45,8 @@ internal sealed class CaseConnections(RedisEndpoint endpoint, RespVersion versio
         return null;
     }
 
-    /// <summary>
-    /// Waits until the server has seen what was sent. It may find the requests of two connections in any order, but answers no request
-    /// before it has served the connections that were ready when it found it.
-    /// </summary>
+    /// <summary>Waits until the server has processed everything sent so far, using a <c>PING</c> on a separate connection.</summary>
+    /// <remarks>The server can read connections in any order, but it serves all ready connections before it sends any reply.</remarks>
     private async Task PassAsync() => await (await GetAsync(Own)).AskAsync("PING\r\n"u8.ToArray());
 
     public async ValueTask DisposeAsync()

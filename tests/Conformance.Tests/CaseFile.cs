@@ -1,28 +1,28 @@
 namespace Conformance.Tests;
 
-/// <summary>Reads and writes the table of cases.</summary>
+/// <summary>Reads and writes conformance case files.</summary>
 /// <remarks>
 /// <code>
-/// == what the case shows
-/// > SET k "a b"         a request, quoted as for redis-cli
-/// +OK|                  its reply, | for a line end and \ before a | that is one
+/// == title of the case
+/// > SET k "a b"         a request, quoted as in redis-cli
+/// +OK|                  the reply, with | for CRLF and \| for a literal |
 /// > HGETALL h
 /// 2 *2|$1|a|$1|b|       the reply in RESP2
 /// 3 %1|$1|a|$1|b|       the reply in RESP3
-/// >? SMEMBERS s         the elements of the reply come in any order
-/// >raw *1|$4|PING|      bytes that are sent as they are
-/// >more                 nothing is sent, and one more reply comes
-/// >send BLPOP k 0       a request that has no reply yet: >more takes it later
-/// >close                the connection is closed
-/// >[b] GET k            any of these on another connection, which the name in brackets opens
-/// (end)                 no reply: the server has closed the connection
+/// >? SMEMBERS s         the reply's elements can be in any order
+/// >raw *1|$4|PING|      sends raw bytes
+/// >more                 sends nothing and reads one more reply
+/// >send BLPOP k 0       sends a request without reading the reply (use >more to read it later)
+/// >close                closes the connection
+/// >[b] GET k            runs any of these steps on the named connection, opening it if needed
+/// (end)                 no reply, because the server closed the connection
 /// </code>
-/// A case begins with empty databases and a new connection. Lines that begin with # are comments.
-/// Replies are recorded from Redis 7.0, unless the file has the line <c># Server: Redis 8.8</c> or <c># Server: Valkey 9.1</c>.
+/// Each case starts with empty databases and a new connection. Lines that start with # are comments. Replies are recorded from Redis 7.0,
+/// unless the file contains the line <c># Server: Redis 8.8</c> or <c># Server: Valkey 9.1</c>.
 /// </remarks>
 internal static class CaseFile
 {
-    /// <summary>The text in place of a reply where the server has closed the connection.</summary>
+    /// <summary>The placeholder that is used instead of a reply when the server closes the connection.</summary>
     public const string End = "(end)";
 
     public static IReadOnlyList<Case> Read(string path)
@@ -47,7 +47,7 @@ internal static class CaseFile
         return cases;
     }
 
-    /// <summary>Writes the replies anew, and leaves everything else as it is.</summary>
+    /// <summary>Rewrites the expected replies in a case file, leaving all other lines unchanged.</summary>
     public static void Write(string path, IReadOnlyList<Case> cases)
     {
         var steps = new Queue<Step>(cases.SelectMany(@case => @case.Steps));
@@ -69,7 +69,7 @@ internal static class CaseFile
     }
 }
 
-/// <summary>Requests that belong together, each with its reply.</summary>
-/// <param name="Title">The title, which says what they show.</param>
-/// <param name="Steps">In order.</param>
+/// <summary>Represents a test case, which is a sequence of requests and expected replies.</summary>
+/// <param name="Title">The description of the behavior being tested.</param>
+/// <param name="Steps">The steps, in execution order.</param>
 internal sealed record Case(string Title, List<Step> Steps);

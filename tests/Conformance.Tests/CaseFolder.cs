@@ -2,19 +2,24 @@ using System.Runtime.CompilerServices;
 
 namespace Conformance.Tests;
 
-/// <summary>The tables in the sources, so that recording changes what is under version control.</summary>
+/// <summary>Locates case files in the source tree, so that recording updates the files under version control.</summary>
 internal static class CaseFolder
 {
-    /// <summary>Set to 1 to record all files again, or to a comma-separated list of file names without extensions.</summary>
+    /// <summary>
+    /// The environment variable that enables recording. Set it to 1 to record all files, or to a comma-separated list of file names without
+    /// extensions.
+    /// </summary>
     private const string RecordVariable = "CONFORMANCE_RECORD";
 
     public static bool IsRecording(string file) =>
         Environment.GetEnvironmentVariable(RecordVariable) is { } files && (files == "1" || files.Split(',').Contains(file));
 
-    /// <summary>The names of all tables of a folder.</summary>
+    /// <summary>Returns the names of all case files in a directory.</summary>
     public static TheoryData<string> FilesOf(string folder) => new(NamesIn(folder));
 
-    /// <summary>The files to run against their reference server: those of Redis 7.0, and those that are being recorded.</summary>
+    /// <summary>
+    /// Returns the case files to run against a reference server: those recorded from Redis 7.0, and any that are currently being recorded.
+    /// </summary>
     public static TheoryData<string> ReferenceFilesOf(string folder) =>
         new(NamesIn(folder).Where(file => IsRecording(file) || NewerServer.Of(PathOf(folder, file)) is null));
 

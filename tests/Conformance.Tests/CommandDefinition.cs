@@ -3,7 +3,9 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>What COMMAND INFO and COMMAND DOCS report about a command or subcommand, as comparable text.</summary>
+/// <summary>
+/// The <c>COMMAND INFO</c> and <c>COMMAND DOCS</c> output for a command or subcommand, normalized to text for comparison.
+/// </summary>
 internal sealed record CommandDefinition(string Name, string Info, string Arguments)
 {
     private static readonly string[] Fields = ["arity", "flags", "first", "last", "step", "categories", "tips", "keys"];
@@ -52,7 +54,10 @@ internal sealed record CommandDefinition(string Name, string Info, string Argume
             .ToDictionary(parts => parts[0], parts => new CommandDefinition(parts[0], parts[1], parts.ElementAtOrDefault(2) ?? ""));
     }
 
-    /// <summary>Formats the arguments with what redis-cli uses for its hints. The names of choices and blocks are left out.</summary>
+    /// <summary>
+    /// Formats a command's arguments using the fields that redis-cli needs for its hints. The names of <c>oneof</c> and <c>block</c>
+    /// arguments are omitted.
+    /// </summary>
     private static string Sequence(RespValue arguments) => string.Join(' ', arguments.AsArray().Select(one => Argument(one, "", [])));
 
     private static string Argument(RespValue argument, string outerToken, IEnumerable<string> outerFlags)
@@ -80,7 +85,7 @@ internal sealed record CommandDefinition(string Name, string Info, string Argume
         return new RespReader().TryRead(ref reply, out var value) ? value : throw new FormatException($"{command}: incomplete reply.");
     }
 
-    /// <summary>Formats a value on one line, with sets sorted and without the notes of key specifications.</summary>
+    /// <summary>Formats a RESP value on one line, sorting sets and omitting the notes in key specifications.</summary>
     private static string Text(RespValue value) => value.Type switch
     {
         RespType.Set => $"{{{string.Join(", ", value.AsArray().Select(Text).Order(StringComparer.Ordinal))}}}",

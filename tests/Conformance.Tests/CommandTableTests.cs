@@ -6,10 +6,12 @@ namespace Conformance.Tests;
 /// <summary>Compares COMMAND INFO and COMMAND DOCS with Redis 7.0, and with the definitions recorded from newer servers.</summary>
 public sealed partial class CommandTableTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
-    /// <summary>The commands of a standalone server that neither Redis nor Valkey has.</summary>
+    /// <summary>The commands that a standalone RaftNode server supports but Redis and Valkey don't.</summary>
     private static readonly string[] OwnCommands = ["raft.trace"];
 
-    /// <summary>These have the denyoom flag on purpose. See docs/reference/commands.md.</summary>
+    /// <summary>
+    /// The commands that intentionally differ from Redis by having the <c>denyoom</c> flag. See docs/reference/commands.md.
+    /// </summary>
     private static readonly string[] WithOwnFlags = ["hexpire", "hexpireat", "hpexpire", "hpexpireat"];
 
     [Fact]
@@ -42,7 +44,7 @@ public sealed partial class CommandTableTests(ServersUnderTest servers) : IClass
             $"{feature} ".StartsWith(name.EndsWith('*') ? name[..^1] : $"{name} ", StringComparison.Ordinal);
     }
 
-    /// <summary>Returns the name of a command, and the name followed by each of its keywords.</summary>
+    /// <summary>Returns a command's name, plus one entry for each of its keyword options in the form <c>NAME KEYWORD</c>.</summary>
     private static IEnumerable<string> FeaturesOf(CommandDefinition definition)
     {
         var name = definition.Name.ToUpperInvariant().Replace('|', ' ');

@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>The table of cases, against our server and against the one that it is to be like.</summary>
+/// <summary>Runs the case files against both RaftNode and the reference Redis server, and checks the replies.</summary>
 public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
     private static readonly RespVersion[] Versions = [RespVersion.Resp2, RespVersion.Resp3];

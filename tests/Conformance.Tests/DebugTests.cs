@@ -6,7 +6,7 @@ using TestServers;
 
 namespace Conformance.Tests;
 
-/// <summary>The replies of DEBUG beside the table of cases, against those of redis-server.</summary>
+/// <summary>Compares <c>DEBUG</c> replies with those of redis-server for cases that the case files don't cover.</summary>
 public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
     [Theory]
@@ -81,7 +81,9 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
         return Varying().Replace(replies[3], "");
     }
 
-    /// <summary>The address of the value, and the time of its last use.</summary>
+    /// <summary>
+    /// Matches the parts of a <c>DEBUG OBJECT</c> reply that vary between runs: the value's address and its last access time.
+    /// </summary>
     [GeneratedRegex("0x[0-9a-f]+|lru:[0-9]+ lru_seconds_idle:[0-9]+", RegexOptions.NonBacktracking)]
     private static partial Regex Varying();
 

@@ -1,9 +1,9 @@
 namespace Conformance.Tests;
 
-/// <summary>Replies whose elements come in any order.</summary>
+/// <summary>Normalizes replies whose elements can be in any order.</summary>
 internal static class Elements
 {
-    /// <summary>The same reply with its elements in order, and theirs in turn; those of a map go with their values.</summary>
+    /// <summary>Returns the reply with its elements sorted recursively. Map keys stay paired with their values.</summary>
     public static string Sorted(string reply)
     {
         var lines = reply.Split('|');
@@ -25,7 +25,7 @@ internal static class Elements
         return string.Join('|', [lines[0], .. elements, ""]);
     }
 
-    /// <summary>Returns the line at which the element after the one at a line begins.</summary>
+    /// <summary>Skips the RESP element that starts at the specified line and returns the index of the next element's first line.</summary>
     private static int Next(string[] lines, int at)
     {
         var header = lines[at++];

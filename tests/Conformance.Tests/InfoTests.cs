@@ -3,10 +3,10 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>Tools that watch servers look for lines of INFO by their names.</summary>
+/// <summary>Verifies that <c>INFO</c> has the same field names as Redis, because monitoring tools depend on them.</summary>
 public sealed class InfoTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
-    /// <summary>Lines about the program that redis-server is, which is another one here.</summary>
+    /// <summary>The <c>INFO</c> fields that describe redis-server internals and don't apply to RaftNode.</summary>
     private static readonly string[] OfItsProgram =
     [
         "allocator_active", "allocator_allocated", "allocator_frag_bytes", "allocator_frag_ratio", "allocator_resident", "allocator_rss_bytes", "allocator_rss_ratio",

@@ -3,20 +3,22 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>The last increment of a server's append-only log as text, as it grows.</summary>
-/// <param name="folder">The folder of the log.</param>
+/// <summary>Reads new entries from a server's latest incremental AOF file and formats them as text.</summary>
+/// <param name="folder">The AOF directory.</param>
 internal sealed class LogText(string folder)
 {
-    /// <summary>A point in time further from now than this is told as it is.</summary>
+    /// <summary>The maximum distance from the request time at which a number is formatted as a relative timestamp.</summary>
     private const long MaxDistanceMilliseconds = 1_000_000_000;
 
-    /// <summary>A server may have looked at its clock so long before it read the request, in seconds.</summary>
+    /// <summary>The tolerance, in seconds, for a server whose cached time is older than the request.</summary>
     private const double ClockAge = 0.1;
 
     private long _position;
 
-    /// <summary>Reads the requests that were written since the last time, apart by semicolons, or <c>-</c> for none.</summary>
-    /// <param name="sentAt">The time at which the client sent its request, in milliseconds of Unix time. The log may be read much later.</param>
+    /// <summary>Returns the commands appended since the last call, separated by semicolons, or <c>-</c> if there are none.</summary>
+    /// <param name="sentAt">
+    /// The Unix time in milliseconds at which the client sent its request. Timestamps are formatted relative to it.
+    /// </param>
     public string ReadNew(long sentAt)
     {
         var path = Directory.GetFiles(folder, "*.incr.aof").Order(StringComparer.Ordinal).Last();
@@ -38,7 +40,7 @@ internal sealed class LogText(string folder)
     private static string Format(RespRequest request, long sentAt) =>
         string.Join(' ', Enumerable.Range(0, request.Count).Select(i => Format(Notation.Format(request[i]), sentAt)));
 
-    /// <summary>A word; <c>{+100s}</c> for a point in time that is so far from the request.</summary>
+    /// <summary>Formats a command argument. A timestamp is shown relative to the request time, such as <c>{+100s}</c>.</summary>
     private static string Format(string word, long sentAt)
     {
         if (word.Length == 13 && long.TryParse(word, CultureInfo.InvariantCulture, out var time) && Math.Abs(time - sentAt) < MaxDistanceMilliseconds)

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace Conformance.Tests;
 
-/// <summary>Our server and redis-server, each with an append-only log that is written before a reply is.</summary>
+/// <summary>A test fixture that runs RaftNode and redis-server with AOF enabled. Both servers write to the AOF before they reply.</summary>
 public sealed class LoggingServers : IAsyncLifetime
 {
     private readonly TemporaryDirectory _redisFolder = new();
@@ -11,10 +11,10 @@ public sealed class LoggingServers : IAsyncLifetime
     private RedisProcess? _redis;
     private RaftNodeProcess? _raftNode;
 
-    /// <summary>The one whose log is right.</summary>
+    /// <summary>Gets the reference redis-server.</summary>
     internal LoggingServer Redis { get; private set; } = null!;
 
-    /// <summary>Ours.</summary>
+    /// <summary>Gets the RaftNode server under test.</summary>
     internal LoggingServer RaftNode { get; private set; } = null!;
 
     /// <inheritdoc/>
@@ -40,7 +40,7 @@ public sealed class LoggingServers : IAsyncLifetime
     internal static LogText LogOf(TemporaryDirectory folder) => new(Path.Combine(folder.Path, "appendonlydir"));
 }
 
-/// <summary>A server and its log.</summary>
-/// <param name="Endpoint">The address at which it listens.</param>
-/// <param name="Log">The log that it has written.</param>
+/// <summary>Pairs a server with a reader for its AOF.</summary>
+/// <param name="Endpoint">The server's endpoint.</param>
+/// <param name="Log">The reader for the server's AOF.</param>
 internal sealed record LoggingServer(RedisEndpoint Endpoint, LogText Log);

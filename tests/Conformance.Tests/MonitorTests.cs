@@ -5,7 +5,7 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>The output of MONITOR for a row of requests, against that of redis-server.</summary>
+/// <summary>Compares the <c>MONITOR</c> output of RaftNode and redis-server for a sequence of requests.</summary>
 public sealed partial class MonitorTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
     private const string Last = "ECHO last";

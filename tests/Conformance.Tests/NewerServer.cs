@@ -11,7 +11,7 @@ internal sealed record NewerServer(string Name, string Variable)
 
     public static IReadOnlyList<NewerServer> All { get; } = [new("Redis 8.8", "REDIS8"), new("Valkey 9.1", "VALKEY9")];
 
-    /// <summary>Returns the server that a file names, or null if the file is recorded from Redis 7.0.</summary>
+    /// <summary>Returns the server named in a case file, or <see langword="null"/> if the file is recorded from Redis 7.0.</summary>
     public static NewerServer? Of(string path) =>
         File.ReadLines(path).FirstOrDefault(line => line.StartsWith(LineStart, StringComparison.Ordinal)) is { } line
             ? All.FirstOrDefault(server => server.Name == line[LineStart.Length..])

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Conformance.Tests;
 
-/// <summary>Bytes on one line: <c>|</c> for CR LF, <c>\|</c>, <c>\\</c>, and <c>\x0a</c> for what is not printable ASCII.</summary>
+/// <summary>
+/// Converts between bytes and the single-line notation used in case files. CRLF is written as <c>|</c>, and the escapes are <c>\|</c>,
+/// <c>\\</c> and, for non-printable bytes, <c>\x0a</c>.
+/// </summary>
 internal static class Notation
 {
     public static string Format(ReadOnlySpan<byte> bytes)

@@ -4,8 +4,7 @@ using TestServers;
 namespace Conformance.Tests;
 
 /// <summary>
-/// The requests that commands write to the append-only log, against those of redis-server. They have to be the same for everybody who follows, whichever
-/// server it is.
+/// Verifies that RaftNode propagates the same commands to the AOF as redis-server, so that replicas behave the same with either server.
 /// </summary>
 public sealed class PropagationTests(LoggingServers servers) : IClassFixture<LoggingServers>
 {

@@ -5,13 +5,17 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>Sends bytes and takes replies as the bytes that they are, with framing of its own.</summary>
+/// <summary>
+/// A minimal RESP client that sends and receives raw bytes. It has its own framing code, independent of the product's parser.
+/// </summary>
 internal sealed class RawConnection : IAsyncDisposable
 {
-    /// <summary>Far longer than any reply takes, so that a server that does not answer fails the test and does not hang it.</summary>
+    /// <summary>The reply timeout, which makes a test fail instead of hang when a server doesn't respond.</summary>
     private static readonly TimeSpan ReplyDeadline = TimeSpan.FromSeconds(20);
 
-    /// <summary>A request that follows one without a reply is sent at once too, not when the server's system has acknowledged the first.</summary>
+    /// <summary>
+    /// The TCP client. Nagle's algorithm is disabled so that a request isn't delayed until the previous one is acknowledged.
+    /// </summary>
     private readonly TcpClient _client = new() { NoDelay = true };
 
     private readonly List<byte> _reply = [];
@@ -30,7 +34,7 @@ internal sealed class RawConnection : IAsyncDisposable
         return connection;
     }
 
-    /// <summary>Asks as <see cref="AskAsync(byte[])"/> does; a reply that does not come is told with the step.</summary>
+    /// <summary>Sends a step's request and returns the reply. If the reply times out, the exception message identifies the step.</summary>
     public async Task<byte[]> AskAsync(Step step)
     {
         try
@@ -43,10 +47,12 @@ internal sealed class RawConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a request.</summary>
+    /// <summary>Sends a request without reading the reply.</summary>
     public async Task SendAsync(byte[] request) => await _client.GetStream().WriteAsync(request);
 
-    /// <summary>Sends a request and answers the bytes of the reply; those until the end of the connection, where it ends.</summary>
+    /// <summary>
+    /// Sends a request and returns the raw reply. If the server closes the connection, returns the bytes received so far.
+    /// </summary>
     public async Task<byte[]> AskAsync(byte[] request)
     {
         using var deadline = new CancellationTokenSource(ReplyDeadline);
@@ -81,7 +87,7 @@ internal sealed class RawConnection : IAsyncDisposable
             case '%':
                 return await ReadValuesAsync(2 * length, cancellationToken);
             case '|':
-                // The value that the attribute tells about follows it.
+                // A RESP3 attribute is followed by the value that it describes.
                 return await ReadValuesAsync((2 * length) + 1, cancellationToken);
             default:
                 return true;

@@ -3,7 +3,7 @@ using TestServers;
 
 namespace Conformance.Tests;
 
-/// <summary>Our server and redis-server, without persistence, both telling of what happens to keys.</summary>
+/// <summary>A test fixture that runs RaftNode and redis-server with persistence disabled and keyspace notifications enabled.</summary>
 public sealed class ServersUnderTest : IAsyncLifetime
 {
     internal const string Notifications = "notify-keyspace-events KEA";
@@ -11,13 +11,13 @@ public sealed class ServersUnderTest : IAsyncLifetime
     private RedisProcess? _redis;
     private RaftNodeProcess? _raftNode;
 
-    /// <summary>The one whose replies are right.</summary>
+    /// <summary>Gets the endpoint of the reference redis-server.</summary>
     public RedisEndpoint Redis => _redis!.Endpoint;
 
-    /// <summary>Ours.</summary>
+    /// <summary>Gets the endpoint of the RaftNode server under test.</summary>
     public RedisEndpoint RaftNode => _raftNode!.Endpoint;
 
-    /// <summary>The process id of ours.</summary>
+    /// <summary>Gets the process ID of the RaftNode server.</summary>
     public int RaftNodeProcessId => _raftNode!.ProcessId;
 
     /// <inheritdoc/>

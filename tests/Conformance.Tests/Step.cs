@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests;
 
-/// <summary>A request and what it is answered.</summary>
+/// <summary>Represents one step of a test case: a request and its expected reply.</summary>
 internal sealed class Step
 {
     private const string RawStart = ">raw ";
@@ -14,25 +14,25 @@ internal sealed class Step
 
     private Step(byte[] request) => Request = request;
 
-    /// <summary>The bytes that are sent.</summary>
+    /// <summary>Gets the encoded request.</summary>
     public byte[] Request { get; }
 
-    /// <summary>The name of the connection; empty for the one that the case begins with.</summary>
+    /// <summary>Gets the name of the connection to use, or an empty string for the default connection.</summary>
     public string Connection { get; private init; } = "";
 
-    /// <summary>Whether the elements of the reply come in any order.</summary>
+    /// <summary>Gets a value indicating whether the reply's elements can be in any order.</summary>
     public bool IsUnordered { get; private init; }
 
-    /// <summary>Whether a reply is taken at once.</summary>
+    /// <summary>Gets a value indicating whether the step reads a reply.</summary>
     public bool HasReply { get; private init; } = true;
 
-    /// <summary>Whether the connection is closed instead.</summary>
+    /// <summary>Gets a value indicating whether the step closes the connection instead of sending a request.</summary>
     public bool Closes { get; private init; }
 
-    /// <summary>The line of the request, for messages.</summary>
+    /// <summary>Gets the step's line from the case file, for use in error messages.</summary>
     public string Text { get; private init; } = "";
 
-    /// <summary>The reply by protocol, in the notation of the table.</summary>
+    /// <summary>Gets the expected RESP2 and RESP3 replies, in case file notation.</summary>
     private string?[] Replies { get; } = new string?[2];
 
     public static Step Parse(string text)
@@ -56,11 +56,11 @@ internal sealed class Step
         return new Step(RequestOf(words)) { Text = text, Connection = connection, IsUnordered = isUnordered, HasReply = !isSent };
     }
 
-    /// <summary>Returns the expected reply, in the notation of the table.</summary>
+    /// <summary>Returns the expected reply for a protocol version, in case file notation.</summary>
     public string Expected(RespVersion version) =>
         Replies[IndexOf(version)] ?? throw new FormatException($"A request of the table has no reply: {Text}");
 
-    /// <summary>Takes a line of the table.</summary>
+    /// <summary>Parses a reply line from a case file and stores it as the expected reply.</summary>
     public void AddReply(string line)
     {
         if (line.StartsWith("2 ", StringComparison.Ordinal))
@@ -79,10 +79,13 @@ internal sealed class Step
 
     public void SetReply(RespVersion version, string reply) => Replies[IndexOf(version)] = reply;
 
-    /// <summary>Sets what is the same whichever protocol is spoken.</summary>
+    /// <summary>Sets the same expected reply for both RESP2 and RESP3.</summary>
     public void SetReply(string reply) => Replies[0] = Replies[1] = reply;
 
-    /// <summary>A push always has its protocol before it, or it would be read as a request.</summary>
+    /// <summary>
+    /// Formats the expected replies as case file lines. A push message always gets a protocol prefix, because its leading <c>&gt;</c> would
+    /// otherwise be parsed as a request.
+    /// </summary>
     public IEnumerable<string> ReplyLines() =>
         !HasReply ? []
         : Replies[0] == Replies[1] && Replies[0] is not ['>', ..] ? [Replies[0]!] : [$"2 {Replies[0]}", $"3 {Replies[1]}"];

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Simulation.Tests;
 
-/// <summary>Has this process hash as the command does, so that a seed is the same life in both.</summary>
+/// <summary>Sets the same hash key as the command-line simulator, so that a seed produces the same run in both.</summary>
 internal static class EqualHashes
 {
     [ModuleInitializer]

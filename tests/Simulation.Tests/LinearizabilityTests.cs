@@ -3,7 +3,7 @@ using Simulation.Clients;
 
 namespace Simulation.Tests;
 
-/// <summary>The judge of histories itself.</summary>
+/// <summary>Tests for the linearizability checker.</summary>
 public sealed class LinearizabilityTests
 {
     private long _events;
@@ -12,7 +12,10 @@ public sealed class LinearizabilityTests
     public void A_counter_is_judged_with_many_increments_that_nobody_knows_of() =>
         Assert.True(Linearizability.TryJudge("n0", [.. Enumerable.Range(0, 40).Select(_ => Asked("INCR", "n0")), Told("$20", "GET", "n0"), Told(":21", "INCR", "n0")]));
 
-    /// <summary>Each lock may have expired at any time, and did not before it was given back; only the end shows that the first DEL came last.</summary>
+    /// <summary>
+    /// Every lock could have expired at any time, but none did before its release. Only the final read reveals that the first <c>DEL</c>
+    /// took effect last.
+    /// </summary>
     [Fact]
     public void Many_locks_are_judged_that_may_have_expired()
     {
@@ -26,7 +29,9 @@ public sealed class LinearizabilityTests
         Assert.True(Linearizability.TryJudge("x0", [.. history, Told("+OK", "SET", "x0", "last"), Told("_", "GET", "x0")]));
     }
 
-    /// <summary>A minute of real clients: some thousand operations, a part of which nobody knows of.</summary>
+    /// <summary>
+    /// Checks a history the size of a one-minute run with real clients: several thousand operations, some with unknown outcomes.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -64,7 +69,7 @@ public sealed class LinearizabilityTests
     public void An_old_value_after_a_new_one_is_found() =>
         Assert.Throws<ViolationException>(() => Linearizability.TryJudge("s0", [Told("+OK", "SET", "s0", "a"), Told("+OK", "SET", "s0", "b"), Told("$a", "GET", "s0")]));
 
-    /// <summary>The history of clients that take, look at and give back a lock, which expires, at a server that executes each operation at some moment.</summary>
+    /// <summary>Generates a linearizable history in which clients acquire, read and release a lock that can expire.</summary>
     private static List<Operation> LockHistory(Random random, int operations)
     {
         const int Clients = 5;
@@ -79,7 +84,7 @@ public sealed class LinearizabilityTests
             {
                 var reply = Execute(operation.Commands[0]);
 
-                // Of each fiftieth nobody knows.
+                // One in 50 operations has an unknown outcome.
                 if (random.Next(50) > 0)
                 {
                     (operation.Result, operation.CompletedAt) = (reply, now);

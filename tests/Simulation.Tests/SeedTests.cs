@@ -2,7 +2,9 @@ using Simulation.Mutants;
 
 namespace Simulation.Tests;
 
-/// <summary>Lives of groups of whole servers. Which scenario is in which of them is told in docs/reference/scenarios.md.</summary>
+/// <summary>
+/// Runs the randomized Raft simulation for a range of seeds. See docs/reference/scenarios.md for the scenarios it covers.
+/// </summary>
 public sealed class SeedTests
 {
     private const int SeedsATest = 20;

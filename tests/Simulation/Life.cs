@@ -9,12 +9,17 @@ using Simulation.World;
 
 namespace Simulation;
 
-/// <summary>The life of a group of whole servers in one process: machines, disks, clocks, a network and clients, all from one seed.</summary>
+/// <summary>
+/// Simulates a Raft group of complete servers in one process. Machines, disks, clocks, the network and clients are all driven by one random
+/// seed.
+/// </summary>
 internal sealed class Life
 {
     private const int Places = 6;
 
-    /// <summary>The longest time for anything that is to happen without trouble (I7).</summary>
+    /// <summary>
+    /// The maximum simulated time to wait for the group to make progress when no faults are active (liveness, invariant I7).
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly LifeSettings _settings;
@@ -34,7 +39,7 @@ internal sealed class Life
                     Nodes.First(node => node.Id == message.From).Unreachable(message.To);
                 }
 
-                // Now and then it is not true: something between the two answers in the place of one that lives.
+                // Occasionally report a live node as dead, as when a middlebox refuses the connection on its behalf.
                 if (Random.Next(Nodes.Exists(node => node.Id == message.To && node.IsUp) ? 1000 : 10) == 0)
                 {
                     Nodes.First(node => node.Id == message.From).Gone(message.To);
@@ -56,7 +61,7 @@ internal sealed class Life
 
     public Machinery Machinery { get; }
 
-    /// <summary>The least time for which the group is without a leader: what lasts longer than twice as long is noticed by all.</summary>
+    /// <summary>Gets the minimum election timeout. Every node notices an outage that lasts more than twice this long.</summary>
     public TimeSpan ElectionTime => TimeSpan.FromMilliseconds(Machinery.Tuning.ElectionMilliseconds);
 
     public OneLeader Leaders { get; } = new();
@@ -69,21 +74,21 @@ internal sealed class Life
 
     public ClientGroup Clients { get; }
 
-    /// <summary>All places where servers are, or may be.</summary>
+    /// <summary>Gets all simulated nodes, including spare ones that aren't part of the Raft group.</summary>
     public List<SimulatedNode> Nodes { get; } = [];
 
-    /// <summary>The one that serves clients now, or null.</summary>
+    /// <summary>Gets the leader that is currently serving clients, or <see langword="null"/> if there is none.</summary>
     public SimulatedNode? Leader => LeaderAmong(Nodes);
 
-    /// <summary>The members as the latest leader has them.</summary>
+    /// <summary>Gets the group's membership as seen by the most recent leader.</summary>
     public MemberSet Members => Nodes.Select(node => node.Core).OfType<RaftMember>().MaxBy(core => (core.Role == RaftRole.Leader, core.Term, core.Commit))?.Members ?? MemberSet.Empty;
 
-    /// <summary>Whether all members that are up have executed the whole log of the leader.</summary>
+    /// <summary>Gets a value indicating whether every running node in the group has applied the leader's entire log.</summary>
     public bool AreEquallyFar => Leader?.Core is { } leader && leader.Commit == leader.Last.Index && Nodes
         .Where(node => node.Core is { } core && Members.Contains(core.Id))
         .All(node => node.Group!.Node?.Execution is { Position.Index: var executed, IsLoading: false } && executed == leader.Commit);
 
-    /// <summary>Returns the node at which a client that reaches only some tries its luck: mostly the leader's.</summary>
+    /// <summary>Picks a random node that a client can reach, preferring the leader.</summary>
     public SimulatedNode SomeNode(Func<SimulatedNode, bool> isReached)
     {
         var reached = Nodes.Where(isReached).DefaultIfEmpty(Nodes[^1]).ToArray();
@@ -100,7 +105,9 @@ internal sealed class Life
 
     public ILogger LoggerOf(SimulatedNode node) => _settings.Trace is null ? NullLogger.Instance : new TraceLogger(this, node);
 
-    /// <summary>Founds a group of the first servers, and runs until it has a leader.</summary>
+    /// <summary>
+    /// Bootstraps a Raft group from the first <paramref name="founders"/> nodes and runs the simulation until a leader is elected.
+    /// </summary>
     public void Found(int founders)
     {
         var nodes = Nodes.Take(founders).ToArray();
@@ -124,8 +131,8 @@ internal sealed class Life
         }
     }
 
-    /// <summary>Runs until it holds.</summary>
-    /// <exception cref="ViolationException">It does not for too long.</exception>
+    /// <summary>Runs the simulation until a condition is true.</summary>
+    /// <exception cref="ViolationException">The condition is still false when the timeout expires.</exception>
     public void RunUntil(Func<bool> holds, string what)
     {
         var until = Agenda.Now + Patience;

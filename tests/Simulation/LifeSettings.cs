@@ -2,21 +2,24 @@ using Simulation.Mutants;
 
 namespace Simulation;
 
-/// <summary>The settings of a group's life: all of them follow from a number.</summary>
+/// <summary>The settings for one simulation run. Unless overridden, they are derived from the seed.</summary>
 internal sealed record LifeSettings(int Seed)
 {
-    /// <summary>Whether some clients have near caches. Half of the lives have none, since leases slow down changes of the lead.</summary>
+    /// <summary>
+    /// Gets a value indicating whether some clients use near caches. Only half of the runs do, because cache leases slow down leader
+    /// changes.
+    /// </summary>
     public bool HasCaches => Seed % 2 == 1;
 
-    /// <summary>The defect that the servers have on purpose.</summary>
+    /// <summary>Gets the bug that is deliberately injected into this run.</summary>
     public Mutant Mutant { get; init; } = Mutant.None;
 
-    /// <summary>The writer that is told what happens; null for none.</summary>
+    /// <summary>Gets the writer that receives the event trace, or <see langword="null"/> to disable tracing.</summary>
     public TextWriter? Trace { get; init; }
 
-    /// <summary>The time for which the life is made hard.</summary>
+    /// <summary>Gets the duration of the fault injection phase.</summary>
     public TimeSpan Trouble { get; init; } = TimeSpan.FromSeconds(6);
 
-    /// <summary>The settings of the servers; null for those that follow from the seed.</summary>
+    /// <summary>Gets the server settings, or <see langword="null"/> to derive them from the seed.</summary>
     public Tuning? Tuning { get; init; }
 }

@@ -5,21 +5,24 @@ using Simulation.Nemeses;
 
 namespace Simulation;
 
-/// <summary>The story of a life: a group is founded, used and troubled, recovers, and is judged.</summary>
+/// <summary>
+/// Executes one simulation run: bootstraps a Raft group, runs a workload while injecting faults, lets the group recover, and checks the
+/// results.
+/// </summary>
 internal sealed class LifeStory(LifeSettings settings)
 {
     private readonly Life _life = new(settings);
 
-    /// <summary>Histories that took too long to judge.</summary>
+    /// <summary>Gets the number of histories for which the linearizability check reached its step limit without a result.</summary>
     public int Undecided { get; private set; }
 
-    /// <summary>Counts of what happened.</summary>
+    /// <summary>Gets a one-line summary of the run's statistics.</summary>
     public string Summary => $"{_life.History.Succeeded} operations, {_life.History.Unknown} with unknown outcome, {_life.Leaders.Elections} terms with a leader, {_life.Logs.Committed} entries";
 
     public History History => _life.History;
 
-    /// <summary>Lives it.</summary>
-    /// <exception cref="ViolationException">Something happened that must never happen.</exception>
+    /// <summary>Runs the simulation.</summary>
+    /// <exception cref="ViolationException">An invariant was violated.</exception>
     public void Tell()
     {
         try
@@ -54,7 +57,9 @@ internal sealed class LifeStory(LifeSettings settings)
         }
     }
 
-    /// <summary>I7: once the trouble is over, the group serves again, and all members get equally far.</summary>
+    /// <summary>
+    /// Verifies liveness (I7): after the faults stop, the group serves requests again and all nodes catch up with the leader.
+    /// </summary>
     private void Recover()
     {
         AskLeader(Operation.Request("SET", "probe", "1"), replies: 1, "a write that succeeds");
@@ -76,7 +81,7 @@ internal sealed class LifeStory(LifeSettings settings)
         _life.History.Succeed(operation, Operation.TextOf(reply));
     }
 
-    /// <summary>Asks whoever leads, until there is an answer.</summary>
+    /// <summary>Sends a request to the current leader, retrying until the request succeeds.</summary>
     private RespValue AskLeader(byte[] request, int replies, string what)
     {
         RespValue? answer = null;

@@ -4,7 +4,7 @@ using Simulation.Mutants;
 
 namespace Simulation;
 
-/// <summary>Many lives, as many at once as there are processors.</summary>
+/// <summary>Runs the simulation for a range of seeds in parallel, using one thread per processor.</summary>
 internal sealed class SeedRuns(int first, int count)
 {
     private readonly Lock _lock = new();
@@ -13,25 +13,25 @@ internal sealed class SeedRuns(int first, int count)
     private long _unknown;
     private int _undecided;
 
-    /// <summary>Makes the defect that the servers of a life have on purpose.</summary>
+    /// <summary>Gets the factory that creates the injected bug for each run.</summary>
     public Func<Mutant> Mutant { get; init; } = () => Mutants.Mutant.None;
 
-    /// <summary>The number of lives that passed.</summary>
+    /// <summary>Gets the number of runs that passed.</summary>
     public int Passed { get; private set; }
 
-    /// <summary>The seeds of lives in which something was found, and what.</summary>
+    /// <summary>Gets the failure message of each failed run, keyed by seed.</summary>
     public SortedDictionary<int, string> Failed { get; } = [];
 
-    /// <summary>The summary of what happened in all lives.</summary>
+    /// <summary>Gets a one-line summary of the statistics across all runs.</summary>
     public string Summary =>
         $"{_operations} operations, {_localReads} from near caches, {_unknown} with unknown outcome, {_undecided} histories undecided";
 
-    /// <summary>Lives them.</summary>
-    /// <param name="found">Told of each in which something was found.</param>
-    /// <param name="mostFailures">The number of failures at which it ends.</param>
+    /// <summary>Runs the simulation for each seed.</summary>
+    /// <param name="found">The callback that receives the seed and error message of each failed run.</param>
+    /// <param name="mostFailures">The number of failures after which no more runs are started.</param>
     public void Run(Action<int, string> found, int mostFailures = 20)
     {
-        // One by one, so that the first seed that fails is found first.
+        // Hand out seeds one at a time so that the lowest failing seed is found first.
         var seeds = Partitioner.Create(Enumerable.Range(first, count), EnumerablePartitionerOptions.NoBuffering);
         Parallel.ForEach(seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (seed, loop) =>
         {

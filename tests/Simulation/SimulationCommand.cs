@@ -6,13 +6,13 @@ using Simulation.Mutants;
 
 namespace Simulation;
 
-/// <summary>The command line.</summary>
+/// <summary>Implements the simulator's command-line interface.</summary>
 internal sealed class SimulationCommand(string[] arguments)
 {
-    /// <summary>Hashes are the same in each process, or a seed would not give the same life.</summary>
+    /// <summary>The fixed SipHash key. Hash values must be the same in every process for a seed to be reproducible.</summary>
     private const ulong HashKey = 0x5eed;
 
-    /// <summary>A defect that so many lives do not show is not found.</summary>
+    /// <summary>The number of seeds to try before a mutant is reported as undetected.</summary>
     private const int MutantSeeds = 1000;
 
     private const string Usage = """
@@ -22,11 +22,13 @@ internal sealed class SimulationCommand(string[] arguments)
         With --mutant "its name" the servers of one life or of many have one of these defects.
         """;
 
-    /// <summary>Has all processes hash alike; to be called before anything else.</summary>
+    /// <summary>
+    /// Sets the fixed hash key that makes runs reproducible across processes. Call this method before running any simulation.
+    /// </summary>
     public static void Prepare() => AppContext.SetData(SipHash.KeyName, HashKey);
 
-    /// <summary>Does what the arguments say.</summary>
-    /// <returns>The exit code: 0 when nothing was found.</returns>
+    /// <summary>Runs the command specified by the command-line arguments.</summary>
+    /// <returns>The process exit code, which is 0 on success.</returns>
     public int Run()
     {
         Prepare();
@@ -89,8 +91,10 @@ internal sealed class SimulationCommand(string[] arguments)
         return found > 0 && found == chosen.Count ? 0 : 1;
     }
 
-    /// <summary>Looks for the first life that shows a defect, and in which nothing is wrong without it.</summary>
-    /// <returns>Its seed; null when there is none.</returns>
+    /// <summary>
+    /// Searches for the first seed that fails with the mutant, and verifies that the same seed passes without the mutant.
+    /// </summary>
+    /// <returns>The seed, or <see langword="null"/> if the mutant wasn't detected.</returns>
     private static int? Find(Func<Mutant> make, out string problem)
     {
         var runs = new SeedRuns(first: 0, MutantSeeds) { Mutant = make };

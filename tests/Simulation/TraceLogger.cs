@@ -3,7 +3,7 @@ using Simulation.Nodes;
 
 namespace Simulation;
 
-/// <summary>Writes the log messages of a server among the events that happen to it.</summary>
+/// <summary>Writes a server's log messages to the simulation trace.</summary>
 internal sealed class TraceLogger(Life life, SimulatedNode node) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)

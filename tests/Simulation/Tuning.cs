@@ -6,20 +6,22 @@ using RaftNode.Raft.Wal;
 
 namespace Simulation;
 
-/// <summary>The settings of the servers of a life: how much they take at a time, how much they keep, how long they wait.</summary>
+/// <summary>The server settings for a simulation run, such as batch sizes, retention limits and timeouts.</summary>
 internal sealed record Tuning
 {
     public LogLimits Log { get; init; } = LogLimits.Default;
 
     public RaftSettings Core { get; init; } = new();
 
-    /// <summary>A snapshot is taken when the log got so much longer; never unless somebody asks for one, to begin with.</summary>
+    /// <summary>Gets the log growth, in bytes, that triggers a snapshot. By default, snapshots are taken only on request.</summary>
     public long SnapshotLogBytes { get; init; } = long.MaxValue;
 
-    /// <summary>The oldest protocol version that members report of each other. A script raises it in place of an update.</summary>
+    /// <summary>
+    /// Gets or sets the oldest protocol version that nodes report for their peers. Tests raise it to simulate a rolling upgrade.
+    /// </summary>
     public int OldestVersion { get; set; } = ProtocolVersions.Newest;
 
-    /// <summary>The part of the log that is kept in memory.</summary>
+    /// <summary>Gets the maximum number of log bytes to cache in memory.</summary>
     public long CachedLogBytes { get; init; } = long.MaxValue;
 
     /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ElectionMilliseconds" />
@@ -43,7 +45,7 @@ internal sealed record Tuning
     /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ChunksInFlightBytes" />
     public long ChunksInFlightBytes { get; init; } = long.MaxValue / 4;
 
-    /// <summary><c>tracking-table-max-keys</c>; 0 for no limit.</summary>
+    /// <summary>Gets the value of the <c>tracking-table-max-keys</c> setting. Zero means no limit.</summary>
     public int TrackedKeys { get; init; }
 
     public RetryLimits Retries { get; init; } = new();
@@ -51,7 +53,9 @@ internal sealed record Tuning
     /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.LeasePenalty" />
     public TimeSpan LeasePenalty { get; init; } = new GroupSettings().LeasePenalty;
 
-    /// <summary>Limits so small that a life meets them all, and times so short that much happens in it.</summary>
+    /// <summary>
+    /// Generates random settings with small limits and short timeouts, so that even a short run hits the limits and covers many events.
+    /// </summary>
     public static Tuning Draw(Random random, bool hasCaches) => new()
     {
         ElectionMilliseconds = random.Next(2) == 0 ? GroupSettings.LeastElectionMilliseconds : 300,

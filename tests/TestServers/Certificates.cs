@@ -5,7 +5,7 @@ using RedisLib;
 
 namespace TestServers;
 
-/// <summary>A private authority with certificates of servers and clients, as PEM files in a directory of its own.</summary>
+/// <summary>A private test CA that issues server and client certificates as PEM files in a temporary directory.</summary>
 public sealed class Certificates : IDisposable
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
@@ -15,7 +15,7 @@ public sealed class Certificates : IDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly X509Certificate2 _authority;
 
-    /// <summary>Makes the authority, and a certificate for servers on the loopback address.</summary>
+    /// <summary>Creates the CA and a server certificate for the loopback address.</summary>
     public Certificates()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -23,35 +23,35 @@ public sealed class Certificates : IDisposable
         request.CertificateExtensions.Add(
             new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
 
-        // All test authorities have one name, so a file with two of them needs the identifiers of their keys.
+        // All test CAs have the same subject name, so a bundle that contains two of them needs key identifiers to distinguish them.
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         _authority = request.CreateSelfSigned(Now - Validity - Validity, Now + Validity);
         File.WriteAllText(AuthorityFile, _authority.ExportCertificatePem());
         (ServerFile, ServerKeyFile) = Issue("server", IPAddress.Loopback.ToString());
     }
 
-    /// <summary>The certificate of the authority.</summary>
+    /// <summary>Gets the path of the CA certificate.</summary>
     public string AuthorityFile => Path.Combine(_directory.Path, "authority.pem");
 
-    /// <summary>The certificate of servers on 127.0.0.1.</summary>
+    /// <summary>Gets the path of the server certificate for 127.0.0.1.</summary>
     public string ServerFile { get; }
 
-    /// <summary>Its key.</summary>
+    /// <summary>Gets the path of the server certificate's private key.</summary>
     public string ServerKeyFile { get; }
 
-    /// <summary>The options with which a client believes the servers.</summary>
+    /// <summary>Gets the client TLS options that trust this CA.</summary>
     public RedisTls Tls => new() { AuthorityFile = AuthorityFile };
 
-    /// <summary>The arguments that give a server its certificate and the authority.</summary>
+    /// <summary>Gets the command-line arguments that configure a server with the server certificate and the CA.</summary>
     public IReadOnlyList<string> Settings =>
         ["--tls-cert-file", ServerFile, "--tls-key-file", ServerKeyFile, "--tls-ca-cert-file", AuthorityFile];
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    /// <summary>Makes a certificate.</summary>
-    /// <param name="name">Its common name, and the name of its files.</param>
-    /// <param name="host">The name, address or URI that it is for.</param>
-    /// <param name="hasExpired">Whether it was valid until yesterday.</param>
+    /// <summary>Issues a certificate signed by this CA.</summary>
+    /// <param name="name">The common name, which is also used for the file names.</param>
+    /// <param name="host">The DNS name, IP address or URI to use as the subject alternative name.</param>
+    /// <param name="hasExpired">Whether to issue a certificate that expired a day ago.</param>
     public (string File, string KeyFile) Issue(string name, string host, bool hasExpired = false)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -78,7 +78,7 @@ public sealed class Certificates : IDisposable
         return Write(name, certificate, key);
     }
 
-    /// <summary>Makes a certificate like ASP.NET's for developers: RSA, self-signed, for localhost, and for servers only.</summary>
+    /// <summary>Creates a self-signed RSA server certificate for localhost, similar to the ASP.NET Core development certificate.</summary>
     public (string File, string KeyFile) SelfSigned(string name)
     {
         using var key = RSA.Create(2048);

@@ -4,10 +4,12 @@ using RedisLib.Connections;
 
 namespace TestServers;
 
-/// <summary>Cluster nodes that have not met; the first ones are to be the masters.</summary>
+/// <summary>
+/// A set of Redis Cluster nodes that haven't been joined into a cluster yet. The first nodes are intended to be the masters.
+/// </summary>
 public sealed class ClusterServers : ServerGroup
 {
-    /// <summary>The time that a node may be silent before the others call it failed.</summary>
+    /// <summary>The time that a node can be unreachable before the other nodes consider it failed.</summary>
     public static readonly TimeSpan NodeTimeout = TimeSpan.FromMilliseconds(1500);
 
     private static readonly string[] ClusterLines =
@@ -18,7 +20,7 @@ public sealed class ClusterServers : ServerGroup
         "cluster-replica-validity-factor 0",
     ];
 
-    /// <summary>The number of nodes that are to be masters.</summary>
+    /// <summary>Gets the number of nodes that will become masters.</summary>
     public int Masters { get; private init; }
 
     /// <inheritdoc/>
@@ -31,7 +33,7 @@ public sealed class ClusterServers : ServerGroup
         Tls = Certificates?.Tls,
     };
 
-    /// <summary>Starts masters-to-be and their replicas-to-be.</summary>
+    /// <summary>Starts the servers that will become the cluster's masters and replicas.</summary>
     public static async Task<ClusterServers> StartAsync(
         int masters = 3, int replicasPerMaster = 1, string? password = null, Certificates? certificates = null, params string[] configLines) => new()
     {
@@ -43,8 +45,10 @@ public sealed class ClusterServers : ServerGroup
         Masters = masters,
     };
 
-    /// <summary>Begins to move a slot from the master that serves it to another one and goes no further, like a resharding that is broken off.</summary>
-    /// <returns>The two.</returns>
+    /// <summary>
+    /// Starts migrating a slot to another master and leaves the migration unfinished, simulating an interrupted resharding.
+    /// </summary>
+    /// <returns>The source and target masters.</returns>
     public async Task<(RedisEndpoint Source, RedisEndpoint Target)> OpenSlotAsync(int slot)
     {
         await using var administrator = TopologyAdministrator.Create(Specification);
@@ -62,7 +66,8 @@ public sealed class ClusterServers : ServerGroup
         await from.WaitUntilConnectedAsync();
         await to.WaitUntilConnectedAsync();
 
-        // The target takes the slot with an epoch above those that it knows. Below the source's, a late ping leaves the slot to neither.
+        // The target claims the slot with an epoch above all epochs it knows, so wait until it knows the source's epoch.
+        // Otherwise, a delayed ping can leave the slot without an owner.
         await Eventually.Is(async () => await EpochAsync(from, "my") is var epoch
             && await EpochAsync(to, "current") >= epoch && await EpochAsync(to, "my") != epoch);
         var myId = RedisCommand.Create("CLUSTER", "MYID");

@@ -2,23 +2,29 @@ using System.Runtime.CompilerServices;
 
 namespace TestServers;
 
-/// <summary>The one place where tests poll: waits for a condition, with a deadline.</summary>
+/// <summary>Polls until a condition is true or a timeout expires. Tests use this class for all polling.</summary>
 public static class Eventually
 {
-    /// <summary>Long enough for a loaded build machine, short enough that a hanging test is noticed.</summary>
+    /// <summary>The default timeout. It is long enough for a busy build machine and short enough to detect a hung test quickly.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(15);
 
-    /// <summary>The pause is a twentieth of the wait so far, within these bounds: polls take the processor from the servers.</summary>
+    /// <summary>
+    /// The minimum polling interval. The interval grows to 5% of the elapsed time, up to the maximum, so that polling doesn't starve the
+    /// servers of CPU.
+    /// </summary>
     private const int ShortestPauseMilliseconds = 10;
     private const int LongestPauseMilliseconds = 100;
 
-    /// <summary>Waits until the condition holds.</summary>
-    /// <exception cref="TimeoutException">It does not hold by the deadline; the message has its source text.</exception>
+    /// <summary>Waits until the condition is true.</summary>
+    /// <exception cref="TimeoutException">The timeout expired. The message includes the condition's source text.</exception>
     public static Task Is(
         Func<bool> condition, TimeSpan? deadline = null, [CallerArgumentExpression(nameof(condition))] string what = "") =>
         Is(() => Task.FromResult(condition()), deadline, what);
 
-    /// <summary>Waits until the condition holds. An exception that it throws counts as no, and is told when time is up, as that it takes longer than all may.</summary>
+    /// <summary>
+    /// Waits until an asynchronous condition is true. An attempt that throws or times out counts as false, and the last attempt's exception
+    /// is reported if the timeout expires.
+    /// </summary>
     /// <inheritdoc cref="Is(Func{bool}, TimeSpan?, string)" path="/exception"/>
     public static async Task Is(
         Func<Task<bool>> condition, TimeSpan? deadline = null, [CallerArgumentExpression(nameof(condition))] string what = "")

@@ -5,8 +5,8 @@ using RedisLib;
 namespace TestServers;
 
 /// <summary>
-/// An address that stands for one server after another, like that of a load balancer or a Kubernetes service. A connection stays with the server that
-/// it was made to.
+/// A TCP proxy with a changeable target, which simulates a load balancer or Kubernetes service. Existing connections stay with their
+/// original target.
 /// </summary>
 public sealed class Forwarder : IAsyncDisposable
 {
@@ -14,7 +14,7 @@ public sealed class Forwarder : IAsyncDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly Task _serving;
 
-    /// <summary>Begins to listen.</summary>
+    /// <summary>Starts listening on a free loopback port.</summary>
     public Forwarder(RedisEndpoint target)
     {
         Target = target;
@@ -22,10 +22,10 @@ public sealed class Forwarder : IAsyncDisposable
         _serving = ServeAsync();
     }
 
-    /// <summary>The address at which it listens.</summary>
+    /// <summary>Gets the endpoint that the proxy listens on.</summary>
     public RedisEndpoint Endpoint => new("127.0.0.1", ((IPEndPoint)_listener.LocalEndpoint).Port);
 
-    /// <summary>The server that the next connection leads to.</summary>
+    /// <summary>Gets or sets the server that new connections are forwarded to.</summary>
     public RedisEndpoint Target { get; set; }
 
     /// <inheritdoc/>
@@ -66,7 +66,7 @@ public sealed class Forwarder : IAsyncDisposable
             }
             catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
             {
-                // Either side hung up, or the test is over.
+                // One side closed the connection, or the test has finished.
             }
         }
     }

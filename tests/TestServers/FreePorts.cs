@@ -4,14 +4,14 @@ using RedisTopologies.Hosting.Files;
 
 namespace TestServers;
 
-/// <summary>Free ports of the loopback address.</summary>
+/// <summary>Allocates free ports on the loopback address.</summary>
 /// <remarks>
-/// Test projects and AppHosts run at the same time, and a killed server needs its port again. So the ports come from blocks that this
-/// process holds by the lock files of the hosting package (<c>Hosting/Runtime/PortBlocks.cs</c>).
+/// Test projects and AppHosts run concurrently, and a killed server must be able to reuse its port. Ports are therefore taken from blocks
+/// that this process reserves with the same lock files as the hosting package (<c>Hosting/Runtime/PortBlocks.cs</c>).
 /// </remarks>
 public static class FreePorts
 {
-    // Below the kernel's range for outgoing connections (32768 and up), cluster bus included, so that none of those takes it.
+    // Keep all ports, including cluster bus ports, below the ephemeral range (32768 and up) so that outgoing connections can't take them.
     private const int First = 10_000;
     private const int BusOffset = 10_000;
     private const int BlockSize = 100;
@@ -26,7 +26,7 @@ public static class FreePorts
         .Where(port => IsFree(port) && IsFree(port + BusOffset))
         .GetEnumerator();
 
-    /// <summary>A port that is free, as is the one 10,000 above it, which a cluster node uses as its bus. Never the same twice.</summary>
+    /// <summary>Returns a free port that hasn't been returned before. The matching cluster bus port, 10,000 higher, is also free.</summary>
     public static int Next()
     {
         lock (Gate)
@@ -50,7 +50,8 @@ public static class FreePorts
 
     private static bool IsFree(int port)
     {
-        // It does not listen: a server that is started at this moment inherits the socket, and with a listening one the port stays taken.
+        // Bind without listening. A child process that starts right now inherits the socket, and a listening socket would keep the port in
+        // use.
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {

@@ -1,20 +1,20 @@
 namespace TestServers;
 
 /// <summary>
-/// The system's clock, with which the links of a RedisLib connection can hang while its callers go on. The thread of a link reads the clock
-/// before it looks at the bytes that it has received, and is held there.
+/// A time provider that can stall a RedisLib connection's I/O threads while its callers keep running. Each I/O thread reads the clock
+/// before it processes received bytes, so this class blocks it there.
 /// </summary>
 public sealed class HangingLinks : TimeProvider
 {
-    /// <summary>The longest hang, so that the connection of a test that has failed can be closed.</summary>
+    /// <summary>The maximum duration of a stall, which ensures that a failed test can still close its connection.</summary>
     private static readonly TimeSpan LongestHang = TimeSpan.FromSeconds(60);
 
     private volatile TaskCompletionSource? _resumed;
 
-    /// <summary>Keeps replies and invalidations from the connection.</summary>
+    /// <summary>Stops the connection from processing replies and invalidations.</summary>
     public void Hang() => _resumed = new TaskCompletionSource();
 
-    /// <summary>Lets them through again.</summary>
+    /// <summary>Lets the connection process replies and invalidations again.</summary>
     public void Resume() => _resumed?.TrySetResult();
 
     /// <inheritdoc/>

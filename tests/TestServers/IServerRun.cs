@@ -1,9 +1,11 @@
 namespace TestServers;
 
-/// <summary>Starts RaftNode with the arguments of its command line.</summary>
+/// <summary>Starts a RaftNode server with the specified command-line arguments.</summary>
 public delegate Task<IServerRun> StartServer(string[] arguments);
 
-/// <summary>One run of RaftNode, from its start to its end: a process, or a thread of the tests.</summary>
+/// <summary>
+/// Represents a RaftNode server from startup to exit, running either as a separate process or on a thread in the test process.
+/// </summary>
 public interface IServerRun : IDisposable
 {
     int ProcessId { get; }
@@ -12,10 +14,10 @@ public interface IServerRun : IDisposable
 
     int ExitCode { get; }
 
-    /// <summary>The text of its standard error stream.</summary>
+    /// <summary>Gets the text that the server has written to standard error.</summary>
     string Errors { get; }
 
-    /// <summary>Sends one of <see cref="Signals"/>, or does what that signal does.</summary>
+    /// <summary>Sends one of the <see cref="Signals"/> to the server, or emulates the signal for an in-process server.</summary>
     void Send(int signal);
 
     Task WaitForEndAsync();

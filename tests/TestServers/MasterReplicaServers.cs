@@ -3,7 +3,7 @@ using RedisLib.Administration;
 
 namespace TestServers;
 
-/// <summary>Plain servers; the first is to be the master.</summary>
+/// <summary>A set of standalone Redis servers for a master-replica topology. The first server is intended to be the master.</summary>
 public sealed class MasterReplicaServers : ServerGroup
 {
     /// <inheritdoc/>
@@ -15,7 +15,7 @@ public sealed class MasterReplicaServers : ServerGroup
         Tls = Certificates?.Tls,
     };
 
-    /// <summary>Starts a master and its replicas-to-be.</summary>
+    /// <summary>Starts the servers that will become the master and its replicas.</summary>
     public static async Task<MasterReplicaServers> StartAsync(int replicas = 2, string? password = null, Certificates? certificates = null, params string[] configLines) => new()
     {
         DataNodes = await StartAsync(1 + replicas, new RedisProcessOptions { Password = password, Certificates = certificates, ConfigLines = configLines }),

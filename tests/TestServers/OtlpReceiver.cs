@@ -3,7 +3,7 @@ using System.Net;
 
 namespace TestServers;
 
-/// <summary>Takes the spans that processes send over OTLP, as the Aspire dashboard does, and keeps what tests ask for.</summary>
+/// <summary>A minimal OTLP collector that stands in for the Aspire dashboard and records the spans that it receives.</summary>
 public sealed class OtlpReceiver : IAsyncDisposable
 {
     private readonly HttpListener _listener = new();
@@ -11,7 +11,7 @@ public sealed class OtlpReceiver : IAsyncDisposable
     private readonly int _port = FreePorts.Next();
     private readonly Task _serving;
 
-    /// <summary>Begins to listen.</summary>
+    /// <summary>Starts listening on a free loopback port.</summary>
     public OtlpReceiver()
     {
         _listener.Prefixes.Add($"http://127.0.0.1:{_port}/");
@@ -19,11 +19,11 @@ public sealed class OtlpReceiver : IAsyncDisposable
         _serving = ServeAsync();
     }
 
-    /// <summary>The spans that have come so far.</summary>
+    /// <summary>Gets the spans received so far.</summary>
     public IReadOnlyCollection<ReceivedSpan> Spans => _spans;
 
-    /// <summary>Returns the environment variables by which a process sends its spans here, and soon.</summary>
-    /// <param name="service">The name that the process gives itself.</param>
+    /// <summary>Returns the environment variables that make a process export its spans to this receiver with a short batch delay.</summary>
+    /// <param name="service">The service name for the process.</param>
     public IReadOnlyDictionary<string, string> EnvironmentFor(string service) => new Dictionary<string, string>
     {
         ["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{_port}",
@@ -59,11 +59,11 @@ public sealed class OtlpReceiver : IAsyncDisposable
         }
         catch (Exception end) when (end is HttpListenerException or ObjectDisposedException)
         {
-            // The test is over.
+            // The listener was stopped because the test has finished.
         }
     }
 
-    /// <summary>The numbers are those of opentelemetry/proto/trace/v1/trace.proto.</summary>
+    /// <summary>Parses an OTLP trace export request. The field numbers come from opentelemetry/proto/trace/v1/trace.proto.</summary>
     private void Take(ReadOnlyMemory<byte> request)
     {
         foreach (var resourceSpans in ProtobufMessage.Read(request).Messages(1))
@@ -78,10 +78,10 @@ public sealed class OtlpReceiver : IAsyncDisposable
     }
 }
 
-/// <summary>A span as it came.</summary>
-/// <param name="Service">The process that it is of.</param>
-/// <param name="Name">The name of what was done.</param>
-/// <param name="TraceId">The trace that it belongs to.</param>
-/// <param name="Id">Its own id.</param>
-/// <param name="ParentId">The id of the span above it; empty for none.</param>
+/// <summary>Represents a span received over OTLP.</summary>
+/// <param name="Service">The name of the service that exported the span.</param>
+/// <param name="Name">The span name.</param>
+/// <param name="TraceId">The trace ID.</param>
+/// <param name="Id">The span ID.</param>
+/// <param name="ParentId">The parent span ID, or an empty string for a root span.</param>
 public sealed record ReceivedSpan(string Service, string Name, string TraceId, string Id, string ParentId);

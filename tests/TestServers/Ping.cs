@@ -4,16 +4,18 @@ using RedisLib;
 
 namespace TestServers;
 
-/// <summary>Asks whether a server that was started answers.</summary>
+/// <summary>Checks whether a newly started server is responding.</summary>
 internal static class Ping
 {
-    /// <summary>A listener that is silent for so long may be another program that has the port, and the server has ended.</summary>
+    /// <summary>
+    /// The time to wait for a reply. If there is none, the server may have exited because another process is using its port.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    /// <summary>Sends <c>PING</c>.</summary>
-    /// <returns>The beginning of the reply; empty when the connection was closed instead.</returns>
-    /// <exception cref="SocketException">Nobody listens there.</exception>
-    /// <exception cref="OperationCanceledException">Nobody answers.</exception>
+    /// <summary>Sends a <c>PING</c> command.</summary>
+    /// <returns>The start of the reply, or an empty string if the server closed the connection.</returns>
+    /// <exception cref="SocketException">The connection failed.</exception>
+    /// <exception cref="OperationCanceledException">The request timed out.</exception>
     public static async Task<string> SendAsync(RedisEndpoint endpoint)
     {
         using var patience = new CancellationTokenSource(Patience);

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace TestServers;
 
-/// <summary>RaftNode in a process of its own.</summary>
+/// <summary>A RaftNode server that runs as a separate process.</summary>
 internal sealed class ProcessRun(Process process, ConcurrentQueue<string> errors) : IServerRun
 {
     public int ProcessId => process.Id;

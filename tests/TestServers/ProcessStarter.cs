@@ -3,24 +3,24 @@ using System.Diagnostics;
 
 namespace TestServers;
 
-/// <summary>
-/// Starts processes that the kernel kills when this process is gone, however it ended. The kernel ties them to the thread
-/// that started them, so one thread that lives as long as the process starts them all.
-/// </summary>
+/// <summary>Starts child processes that the kernel kills when this process exits for any reason.</summary>
+/// <remarks>
+/// The parent-death signal is tied to the thread that started the child, so all children are started from one long-lived thread.
+/// </remarks>
 internal static class ProcessStarter
 {
-    // Starts are rare; the bound only says that nothing piles up here.
+    // Processes are started rarely, so this limit only guards against unbounded queue growth.
     private const int MaxWaiting = 1024;
 
     private static readonly BlockingCollection<(ProcessStartInfo Start, Action<string> TakeError, TaskCompletionSource<Process> Result)> Requests = new(MaxWaiting);
 
     static ProcessStarter() => new Thread(Run) { IsBackground = true, Name = "process starter" }.UnsafeStart();
 
-    /// <summary>Starts a program with its output thrown away.</summary>
-    /// <exception cref="InvalidOperationException">The program is not installed.</exception>
+    /// <summary>Starts a process and discards its output.</summary>
+    /// <exception cref="InvalidOperationException">The process couldn't be started.</exception>
     public static Task<Process> StartAsync(string program, params IEnumerable<string> arguments) => StartAsync(program, _ => { }, arguments);
 
-    /// <summary>Starts a program whose errors are taken line by line, with more in its environment than this process has.</summary>
+    /// <summary>Starts a process with additional environment variables and passes each line of its standard error to a callback.</summary>
     /// <inheritdoc cref="StartAsync(string, IEnumerable{string})" path="/exception"/>
     public static Task<Process> StartAsync(
         string program, Action<string> takeError, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace TestServers;
 
-/// <summary>The fields of a Protocol Buffers message that have a length: texts, bytes and messages. Numbers are passed over.</summary>
+/// <summary>
+/// A minimal Protocol Buffers reader that keeps length-delimited fields (strings, bytes and nested messages) and skips numeric fields.
+/// </summary>
 internal sealed class ProtobufMessage
 {
     private readonly List<(int Number, ReadOnlyMemory<byte> Bytes)> _fields = [];

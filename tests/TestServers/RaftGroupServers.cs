@@ -5,10 +5,10 @@ using RedisLib.Resp;
 
 namespace TestServers;
 
-/// <summary>RaftNode servers that are a Raft group, or are to become one. They die with the test process.</summary>
+/// <summary>Manages a set of RaftNode servers that form, or will form, a Raft group. The servers exit with the test process.</summary>
 public sealed class RaftGroupServers : IAsyncDisposable
 {
-    /// <summary>The secret that the members prove to know when they connect to each other.</summary>
+    /// <summary>The shared secret that the nodes use to authenticate to each other.</summary>
     public const string Secret = "0123456789abcdef";
 
     private const string PasswordSetting = "--requirepass";
@@ -16,16 +16,18 @@ public sealed class RaftGroupServers : IAsyncDisposable
 
     private readonly List<(RaftNodeProcess Process, string[] Arguments)> _servers = [];
 
-    /// <summary>Starts the servers that need no environment of their own; as processes unless it is set.</summary>
+    /// <summary>
+    /// Gets the delegate that starts servers without custom environment variables. By default, each server runs as a separate process.
+    /// </summary>
     public StartServer Start { get; init; } = ProcessRun.With(environment: null);
 
-    /// <summary>The servers, in the order in which they became members.</summary>
+    /// <summary>Gets the servers in the order they were added.</summary>
     public IReadOnlyList<RaftNodeProcess> Servers => [.. _servers.Select(server => server.Process)];
 
-    /// <summary>The password of all, or null.</summary>
+    /// <summary>Gets the password shared by all servers, or <see langword="null"/> if there is none.</summary>
     public string? Password => _servers is [(_, var arguments), ..] && Array.IndexOf(arguments, PasswordSetting) is >= 0 and var index ? arguments[index + 1] : null;
 
-    /// <summary>The specification that an administrator needs to form the group.</summary>
+    /// <summary>Gets the specification that a topology administrator needs to form the Raft group.</summary>
     public TopologySpecification Specification => new()
     {
         Mode = RedisMode.Raft,
@@ -33,7 +35,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
         Password = Password,
     };
 
-    /// <summary>Starts servers that are members of nothing yet.</summary>
+    /// <summary>Starts servers without joining them into a Raft group.</summary>
     public static Task<RaftGroupServers> StartAsync(int count, params string[] settings) =>
         StartByAsync(ProcessRun.With(environment: null), count, settings);
 
@@ -57,7 +59,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts servers and makes a group of them: the first one founds it, the others join.</summary>
+    /// <summary>Starts servers and forms a Raft group. The first server bootstraps the group and the others join it.</summary>
     public static Task<RaftGroupServers> FormAsync(int count = 3, params string[] settings) =>
         FormByAsync(ProcessRun.With(environment: null), count, settings);
 
@@ -77,12 +79,12 @@ public sealed class RaftGroupServers : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts one more server, which is a member of nothing yet.</summary>
+    /// <summary>Starts an additional server without joining it to the Raft group.</summary>
     public Task<RaftNodeProcess> AddServerAsync(params string[] settings) => AddServerAsync(environment: null, settings);
 
     /// <inheritdoc cref="AddServerAsync(string[])"/>
-    /// <param name="environment">The variables of its environment beside those of the tests.</param>
-    /// <param name="settings">Further settings.</param>
+    /// <param name="environment">Additional environment variables for the server.</param>
+    /// <param name="settings">Additional command-line settings.</param>
     public async Task<RaftNodeProcess> AddServerAsync(IReadOnlyDictionary<string, string>? environment, params string[] settings)
     {
         string[] arguments = ["--raft.enabled", "yes", PortSetting, $"{FreePorts.Next()}", "--raft.secret", Secret, .. settings];
@@ -91,7 +93,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
         return process;
     }
 
-    /// <summary>Makes a group of the servers, and returns when all are voting members.</summary>
+    /// <summary>Forms a Raft group from the servers and waits until all of them are voters.</summary>
     public async Task FormAsync()
     {
         await ExpectOkAsync(Servers[0], "RAFT.CLUSTER", "INIT");
@@ -107,8 +109,8 @@ public sealed class RaftGroupServers : IAsyncDisposable
         }
     }
 
-    /// <summary>The server that leads and executes commands; waits until there is one.</summary>
-    /// <param name="except">A server that is not meant, though it may think that it leads.</param>
+    /// <summary>Waits until a leader is serving commands and returns it.</summary>
+    /// <param name="except">A server to ignore, even if it still considers itself the leader.</param>
     public async Task<RaftNodeProcess> LeaderAsync(RaftNodeProcess? except = null)
     {
         RaftNodeProcess? leader = null;
@@ -129,13 +131,13 @@ public sealed class RaftGroupServers : IAsyncDisposable
         return leader!;
     }
 
-    /// <summary>Starts a server again with the data that it left; kills it first if it runs.</summary>
-    /// <param name="server">The server.</param>
-    /// <param name="settings">Settings that take the place of those that it had.</param>
+    /// <summary>Restarts a server with its existing data, killing it first if it is running.</summary>
+    /// <param name="server">The server to restart.</param>
+    /// <param name="settings">Settings that override the server's original settings.</param>
     public Task RestartAsync(RaftNodeProcess server, params string[] settings) =>
         server.RestartAsync([.. _servers.First(one => one.Process == server).Arguments, .. settings]);
 
-    /// <summary>Starts a server again with the data that it left, at other ports for clients and members; kills it first if it runs.</summary>
+    /// <summary>Restarts a server with its existing data on new client and Raft ports, killing it first if it is running.</summary>
     public Task MoveAsync(RaftNodeProcess server)
     {
         var arguments = _servers.First(one => one.Process == server).Arguments;
@@ -143,14 +145,14 @@ public sealed class RaftGroupServers : IAsyncDisposable
         return server.MoveAsync(arguments);
     }
 
-    /// <summary>A line of INFO raft.</summary>
+    /// <summary>Returns the value of a field in the server's <c>RAFT.INFO</c> output.</summary>
     public static async Task<string?> InfoAsync(RaftNodeProcess server, string name)
     {
         var info = await AskAsync(server, "RAFT.INFO");
         return info.AsString().Split("\r\n").FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..];
     }
 
-    /// <summary>Asks a server over a connection that is made for it.</summary>
+    /// <summary>Sends a command to a server on a new connection and returns the reply.</summary>
     public static async Task<RespValue> AskAsync(RaftNodeProcess server, params string[] words)
     {
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromSeconds(15) });
@@ -158,7 +160,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
         return await connection.SendAsync(RedisCommand.Create(words[0], [.. words.Skip(1).Select(word => (RedisArgument)word)]));
     }
 
-    /// <summary>Asks a server as <see cref="AskAsync"/> does, and returns the reply as text.</summary>
+    /// <summary>Calls <see cref="AskAsync"/> and returns the reply as text.</summary>
     public static async Task<string> AskTextAsync(RaftNodeProcess server, params string[] words) => (await AskAsync(server, words)).ToString();
 
     /// <inheritdoc/>

@@ -2,16 +2,20 @@ using RedisLib;
 
 namespace TestServers;
 
-/// <summary>A RaftNode server of its own on the loopback address, with a directory for its data. It dies with the test process.</summary>
+/// <summary>
+/// Manages a RaftNode server on the loopback address with a temporary data directory. The server exits with the test process.
+/// </summary>
 public sealed class RaftNodeProcess : IAsyncDisposable
 {
-    /// <summary>The variable of a server's environment that names the folder of another build than the one beside the tests.</summary>
+    /// <summary>
+    /// The environment variable that specifies the directory of a different RaftNode build to run instead of the one built with the tests.
+    /// </summary>
     public const string BuildVariable = "RAFTNODE_BUILD";
 
-    /// <summary>The time that a start may take: as long as millions of keys take to load on a busy machine.</summary>
+    /// <summary>The startup timeout, which allows for loading millions of keys on a busy machine.</summary>
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(60);
 
-    /// <summary>An orderly end writes down what is to be kept; one that takes longer is a defect.</summary>
+    /// <summary>The timeout for a graceful shutdown, including persisting data. A slower shutdown is treated as a bug.</summary>
     private static readonly TimeSpan EndDeadline = TimeSpan.FromSeconds(20);
 
     private readonly TemporaryDirectory _directory = new();
@@ -24,38 +28,38 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         _start = start;
     }
 
-    /// <summary>The endpoint that the server listens on.</summary>
+    /// <summary>Gets the endpoint that the server listens on.</summary>
     public RedisEndpoint Endpoint { get; private set; }
 
-    /// <summary>The folder of its data.</summary>
+    /// <summary>Gets the server's data directory.</summary>
     public string Folder => _directory.Path;
 
-    /// <summary>Its process id.</summary>
+    /// <summary>Gets the server's process ID.</summary>
     public int ProcessId => _run!.ProcessId;
 
-    /// <summary>Whether the process is there, answering or paused.</summary>
+    /// <summary>Gets a value indicating whether the process is alive. A paused process counts as running.</summary>
     public bool IsRunning => _run is { IsRunning: true };
 
-    /// <summary>The exit code of the process.</summary>
+    /// <summary>Gets the exit code of the process.</summary>
     public int ExitCode => _run!.ExitCode;
 
-    /// <summary>The text that the server has written to its standard error stream since it was started last.</summary>
+    /// <summary>Gets the text that the server has written to standard error since it was last started.</summary>
     public string Errors => _run!.Errors;
 
-    /// <summary>Starts the server that was built with the tests and returns when it answers.</summary>
-    /// <param name="arguments">Further settings, such as <c>--requirepass</c> and its value.</param>
-    /// <exception cref="InvalidOperationException">It does not start; the message has what it said.</exception>
+    /// <summary>Starts the RaftNode server that was built with the tests and waits until it responds.</summary>
+    /// <param name="arguments">Additional settings, such as <c>--requirepass</c> and its value.</param>
+    /// <exception cref="InvalidOperationException">The server failed to start. The message includes its error output.</exception>
     public static Task<RaftNodeProcess> StartAsync(params string[] arguments) => StartAsync(environment: null, arguments);
 
     /// <inheritdoc cref="StartAsync(string[])"/>
-    /// <param name="environment">The variables of its environment beside those of the tests.</param>
-    /// <param name="arguments">Further settings.</param>
+    /// <param name="environment">Additional environment variables for the server.</param>
+    /// <param name="arguments">Additional command-line settings.</param>
     public static Task<RaftNodeProcess> StartAsync(IReadOnlyDictionary<string, string>? environment, params string[] arguments) =>
         StartByAsync(ProcessRun.With(environment), arguments);
 
     /// <inheritdoc cref="StartAsync(string[])"/>
-    /// <param name="start">Starts each of its runs.</param>
-    /// <param name="arguments">Further settings.</param>
+    /// <param name="start">The delegate that starts and restarts the server.</param>
+    /// <param name="arguments">Additional command-line settings.</param>
     public static async Task<RaftNodeProcess> StartByAsync(StartServer start, params string[] arguments)
     {
         var server = new RaftNodeProcess(new RedisEndpoint("127.0.0.1", FreePorts.Next()), start);
@@ -71,7 +75,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>SIGKILL: what a crash of the process does. Returns when it is gone.</summary>
+    /// <summary>Simulates a crash by sending SIGKILL, and waits for the process to exit.</summary>
     public async Task KillAsync()
     {
         if (IsRunning)
@@ -82,16 +86,16 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         await _run!.WaitForEndAsync();
     }
 
-    /// <summary>SIGSTOP: the kernel still takes bytes for it, but it does not answer.</summary>
+    /// <summary>Suspends the process with SIGSTOP. The kernel still accepts data for the server, but the server doesn't respond.</summary>
     public void Pause() => _run!.Send(Signals.Stop);
 
-    /// <summary>SIGCONT: goes on after <see cref="Pause"/>.</summary>
+    /// <summary>Sends SIGCONT to resume the process after <see cref="Pause"/>.</summary>
     public void Resume() => _run!.Send(Signals.Continue);
 
-    /// <summary>SIGTERM: an orderly end. Returns when it is gone.</summary>
+    /// <summary>Shuts the server down gracefully with SIGTERM and waits for the process to exit.</summary>
     public Task StopAsync() => EndAsync(_run!);
 
-    /// <summary>Starts it again on the same port with the data that it left; kills it first if it runs.</summary>
+    /// <summary>Restarts the server on the same port with its existing data, killing it first if it is running.</summary>
     /// <inheritdoc cref="StartAsync(string[])"/>
     public async Task RestartAsync(params string[] arguments)
     {
@@ -100,7 +104,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         await RunAsync(arguments);
     }
 
-    /// <summary>Starts it again as <see cref="RestartAsync"/> does, on another port.</summary>
+    /// <summary>Restarts the server like <see cref="RestartAsync"/>, but on a different port.</summary>
     /// <inheritdoc cref="StartAsync(string[])"/>
     public async Task MoveAsync(params string[] arguments)
     {
@@ -132,7 +136,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         {
             run.Send(Signals.Terminate);
 
-            // One that is paused hears of it when it goes on.
+            // A paused process can't handle SIGTERM until it is resumed.
             run.Send(Signals.Continue);
         }
 

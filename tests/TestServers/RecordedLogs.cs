@@ -3,18 +3,18 @@ using Microsoft.Extensions.Logging;
 
 namespace TestServers;
 
-/// <summary>Records log messages, with their fields.</summary>
+/// <summary>A logger provider that records log messages and their structured fields in memory.</summary>
 public sealed class RecordedLogs : ILoggerProvider, ILoggerFactory
 {
     private readonly ConcurrentQueue<RecordedLine> _entries = [];
 
-    /// <summary>The lines so far.</summary>
+    /// <summary>Gets the log entries recorded so far.</summary>
     public IReadOnlyCollection<RecordedLine> Entries => _entries;
 
     /// <inheritdoc/>
     public ILogger CreateLogger(string categoryName) => new Recorder(categoryName, _entries);
 
-    /// <summary>Takes no notice: this is the only place where lines go.</summary>
+    /// <summary>Does nothing, because this factory doesn't forward messages to other providers.</summary>
     public void AddProvider(ILoggerProvider provider)
     {
     }
@@ -38,9 +38,9 @@ public sealed class RecordedLogs : ILoggerProvider, ILoggerFactory
     }
 }
 
-/// <summary>One line of the log.</summary>
-/// <param name="Category">The name of the logger.</param>
-/// <param name="Level">The level, which says how grave it is.</param>
-/// <param name="Text">The whole line.</param>
-/// <param name="Fields">The fields that it is made of, by name.</param>
+/// <summary>Represents a recorded log entry.</summary>
+/// <param name="Category">The logger category.</param>
+/// <param name="Level">The log level.</param>
+/// <param name="Text">The formatted message.</param>
+/// <param name="Fields">The structured fields, keyed by name.</param>
 public sealed record RecordedLine(string Category, LogLevel Level, string Text, IReadOnlyDictionary<string, object?> Fields);

@@ -4,15 +4,18 @@ using RedisLib;
 namespace TestServers;
 
 /// <summary>
-/// A real redis-server or sentinel on the loopback address, with a directory of its own. It dies with the test process and
-/// leaves nothing behind.
+/// Manages a real redis-server or Sentinel process on the loopback address with a temporary directory. The server exits with the test
+/// process.
 /// </summary>
 public sealed class RedisProcess : IAsyncDisposable
 {
-    /// <summary>A port found free may be taken before the server binds it; then another is tried.</summary>
+    /// <summary>
+    /// The maximum number of start attempts. Another process can take a free port before the server binds to it, so each attempt uses a new
+    /// port.
+    /// </summary>
     private const int StartAttempts = 5;
 
-    /// <summary>The time that a start may take: as long as millions of keys take to load on a busy machine.</summary>
+    /// <summary>The startup timeout, which allows for loading millions of keys on a busy machine.</summary>
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(60);
 
     private readonly TemporaryDirectory _directory = new();
@@ -21,32 +24,32 @@ public sealed class RedisProcess : IAsyncDisposable
 
     private RedisProcess(RedisProcessOptions options) => _options = options;
 
-    /// <summary>The endpoint that the server listens on.</summary>
+    /// <summary>Gets the endpoint that the server listens on.</summary>
     public RedisEndpoint Endpoint { get; private set; }
 
-    /// <summary>Its password, or null.</summary>
+    /// <summary>Gets the server's password, or <see langword="null"/> if there is none.</summary>
     public string? Password => _options.Password;
 
-    /// <summary>Its process id.</summary>
+    /// <summary>Gets the server's process ID.</summary>
     public int ProcessId => _process!.Id;
 
-    /// <summary>Whether the process is there, answering or paused.</summary>
+    /// <summary>Gets a value indicating whether the process is alive. A paused process counts as running.</summary>
     public bool IsRunning => _process is { HasExited: false };
 
-    /// <summary>The log of the server so far.</summary>
+    /// <summary>Gets the current contents of the server's log file.</summary>
     public string Log => File.Exists(LogPath) ? File.ReadAllText(LogPath) : "";
 
     private string ConfigPath => Path.Combine(_directory.Path, "redis.conf");
 
     private string LogPath => Path.Combine(_directory.Path, "redis.log");
 
-    /// <summary>Starts a server without persistence or password and returns when it answers.</summary>
-    /// <param name="configLines">Lines of redis.conf.</param>
+    /// <summary>Starts a server without persistence or a password and waits until it responds.</summary>
+    /// <param name="configLines">Additional redis.conf lines.</param>
     public static Task<RedisProcess> StartAsync(params string[] configLines) =>
         StartAsync(new RedisProcessOptions { ConfigLines = configLines });
 
-    /// <summary>Starts a server or a sentinel and returns when it answers.</summary>
-    /// <exception cref="InvalidOperationException">It does not start; the message has its log.</exception>
+    /// <summary>Starts a Redis server or Sentinel and waits until it responds.</summary>
+    /// <exception cref="InvalidOperationException">The server failed to start. The message includes its log.</exception>
     public static async Task<RedisProcess> StartAsync(RedisProcessOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -72,7 +75,7 @@ public sealed class RedisProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>SIGKILL: what a crash or a power-off of the process does. Returns when it is gone.</summary>
+    /// <summary>Simulates a crash by sending SIGKILL, and waits for the process to exit.</summary>
     public async Task KillAsync()
     {
         if (IsRunning)
@@ -83,20 +86,24 @@ public sealed class RedisProcess : IAsyncDisposable
         await _process!.WaitForExitAsync();
     }
 
-    /// <summary>SIGTERM: an orderly shutdown, which saves if the configuration says so. Returns when it is gone.</summary>
+    /// <summary>
+    /// Shuts the server down gracefully with SIGTERM and waits for the process to exit. The server saves its data if it is configured to.
+    /// </summary>
     public async Task StopAsync()
     {
         Signals.Send(ProcessId, Signals.Terminate);
         await _process!.WaitForExitAsync();
     }
 
-    /// <summary>SIGSTOP: the kernel still takes bytes for it, but it does not answer, as if its machine had lost its network.</summary>
+    /// <summary>
+    /// Suspends the process with SIGSTOP to simulate a network outage. The kernel still accepts data, but the server doesn't respond.
+    /// </summary>
     public void Pause() => Signals.Send(ProcessId, Signals.Stop);
 
-    /// <summary>SIGCONT: goes on after <see cref="Pause"/>.</summary>
+    /// <summary>Sends SIGCONT to resume the process after <see cref="Pause"/>.</summary>
     public void Resume() => Signals.Send(ProcessId, Signals.Continue);
 
-    /// <summary>Starts it again on the same port with the configuration and the data that it left; kills it first if it runs.</summary>
+    /// <summary>Restarts the server on the same port with its existing configuration and data, killing it first if it is running.</summary>
     public async Task RestartAsync()
     {
         await KillAsync();
@@ -171,12 +178,12 @@ public sealed class RedisProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Any reply but LOADING will do: without the password it is NOAUTH.</summary>
+    /// <summary>Determines whether the server is ready. Any reply other than <c>LOADING</c> counts, including <c>NOAUTH</c>.</summary>
     private async Task<bool> AnswersAsync()
     {
         if (_options.Certificates is not null)
         {
-            // Who may speak to it is for the test to find out.
+            // With TLS, check the log instead of connecting, because the test may restrict which clients can connect.
             return Log.Contains(_options.IsSentinel ? "Sentinel ID is" : "Ready to accept connections", StringComparison.Ordinal);
         }
 

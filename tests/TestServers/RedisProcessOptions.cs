@@ -1,23 +1,23 @@
 namespace TestServers;
 
-/// <summary>The options for the start of a Redis process.</summary>
+/// <summary>Options for starting a Redis process.</summary>
 public sealed record RedisProcessOptions
 {
-    /// <summary>Lines of redis.conf; they win over what is set by default.</summary>
+    /// <summary>Gets additional redis.conf lines, which override the defaults.</summary>
     public IReadOnlyList<string> ConfigLines { get; init; } = [];
 
-    /// <summary>The name or path of the server's executable.</summary>
+    /// <summary>Gets the name or path of the server executable.</summary>
     public string Executable { get; init; } = "redis-server";
 
-    /// <summary>Whether it is a sentinel.</summary>
+    /// <summary>Gets a value indicating whether to run the process as a Sentinel.</summary>
     public bool IsSentinel { get; init; }
 
-    /// <summary>The password that clients, replicas and other sentinels need, or null.</summary>
+    /// <summary>Gets the password required from clients, replicas and other Sentinels, or <see langword="null"/> for none.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The certificates with which it speaks TLS and nothing else, or null for none.</summary>
+    /// <summary>Gets the certificates for a TLS-only server, or <see langword="null"/> to disable TLS.</summary>
     public Certificates? Certificates { get; init; }
 
-    /// <summary>The port, or null for one that is free.</summary>
+    /// <summary>Gets the port to listen on, or <see langword="null"/> to choose a free port.</summary>
     public int? Port { get; init; }
 }

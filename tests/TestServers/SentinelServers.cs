@@ -3,10 +3,12 @@ using RedisLib.Administration;
 
 namespace TestServers;
 
-/// <summary>Plain servers, the first of which is to be the master, and sentinels that watch nobody yet.</summary>
+/// <summary>
+/// A set of standalone Redis servers and Sentinels that aren't monitoring anything yet. The first server is intended to be the master.
+/// </summary>
 public sealed class SentinelServers : ServerGroup
 {
-    /// <summary>The name under which the sentinels are to know the master.</summary>
+    /// <summary>The service name that the Sentinels use for the master.</summary>
     public const string ServiceName = "mymaster";
 
     /// <inheritdoc/>
@@ -20,7 +22,7 @@ public sealed class SentinelServers : ServerGroup
         Tls = Certificates?.Tls,
     };
 
-    /// <summary>Starts a master, its replicas-to-be, and sentinels.</summary>
+    /// <summary>Starts the Sentinels and the servers that will become the master and its replicas.</summary>
     public static async Task<SentinelServers> StartAsync(
         int replicas = 2, int sentinels = 3, string? password = null, Certificates? certificates = null, params string[] configLines)
     {

@@ -2,22 +2,22 @@ using RedisLib.Administration;
 
 namespace TestServers;
 
-/// <summary>Servers that are to become a topology. They run and answer, and know nothing of each other yet.</summary>
+/// <summary>The base class for a set of running Redis servers that haven't been configured into a topology yet.</summary>
 public abstract class ServerGroup : IAsyncDisposable
 {
-    /// <summary>The data nodes.</summary>
+    /// <summary>Gets the data nodes.</summary>
     public required IReadOnlyList<RedisProcess> DataNodes { get; init; }
 
-    /// <summary>The sentinels; empty where there are none.</summary>
+    /// <summary>Gets the Sentinels, or an empty list if the topology has none.</summary>
     public IReadOnlyList<RedisProcess> Sentinels { get; init; } = [];
 
-    /// <summary>The password of all, or null.</summary>
+    /// <summary>Gets the password shared by all servers, or <see langword="null"/> if there is none.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The certificates with which all of them speak TLS, or null for none.</summary>
+    /// <summary>Gets the TLS certificates shared by all servers, or <see langword="null"/> if TLS is disabled.</summary>
     public Certificates? Certificates { get; init; }
 
-    /// <summary>The specification that an administrator needs to form the topology.</summary>
+    /// <summary>Gets the specification that a topology administrator needs to form the topology.</summary>
     public abstract TopologySpecification Specification { get; }
 
     /// <inheritdoc/>
@@ -31,11 +31,11 @@ public abstract class ServerGroup : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The servers as an administrator names them.</summary>
+    /// <summary>Converts server processes to the node list of a topology specification.</summary>
     protected static IReadOnlyList<TopologyNode> NodesOf(IEnumerable<RedisProcess> processes) =>
         [.. processes.Select(process => new TopologyNode(process.Endpoint))];
 
-    /// <summary>Starts equal processes at the same time.</summary>
+    /// <summary>Starts several identically configured processes in parallel.</summary>
     protected static async Task<IReadOnlyList<RedisProcess>> StartAsync(int count, RedisProcessOptions options)
     {
         var starts = Enumerable.Range(0, count).Select(_ => RedisProcess.StartAsync(options)).ToList();

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace TestServers;
 
-/// <summary>Sends Unix signals to one process.</summary>
+/// <summary>Sends Unix signals to a process.</summary>
 public static partial class Signals
 {
     public const int HangUp = 1;
@@ -13,8 +13,8 @@ public static partial class Signals
     public const int Continue = 18;
     public const int Stop = 19;
 
-    /// <summary>Sends a signal.</summary>
-    /// <exception cref="Win32Exception">There is no such process any more, or it is not ours.</exception>
+    /// <summary>Sends a signal to a process.</summary>
+    /// <exception cref="Win32Exception">The process doesn't exist, or permission was denied.</exception>
     public static void Send(int processId, int signal)
     {
         if (SendSignal(processId, signal) != 0)

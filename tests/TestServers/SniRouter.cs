@@ -5,7 +5,9 @@ using RedisLib;
 
 namespace TestServers;
 
-/// <summary>Acts as an ingress that routes TLS by SNI. It forwards handshakes for <c>localhost</c> and closes other connections.</summary>
+/// <summary>
+/// Simulates an ingress that routes TLS connections by SNI. Connections for <c>localhost</c> are forwarded, and all others are closed.
+/// </summary>
 public sealed class SniRouter : IAsyncDisposable
 {
     private const int RecordHeaderBytes = 5;
@@ -25,16 +27,16 @@ public sealed class SniRouter : IAsyncDisposable
         _serving = ServeAsync();
     }
 
-    /// <summary>The address that clients connect to.</summary>
+    /// <summary>Gets the endpoint that clients connect to.</summary>
     public RedisEndpoint Endpoint => new("localhost", ((IPEndPoint)_listener.LocalEndpoint).Port);
 
-    /// <summary>The number of handshakes that had the expected name.</summary>
+    /// <summary>Gets the number of handshakes that had the expected server name.</summary>
     public int Routed => Volatile.Read(ref _routed);
 
-    /// <summary>The number of handshakes that had no name or a different one.</summary>
+    /// <summary>Gets the number of handshakes with a missing or unexpected server name.</summary>
     public int Rejected => Volatile.Read(ref _rejected);
 
-    /// <summary>An SNI entry: the name type, the length and the name.</summary>
+    /// <summary>Gets the encoded SNI entry for <c>localhost</c>, which consists of the name type, the length and the name.</summary>
     private static ReadOnlySpan<byte> ExpectedName => "\0\0\u0009localhost"u8;
 
     /// <inheritdoc/>
@@ -59,7 +61,7 @@ public sealed class SniRouter : IAsyncDisposable
             }
         }
 
-        // A connection fails when either side closes it or the router stops.
+        // Ignore connection errors, which occur when either side closes the connection or the router stops.
         await Task.WhenAll(connections).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -3,7 +3,9 @@ using System.Globalization;
 
 namespace TestServers;
 
-/// <summary>A directory that is gone when it is disposed of, or, if the process was killed, when the next one starts.</summary>
+/// <summary>
+/// A temporary directory that is deleted on disposal. Directories left by a killed test process are deleted by the next test process.
+/// </summary>
 public sealed class TemporaryDirectory : IDisposable
 {
     private const string Prefix = "redis-tests-";
@@ -55,7 +57,7 @@ public sealed class TemporaryDirectory : IDisposable
         }
         catch (DirectoryNotFoundException)
         {
-            // Another test process was quicker.
+            // Another test process already deleted the directory.
         }
     }
 }

@@ -2,18 +2,18 @@ using System.Diagnostics;
 
 namespace TestServers;
 
-/// <summary>Runs a program to its end.</summary>
+/// <summary>Runs a command-line tool and waits for it to exit.</summary>
 public static class Tool
 {
-    /// <summary>Longer than any of them takes on a busy machine.</summary>
+    /// <summary>The timeout for running a tool, with a generous margin for busy machines.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
 
-    /// <summary>Runs a program and answers what it printed.</summary>
-    /// <param name="command">The program.</param>
-    /// <param name="arguments">The arguments of the program.</param>
-    /// <param name="folder">The folder in which it runs, or null for the present one.</param>
-    /// <param name="input">The text on its standard input.</param>
-    /// <exception cref="InvalidOperationException">It ended with another code than 0; the message has what it printed.</exception>
+    /// <summary>Runs a command and returns its standard output.</summary>
+    /// <param name="command">The executable to run.</param>
+    /// <param name="arguments">The command-line arguments.</param>
+    /// <param name="folder">The working directory, or <see langword="null"/> to use the current directory.</param>
+    /// <param name="input">The text to write to standard input.</param>
+    /// <exception cref="InvalidOperationException">The exit code was nonzero. The message includes the output.</exception>
     public static async Task<string> RunAsync(string command, IReadOnlyList<string> arguments, string? folder = null, string input = "")
     {
         var start = new ProcessStartInfo(command, arguments)

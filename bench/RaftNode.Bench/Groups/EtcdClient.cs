@@ -6,12 +6,12 @@ using System.Text;
 namespace RaftNode.Bench.Groups;
 
 /// <summary>
-/// The part of etcd's gRPC interface that is measured: Put, Range (linearizable, as it is by default) and Status, over one HTTP/2 connection.
-/// https://etcd.io/docs/v3.4/dev-guide/api_reference_v3/
+/// A minimal etcd gRPC client that supports Put, Range (linearizable by default) and Status over one HTTP/2 connection. See
+/// https://etcd.io/docs/v3.4/dev-guide/api_reference_v3/.
 /// </summary>
 internal sealed class EtcdClient(int port) : IDisposable
 {
-    /// <summary>A byte that says that the message is not compressed, and its length.</summary>
+    /// <summary>The size of the gRPC message prefix, which consists of a compression flag and a 4-byte length.</summary>
     private const int PrefixBytes = 5;
 
     private const int MemberIdField = 2;
@@ -26,13 +26,13 @@ internal sealed class EtcdClient(int port) : IDisposable
         Timeout = TimeSpan.FromSeconds(5),
     };
 
-    /// <summary>Writes a key, and returns when a majority has it.</summary>
+    /// <summary>Writes a key and waits until the write is committed.</summary>
     public Task PutAsync(string key, byte[] value) => CallAsync("/etcdserverpb.KV/Put", [.. Field(1, Encoding.UTF8.GetBytes(key)), .. Field(2, value)]);
 
-    /// <summary>Reads a key.</summary>
+    /// <summary>Reads a key with a linearizable read.</summary>
     public Task GetAsync(string key) => CallAsync("/etcdserverpb.KV/Range", Field(1, Encoding.UTF8.GetBytes(key)));
 
-    /// <summary>The id of the member that answers, and of the one that leads.</summary>
+    /// <summary>Returns the IDs of the connected etcd member and the current leader.</summary>
     public async Task<(ulong Member, ulong Leader)> StatusAsync()
     {
         var status = await CallAsync("/etcdserverpb.Maintenance/Status", []);

@@ -3,7 +3,9 @@ using TestServers;
 
 namespace RaftNode.Bench.Groups;
 
-/// <summary>Three servers of etcd on this machine (Debian's etcd-server), as they come: every write is synced to the disk by each.</summary>
+/// <summary>
+/// Runs a local three-node etcd cluster (Debian's etcd-server) with default settings, in which every node fsyncs every write.
+/// </summary>
 internal sealed class EtcdGroup : IAsyncDisposable
 {
     private const int Members = 3;
@@ -15,13 +17,13 @@ internal sealed class EtcdGroup : IAsyncDisposable
 
     private EtcdGroup(IReadOnlyList<int> clientPorts) => ClientPorts = clientPorts;
 
-    /// <summary>The ports that clients connect to, by member.</summary>
+    /// <summary>Gets the client port of each etcd node.</summary>
     public IReadOnlyList<int> ClientPorts { get; }
 
-    /// <summary>The port of the member that leads.</summary>
+    /// <summary>Gets the client port of the etcd leader.</summary>
     public int LeaderPort { get; private set; }
 
-    /// <summary>Starts them; null where etcd is not installed.</summary>
+    /// <summary>Starts the etcd cluster, or returns <see langword="null"/> if etcd isn't installed.</summary>
     public static async Task<EtcdGroup?> StartAsync()
     {
         var clients = Enumerable.Range(0, Members).Select(_ => FreePorts.Next()).ToArray();

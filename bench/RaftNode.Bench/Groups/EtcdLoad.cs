@@ -2,10 +2,12 @@ using System.Diagnostics;
 
 namespace RaftNode.Bench.Groups;
 
-/// <summary>Callers that ask etcd one thing after the other, spread over some connections.</summary>
+/// <summary>Generates load on etcd from concurrent callers that share a few connections. Each caller sends one request at a time.</summary>
 internal static class EtcdLoad
 {
-    /// <summary>The number of callers that share a connection: enough that packing pays, and few enough that none is held up.</summary>
+    /// <summary>
+    /// The number of callers per connection, which is enough to benefit from batching without making the connection a bottleneck.
+    /// </summary>
     private const int CallersOfConnection = 16;
 
     public static async Task<(double RequestsPerSecond, double P50Milliseconds, double P99Milliseconds)> RunAsync(int port, bool writes, int callers, int requests)

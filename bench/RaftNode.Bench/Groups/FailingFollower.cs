@@ -8,15 +8,15 @@ using TestServers;
 namespace RaftNode.Bench.Groups;
 
 /// <summary>
-/// Measures how long writes take while something happens to a follower. A leader needs one of two, and each of them is hit in its turn: so the one that it needs
-/// is, too.
+/// Measures write latency while a follower is killed, paused or slowed down. Each follower is affected in turn, so the one that the leader
+/// currently relies on for its quorum is always covered.
 /// </summary>
 internal static class FailingFollower
 {
-    /// <summary>The time that a sync takes longer on a slow disk.</summary>
+    /// <summary>The latency added to each fsync to simulate a slow disk.</summary>
     private static readonly TimeSpan SyncDelay = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The time for which writes are measured, before and after.</summary>
+    /// <summary>The duration of the write measurement before and after the fault.</summary>
     private static readonly TimeSpan Measured = TimeSpan.FromSeconds(1);
 
     public static async Task RunAsync(BenchSettings settings)
@@ -41,11 +41,11 @@ internal static class FailingFollower
         await MeasureAsync("has a slow disk", group, settings.Rounds, SlowDownAsync);
     }
 
-    /// <summary>Measures writes before and while a follower is hit, and heals it again.</summary>
-    /// <param name="name">The fault.</param>
-    /// <param name="group">The servers.</param>
-    /// <param name="rounds">The number of times that each follower is hit.</param>
-    /// <param name="hit">Hits a follower, and answers how it is healed.</param>
+    /// <summary>Measures write latency before and during a follower fault, and then repairs the fault.</summary>
+    /// <param name="name">The name of the fault.</param>
+    /// <param name="group">The Raft group.</param>
+    /// <param name="rounds">The number of times to inject the fault into each follower.</param>
+    /// <param name="hit">Injects the fault and returns a function that repairs it.</param>
     private static async Task MeasureAsync(string name, RaftGroupServers group, int rounds, Func<RaftNodeProcess, Task<Func<Task>>> hit)
     {
         List<double> before = [];
@@ -67,7 +67,7 @@ internal static class FailingFollower
         Console.WriteLine($"{name,-15}{Text(before)}{Text(after)}");
     }
 
-    /// <summary>Has each sync of a server take longer.</summary>
+    /// <summary>Uses strace to delay each of a server's <c>fdatasync</c> calls, and returns a function that removes the delay.</summary>
     private static async Task<Func<Task>> SlowDownAsync(RaftNodeProcess server)
     {
         var tracer = Process.Start(new ProcessStartInfo("strace")

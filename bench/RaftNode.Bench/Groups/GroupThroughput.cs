@@ -6,15 +6,15 @@ using TestServers;
 namespace RaftNode.Bench.Groups;
 
 /// <summary>
-/// Three members of a Raft group on this machine, all of which bring every write to the disk, against one redis-server that does
-/// (<c>appendfsync always</c>) and three servers of etcd; by turns.
+/// Compares the throughput of a local Raft group with a single redis-server using <c>appendfsync always</c> and a three-node etcd cluster.
+/// All of them fsync every write, and their runs are interleaved.
 /// </summary>
 internal static class GroupThroughput
 {
     private const string Set = "set";
     private const string Get = "get";
 
-    /// <summary>Several servers share the processors here: one that looks for requests before it sleeps takes them from the others.</summary>
+    /// <summary>Settings that disable busy-waiting, which would take CPU time from the other servers on this machine.</summary>
     private static readonly string[] Settings = ["--busy-wait-microseconds", "0"];
 
     private static readonly Load[] Loads =
@@ -85,7 +85,7 @@ internal static class GroupThroughput
             + $"   {microseconds:F1} us of processor time a request, all members{(other is null ? "" : $"; {microsecondsOfOther:F1} us, all of the others")}"));
     }
 
-    /// <summary>A group of the servers that another build in a folder has.</summary>
+    /// <summary>Forms a three-node Raft group from the RaftNode build in the specified directory.</summary>
     private static async Task<RaftGroupServers> FormAsync(string build)
     {
         var environment = new Dictionary<string, string> { [RaftNodeProcess.BuildVariable] = build };
@@ -120,20 +120,22 @@ internal static class GroupThroughput
 
     private sealed record Measured(double RequestsPerSecond, double P50Milliseconds, double P99Milliseconds);
 
-    /// <summary>The load that is measured.</summary>
-    /// <param name="Test">Of redis-benchmark.</param>
+    /// <summary>Describes a workload to measure.</summary>
+    /// <param name="Test">The name of the redis-benchmark test.</param>
     /// <param name="Clients">The number of connections.</param>
-    /// <param name="Pipeline">Requests that each sends at a time.</param>
-    /// <param name="Requests">In a round.</param>
+    /// <param name="Pipeline">The pipeline depth of each connection.</param>
+    /// <param name="Requests">The number of requests per round.</param>
     private sealed record Load(string Test, int Clients, int Pipeline, int Requests)
     {
-        /// <summary>The ratio to redis-server that is to be reached.</summary>
+        /// <summary>Gets the target throughput ratio relative to redis-server.</summary>
         public double? Bar { get; init; }
 
-        /// <summary>The number of requests to etcd, 0 for none: it has no pipelines.</summary>
+        /// <summary>
+        /// Gets the number of requests to send to etcd. The value is 0 for pipelined workloads, which etcd doesn't support.
+        /// </summary>
         public int EtcdRequests { get; init; }
 
-        /// <summary>The ratio to etcd that is to be reached.</summary>
+        /// <summary>Gets the target throughput ratio relative to etcd.</summary>
         public double? EtcdBar { get; init; }
     }
 }

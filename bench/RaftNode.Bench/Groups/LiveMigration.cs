@@ -4,7 +4,7 @@ using TestServers.Migration;
 
 namespace RaftNode.Bench.Groups;
 
-/// <summary>A redis-server moves into a group of three and back while an application writes.</summary>
+/// <summary>Measures a live migration from redis-server to a three-node Raft group and back while an app is writing.</summary>
 internal static class LiveMigration
 {
     private const int Keys = 1_000_000;

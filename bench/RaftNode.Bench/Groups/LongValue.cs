@@ -9,10 +9,12 @@ using TestServers;
 
 namespace RaftNode.Bench.Groups;
 
-/// <summary>Measures how long others wait while the longest string that there may be is written and read, in a Raft group and in redis-server.</summary>
+/// <summary>
+/// Measures the latency that other clients see while a maximum-size string is written and read, in a Raft group and in redis-server.
+/// </summary>
 internal static class LongValue
 {
-    /// <summary>The longest string, in bytes.</summary>
+    /// <summary>The maximum size of a Redis string, in bytes.</summary>
     private const int Bytes = 512 << 20;
 
     private const int PieceBytes = 1 << 20;
@@ -39,7 +41,7 @@ internal static class LongValue
     private static async Task<long> TermAsync(RaftNodeProcess server) =>
         long.Parse((await RaftGroupServers.InfoAsync(server, "raft_current_term"))!, CultureInfo.InvariantCulture);
 
-    /// <summary>The most that a process has held of the machine's memory.</summary>
+    /// <summary>Formats a process's peak resident memory in MB.</summary>
     private static string Memory(int processId) => $"{ServerUnderTest.StatusBytes(processId, "VmHWM:") >> 20,6}";
 
     private static async Task<string> MeasureAsync(RedisEndpoint endpoint, Func<NetworkStream, Task> run)

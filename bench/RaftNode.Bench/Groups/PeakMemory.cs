@@ -5,14 +5,14 @@ using TestServers;
 namespace RaftNode.Bench.Groups;
 
 /// <summary>
-/// Measures the peak resident memory of a Raft group's nodes, and of a redis-server primary and its replica, under loads that fill
-/// buffers. The data stays at <c>maxmemory</c> throughout.
+/// Measures the peak resident memory of a Raft group's nodes, and of a redis-server master and its replica, under loads that fill buffers.
+/// The data size stays at <c>maxmemory</c> throughout.
 /// </summary>
 internal static class PeakMemory
 {
     private const int ValueBytes = 10_000;
 
-    /// <summary>How long a slow node is stopped, and then allowed to run.</summary>
+    /// <summary>The durations for which a simulated slow node is alternately suspended and resumed.</summary>
     private static readonly (TimeSpan Stopped, TimeSpan Running) SlowCycle =
         (TimeSpan.FromMilliseconds(400), TimeSpan.FromMilliseconds(50));
 
@@ -71,7 +71,7 @@ internal static class PeakMemory
         {
             foreach (var id in nodes.ProcessIds)
             {
-                // Resets VmHWM.
+                // Reset the peak resident memory counter (VmHWM).
                 await File.WriteAllTextAsync($"/proc/{id}/clear_refs", "5");
             }
 
@@ -91,7 +91,7 @@ internal static class PeakMemory
         }
     }
 
-    /// <summary>A primary with followers. The faults hit the last one.</summary>
+    /// <summary>Represents a leader or master and its followers. Faults are injected into the last follower.</summary>
     private interface INodes : IAsyncDisposable
     {
         RedisEndpoint Primary { get; }

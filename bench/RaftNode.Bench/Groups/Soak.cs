@@ -4,7 +4,9 @@ using TestServers;
 
 namespace RaftNode.Bench.Groups;
 
-/// <summary>Reports whether the resident memory of a group levels off under a long load with near caches, TLS and backups.</summary>
+/// <summary>
+/// Reports whether a Raft group's resident memory levels off under a long-running load with near caches, TLS and backups.
+/// </summary>
 internal static class Soak
 {
     private const int Clients = 4;
@@ -14,7 +16,7 @@ internal static class Soak
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Each client reconnects this often, so that per-connection state would pile up if it leaked.</summary>
+    /// <summary>The interval at which each client reconnects, which exposes leaks of per-connection state.</summary>
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(10);
 
     public static async Task RunAsync(BenchSettings settings)

@@ -5,7 +5,9 @@ using Microsoft.Extensions.Caching.Memory;
 
 namespace RedisLib.Bench.NearCaching;
 
-/// <summary>Reads from memory, with a thread for each processor: the near cache and its peers by turns.</summary>
+/// <summary>
+/// Compares near cache hits with <c>ConcurrentDictionary</c> and <c>IMemoryCache</c> lookups, using one thread per processor.
+/// </summary>
 internal static class LocalReads
 {
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(1);
@@ -35,7 +37,7 @@ internal static class LocalReads
                 () => Read(read), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)))));
         }
 
-        // The first round is the compiler's.
+        // Skip the first round, which warms up the JIT compiler.
         foreach (var reader in results.Skip(readers.Length).GroupBy(result => result.Name, result => result.Threads))
         {
             var all = reader.SelectMany(threads => threads).ToList();
@@ -48,7 +50,9 @@ internal static class LocalReads
     private static bool IsLocal(ValueTask<ReadResult> reading) =>
         (reading.IsCompletedSuccessfully ? reading.Result : reading.AsTask().GetAwaiter().GetResult()).IsLocal;
 
-    /// <summary>Times passes over all keys, since the clock takes about as long as one read.</summary>
+    /// <summary>
+    /// Measures read performance by timing whole passes over the keys, because reading the clock costs about as much as one read.
+    /// </summary>
     private static Tally Read(Func<string, bool> read)
     {
         var passes = new List<double>(capacity: 500_000);

@@ -4,7 +4,7 @@ using TestServers;
 
 namespace RedisLib.Bench.NearCaching;
 
-/// <summary>The gains and costs of a near cache on a Raft group of three.</summary>
+/// <summary>Measures the benefits and costs of a near cache with a three-node Raft group.</summary>
 internal static class NearCacheBench
 {
     private const int PairsOfRound = 400;
@@ -31,7 +31,7 @@ internal static class NearCacheBench
     public static IRedisConnection Connect(string endpoints, NearCacheOptions cache) => RedisConnection.Create(
         RedisConnectionString.Parse(RedisMode.Raft, endpoints) with { NearCache = cache, CommandTimeout = TimeSpan.FromSeconds(10) });
 
-    /// <summary>Reads a key until it comes from memory, as a rule twice.</summary>
+    /// <summary>Reads a key until it is served from the near cache, which usually takes two reads.</summary>
     public static Task CacheAsync(IRedisConnection caching, string key) =>
         Eventually.Is(async () => (await caching.ReadAsync(key)).IsLocal || (await caching.ReadAsync(key)).IsLocal);
 
@@ -47,7 +47,7 @@ internal static class NearCacheBench
         List<double> reads = [], cached = [], uncached = [];
         for (var pair = 0; pair < pairs; pair++)
         {
-            // Each write follows one read, so that both find the servers equally awake.
+            // Precede each write with one read so that the servers are equally warm for both measurements.
             await CacheAsync(caching, "cached");
             cached.Add(await MicrosecondsAsync(() => plain.WriteAsync("cached", Value)));
             reads.Add(await MicrosecondsAsync(() => plain.ReadAsync("uncached")));

@@ -4,10 +4,10 @@ using TestServers;
 
 namespace RedisLib.Bench.NearCaching;
 
-/// <summary>The wait of writes behind a caching client in another process that is stopped with SIGSTOP.</summary>
+/// <summary>Measures how long writes are blocked by a near cache client whose process is suspended with SIGSTOP.</summary>
 internal static class StoppedClient
 {
-    /// <summary>The argument with which this program is that client.</summary>
+    /// <summary>The command-line argument that makes this executable run as the caching client.</summary>
     public const string Argument = "caching-client";
 
     private const int StopsOfRound = 4;
@@ -29,7 +29,7 @@ internal static class StoppedClient
                 _ = await client.StandardOutput.ReadLineAsync() ?? throw new IOException("The caching client has ended.");
                 Signals.Send(client.Id, Signals.Stop);
 
-                // The signal takes a moment to reach all threads.
+                // Wait briefly for the signal to stop all threads.
                 await Task.Delay(TimeSpan.FromMilliseconds(2));
                 first.Add(await NearCacheBench.MicrosecondsAsync(() => writer.WriteAsync("first", NearCacheBench.Value)) / 1000);
                 second.Add(await NearCacheBench.MicrosecondsAsync(() => writer.WriteAsync("second", NearCacheBench.Value)) / 1000);
@@ -45,7 +45,7 @@ internal static class StoppedClient
             + $"(aim: below 500); the next, to another cached key: longest {second.Max():F0} ms");
     }
 
-    /// <summary>Caches the keys of each line of its input, and answers with a line.</summary>
+    /// <summary>Runs the caching client. For each input line, it caches the listed keys and then prints a confirmation.</summary>
     public static async Task ServeAsync(string endpoints)
     {
         await using var caching = NearCacheBench.Connect(endpoints, new());

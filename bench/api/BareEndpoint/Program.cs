@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using BareEndpoint;
 
-// What the API's GET /cache is measured against: the same server, logging and size of answer, and nothing behind it.
+// The baseline for the API's GET /cache benchmark. It uses the same web server, logging and response size, but doesn't call Redis.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
 builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Insert(0, AnswerJson.Default));

@@ -1,7 +1,7 @@
 using AppHost;
 using Microsoft.Extensions.DependencyInjection;
 
-// What a start of the application is measured against: as many programs, which do nothing, and a web project that only answers.
+// The baseline for the AppHost startup benchmark. It starts the same number of processes, all idle, plus a minimal web project.
 const int Programs = 18;
 
 DeferredRecompilation.Apply();

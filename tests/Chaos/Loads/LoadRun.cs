@@ -5,15 +5,15 @@ using TestServers;
 
 namespace Chaos.Loads;
 
-/// <summary>A group that has as much to do as it can, while nothing or only one thing happens to it.</summary>
+/// <summary>Runs a Raft group under maximum write load, either without faults or with a single kind of fault.</summary>
 internal sealed class LoadRun(int nodes, TimeSpan duration)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    // Small enough that a member which was away needs a snapshot.
+    // Keep the log small so that a node that was down needs a snapshot to catch up.
     private static readonly string[] SmallLog = ["--raft.log-max-file-size", "32mb", "--raft.log-max-cache-size", "16mb"];
 
-    /// <summary>The runs that there are, by name.</summary>
+    /// <summary>Gets the available load scenarios, keyed by name.</summary>
     public static IReadOnlyDictionary<string, Func<LoadRun, Task<string>>> All { get; } = new Dictionary<string, Func<LoadRun, Task<string>>>(StringComparer.Ordinal)
     {
         ["steady"] = run => run.SteadyAsync(),
@@ -21,7 +21,7 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         ["restarts"] = run => run.WithRestartsAsync(),
     };
 
-    /// <summary>J6, J20: nobody is elected because there is much to do, and all members know the leader.</summary>
+    /// <summary>Verifies that heavy load alone doesn't cause an election or failed writes (scenarios J6 and J20).</summary>
     private async Task<string> SteadyAsync()
     {
         await using var group = await RaftGroupServers.FormAsync(nodes);
@@ -36,7 +36,10 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         return $"{count / duration.TotalSeconds:F0} writes/s of 1,000 bytes, no election, {writers.Errors}, the slowest took {writers.Slowest.TotalMilliseconds:F0} ms";
     }
 
-    /// <summary>B21: the leader's memory has a bound while a follower is dead, which catches up by a snapshot while writes go on.</summary>
+    /// <summary>
+    /// Measures the leader's memory use while a follower is down, and verifies that the follower catches up from a snapshot under load
+    /// (scenario B21).
+    /// </summary>
     private async Task<string> WithoutFollowerAsync()
     {
         await using var group = await RaftGroupServers.FormAsync(nodes, SmallLog);
@@ -65,7 +68,7 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
             + $"the member caught up {caughtUpAfter.TotalSeconds:F1} s after it was started; {writers.Errors}";
     }
 
-    /// <summary>B20: all members are restarted, one after the other, and clients notice nothing but the time.</summary>
+    /// <summary>Verifies that a rolling restart of all nodes causes no client errors (scenario B20).</summary>
     private async Task<string> WithRestartsAsync()
     {
         await using var group = await RaftGroupServers.FormAsync(nodes, SmallLog);
@@ -89,7 +92,7 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         return $"{rounds} times all {nodes} members, {count} writes, {writers.Errors}, the slowest took {writers.Slowest.TotalMilliseconds:F0} ms";
     }
 
-    /// <summary>I5: in the end all have the same data.</summary>
+    /// <summary>Waits until all nodes have the same data (invariant I5).</summary>
     private static Task AgreeAsync(RaftGroupServers group) => Eventually.Is(
         async () => (await Task.WhenAll(group.Servers.Select(async server => (await RaftGroupServers.AskAsync(server, "DEBUG", "DIGEST")).AsString()))).Distinct().Count() == 1,
         Patience);

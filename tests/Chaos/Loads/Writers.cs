@@ -8,17 +8,21 @@ using TestServers;
 namespace Chaos.Loads;
 
 /// <summary>
-/// Many callers of the client library that write without a pause. Each has keys of its own, to which it writes ever higher numbers: what is there
-/// in the end must not be below what was acknowledged.
+/// Generates continuous write load from many concurrent RedisLib callers. Each caller writes increasing numbers to its own keys, so a key's
+/// final value must be at least the last acknowledged value.
 /// </summary>
 internal sealed class Writers : IAsyncDisposable
 {
-    /// <summary>The number of callers, which is what it takes to keep a group busy, and the number of keys of each: they make a data set of about 50 MB.</summary>
+    /// <summary>
+    /// The number of concurrent callers needed to saturate a Raft group. Together, their keys make up a data set of about 50 MB.
+    /// </summary>
     private const int Callers = 200;
     private const int KeysOfCaller = 250;
     private const int ValueBytes = 1000;
 
-    /// <summary>A slower call counts as failed. The client's default outlasts a failover, and would hide a stalled group.</summary>
+    /// <summary>
+    /// The time after which a call counts as failed. The client's default timeout is longer than a failover and would hide a stalled group.
+    /// </summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1);
 
     private readonly IRedisConnection _connection;
@@ -40,20 +44,20 @@ internal sealed class Writers : IAsyncDisposable
         _running = [.. Enumerable.Range(0, Callers).Select(RunAsync)];
     }
 
-    /// <summary>Writes that were acknowledged.</summary>
+    /// <summary>Gets the number of acknowledged writes.</summary>
     public long Count => Interlocked.Read(ref _count);
 
-    /// <summary>The longest that a call took.</summary>
+    /// <summary>Gets the duration of the slowest call.</summary>
     public TimeSpan Slowest => TimeSpan.FromTicks(Interlocked.Read(ref _slowest));
 
-    /// <summary>Calls that failed, by kind.</summary>
+    /// <summary>Gets a summary of the failed calls, grouped by error type.</summary>
     public string Errors => _errors.IsEmpty ? "no errors" : string.Join(", ", _errors.Select(error => $"{error.Value} {error.Key}"));
 
-    /// <summary>The number of calls that failed.</summary>
+    /// <summary>Gets the number of failed calls.</summary>
     public int Failed => _errors.Values.Sum();
 
-    /// <summary>Ends the load, and looks for what was acknowledged.</summary>
-    /// <exception cref="ViolationException">Something of it is not there (I1).</exception>
+    /// <summary>Stops the load and verifies that all acknowledged writes are present.</summary>
+    /// <exception cref="ViolationException">An acknowledged write was lost (invariant I1).</exception>
     public async Task JudgeAsync()
     {
         await _ending.CancelAsync();

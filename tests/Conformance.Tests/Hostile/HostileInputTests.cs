@@ -6,13 +6,16 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests.Hostile;
 
-/// <summary>Input that no client sends: the server answers as redis-server does, goes on serving, and takes no memory for what does not come.</summary>
+/// <summary>
+/// Tests malformed and extreme input. RaftNode must reply like redis-server, keep serving, and not allocate memory for data that never
+/// arrives.
+/// </summary>
 public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
-    /// <summary>The memory by which the runtime may grow of its own accord while a test runs, in bytes.</summary>
+    /// <summary>The memory growth, in bytes, that is tolerated during a test as normal runtime overhead.</summary>
     private const long Slack = 100 * 1024 * 1024;
 
-    /// <summary>The commands that need no arguments, and whose effect or answer is not for a comparison.</summary>
+    /// <summary>The commands to skip because they are valid without arguments and their effects or replies can't be compared.</summary>
     private static readonly string[] WithoutArguments =
     [
         "bgrewriteaof", "bgsave", "command", "dbsize", "hello", "info", "lastsave", "lolwut", "monitor", "quit", "randomkey", "reset",
@@ -64,7 +67,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         await using var raftNode = await RawConnection.OpenAsync(servers.RaftNode, RespVersion.Resp2);
         foreach (var server in (RawConnection[])[redis, raftNode])
         {
-            // DBSIZE takes no arguments, and other tests leave keys.
+            // Remove keys left by other tests so that both servers return the same DBSIZE.
             await server.AskAsync("FLUSHALL\r\n"u8.ToArray());
         }
 
@@ -115,7 +118,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         var before = ResidentBytes();
         for (var i = 0; i < 300; i++)
         {
-            // Requests with some bytes changed, cut short at times: most still look like requests.
+            // Corrupt a few bytes of valid requests and sometimes truncate them, so that most of the input still looks like RESP.
             var bytes = Enumerable.Range(0, 5).SelectMany(_ => valid.Next().Request()).ToArray();
             for (var changes = random.Next(1, 6); changes > 0; changes--)
             {
@@ -187,7 +190,10 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         Assert.Equal("$5|20000|", Notation.Format(await reader.AskAsync("GET counter\r\n"u8.ToArray())));
     }
 
-    /// <summary>Returns the answer until the connection ends, or the ECHO that follows is answered, or the server waits for more.</summary>
+    /// <summary>
+    /// Sends bytes followed by an <c>ECHO</c>, and returns everything the server replies until it closes the connection or waits for more
+    /// input.
+    /// </summary>
     private static async Task<string> AnswerAsync(RedisEndpoint endpoint, byte[] bytes)
     {
         using var client = new TcpClient { NoDelay = true };
@@ -195,7 +201,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         await client.GetStream().WriteAsync((byte[])[.. bytes, .. "\r\nECHO the-end\r\n"u8]);
         await PassRoundsAsync(endpoint);
 
-        // Whatever the server has to say to that is here now: where there is nothing more to read, it waits.
+        // All replies have arrived by now. If there is nothing left to read, the server is waiting for more input.
         var answer = new List<byte>();
         var buffer = new byte[4096];
         while (client.Client.Poll(TimeSpan.Zero, SelectMode.SelectRead))
@@ -213,7 +219,9 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         return text.Contains("the-end|", StringComparison.Ordinal) ? text : text + " and waits";
     }
 
-    /// <summary>Waits for two rounds of the server's loop. In one of them it has read and answered what was sent before this.</summary>
+    /// <summary>
+    /// Waits for two event loop iterations, which guarantees that the server has read and replied to all earlier requests.
+    /// </summary>
     private static async Task PassRoundsAsync(RedisEndpoint endpoint)
     {
         await using var other = await RawConnection.OpenAsync(endpoint, RespVersion.Resp2);
@@ -231,7 +239,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         }
         catch (SocketException)
         {
-            // It was closed with something unread.
+            // The server reset the connection by closing it with unread data.
             return 0;
         }
     }
@@ -246,7 +254,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         }
         catch (IOException)
         {
-            // It hung up first.
+            // The server closed the connection first.
         }
     }
 

@@ -4,13 +4,15 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests.Random;
 
-/// <summary>Requests of every family on few keys, so that they meet, drawn from a seed.</summary>
-/// <param name="seed">The seed.</param>
-/// <param name="templates">The templates that they are drawn from, where that is but one family: some of <see cref="RandomTemplates"/>.</param>
+/// <summary>Generates random commands for all data types from a seed. The keyspace is small so that commands interact.</summary>
+/// <param name="seed">The random seed.</param>
+/// <param name="templates">An optional set of templates from <see cref="RandomTemplates"/> to use instead of the defaults.</param>
 /// <remarks>
-/// Templates hold what is drawn in braces: <c>{k}</c> a key, <c>{l}</c> one whose members all have the same score, <c>{v}</c> a value, <c>{m}</c> a member or field, <c>{n}</c> a small number
-/// that may be negative, <c>{c}</c> a count from 0, <c>{f}</c> a number with a fraction, <c>{s}</c> a score and <c>{S}</c> a border of scores,
-/// <c>{L}</c> a border of members, <c>{t}</c> a time far away; <c>{x}</c> the key of a stream as a rule, <c>{i}</c> the time of an entry and <c>{g}</c> a group. Commands that draw lots themselves are not among them.
+/// Templates use these placeholders: <c>{k}</c> for a key, <c>{l}</c> for a sorted set whose members have equal scores, <c>{v}</c> for a
+/// value, <c>{m}</c> for a member or field, <c>{n}</c> for a small signed integer, <c>{c}</c> for a non-negative count, <c>{f}</c> for a
+/// floating-point number, <c>{s}</c> for a score, <c>{S}</c> for a score range bound, <c>{L}</c> for a lexicographical range bound,
+/// <c>{t}</c> for a timestamp far in the future, <c>{x}</c> for a key that is usually a stream, <c>{i}</c> for the time part of a stream
+/// ID, and <c>{g}</c> for a consumer group. Commands with random results are excluded.
 /// </remarks>
 internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates = null)
 {
@@ -49,7 +51,7 @@ internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates 
         "XCLAIM {x} {g} {m} 0 {i}-0 {i}-1 FORCE JUSTID", "XAUTOCLAIM {x} {g} {m} 0 {i} COUNT 3", "XINFO GROUPS {x}",
     ];
 
-    /// <summary>The commands whose replies have their elements in any order.</summary>
+    /// <summary>The commands whose reply elements can be in any order.</summary>
     private static readonly HashSet<string> Unordered = ["HGETALL", "HKEYS", "HVALS", "SMEMBERS", "SINTER", "SUNION", "SDIFF"];
 
     private static readonly string[] Values = ["", "0", "7", "-42", "3.5", "10000000000", "9223372036854775807", "a", "abcdefghijklmnopqrstuvwxyz", "\0\xff"];
@@ -64,10 +66,10 @@ internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates 
     private readonly IReadOnlyList<string> _templates = templates ?? Templates;
     private readonly System.Random _random = new(seed);
 
-    /// <summary>The keys that they use.</summary>
+    /// <summary>Gets all keys that the generated commands can use.</summary>
     public static IReadOnlyList<string> AllKeys { get; } = [.. Enumerable.Range(0, Keys).Select(number => $"key:{number}"), "lex", "stream"];
 
-    /// <summary>The next request.</summary>
+    /// <summary>Generates the next random command.</summary>
     public RandomCommand Next()
     {
         var words = _templates[_random.Next(_templates.Count)].Split(' ').Select(Draw).ToList();
@@ -101,7 +103,9 @@ internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates 
         _ => word,
     };
 
-    /// <summary>A coordinate anywhere, or within a degree of one place, so that members meet.</summary>
+    /// <summary>
+    /// Returns a random coordinate. Most coordinates are within one degree of a fixed point so that searches find nearby members.
+    /// </summary>
     private string Near(double max) => (_random.Next(3) == 0 ? ((_random.NextDouble() * 2) - 1) * max : 40 + _random.NextDouble()).ToString("F8", CultureInfo.InvariantCulture);
 
     private string One(string[] choices) => choices[_random.Next(choices.Length)];
@@ -109,9 +113,9 @@ internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates 
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>A request.</summary>
-/// <param name="Words">Its strings, a character a byte.</param>
-/// <param name="IsUnordered">Whether the elements of its reply come in any order.</param>
+/// <summary>Represents a generated command.</summary>
+/// <param name="Words">The command name and arguments, with one character per byte (Latin-1).</param>
+/// <param name="IsUnordered">Whether the reply's elements can be in any order.</param>
 internal sealed record RandomCommand(IReadOnlyList<string> Words, bool IsUnordered)
 {
     public byte[] Request()

@@ -6,15 +6,15 @@ using TestServers;
 
 namespace Conformance.Tests.Random;
 
-/// <summary>Random requests on redis-server and on ours: the same replies, and the same data at the end.</summary>
+/// <summary>Sends the same random commands to redis-server and RaftNode, and verifies that the replies and the final data match.</summary>
 public sealed partial class RandomCommandsTests
 {
     private const int Commands = 4000;
 
-    /// <summary>Sent at once: enough that the servers and not the turns take the time.</summary>
+    /// <summary>The number of commands to pipeline, which keeps round trips from dominating the test's run time.</summary>
     private const int Batch = 200;
 
-    /// <summary>With these values change their encoding all the time.</summary>
+    /// <summary>Low encoding thresholds that make values switch encodings frequently.</summary>
     private static readonly string[] SmallLimits =
     [
         "hash-max-listpack-entries 6", "hash-max-listpack-value 40", "set-max-intset-entries 6", "zset-max-listpack-entries 6",
@@ -78,7 +78,7 @@ public sealed partial class RandomCommandsTests
                 var (expected, answered) = (await ReplyAsync(theirs, command), await ReplyAsync(ours, command));
                 if (expected != answered)
                 {
-                    // The text goes through the whole history, so it is made only for a failure.
+                    // Build the message only on failure, because it scans the whole history.
                     Assert.Fail($"seed {seed}, command {history.Count}: {command}\nexpected {expected}\nanswered {answered}\n"
                         + $"before:\n{Before(history)}");
                 }
@@ -89,7 +89,9 @@ public sealed partial class RandomCommandsTests
         Assert.Equal(await CountsAsync(theirs), await CountsAsync(ours));
     }
 
-    /// <summary>Returns the counts of INFO: keys found and missed, errors by kind, and of each command how often it was called, refused and failed.</summary>
+    /// <summary>
+    /// Returns the <c>INFO</c> counters for keyspace hits and misses, errors by type, and calls, rejections and failures per command.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> CountsAsync(RawConnection connection)
     {
         var text = Encoding.ASCII.GetString(await connection.AskAsync("INFO everything\r\n"u8.ToArray()));
@@ -111,14 +113,14 @@ public sealed partial class RandomCommandsTests
         return command.IsUnordered && reply[0] != '-' ? Elements.Sorted(reply) : reply;
     }
 
-    /// <summary>The last commands on the keys of the last one.</summary>
+    /// <summary>Returns the most recent commands that accessed the same keys as the last command.</summary>
     private static string Before(List<RandomCommand> history)
     {
         var keys = history[^1].Words.Where(word => word.StartsWith("key:", StringComparison.Ordinal)).ToHashSet();
         return string.Join('\n', history.SkipLast(1).Where(command => command.Words.Any(keys.Contains)).TakeLast(20));
     }
 
-    /// <summary>Every key with its type, its expiry and all that it holds.</summary>
+    /// <summary>Dumps the type, encoding, expiration time and contents of every key as text.</summary>
     private static async Task<string> DataAsync(RawConnection connection)
     {
         var data = new StringBuilder();

@@ -1,13 +1,15 @@
 namespace Conformance.Tests.Random;
 
-/// <summary>Families that are compared by themselves, since they need values of their own, in the notation of <see cref="RandomCommands"/>.</summary>
+/// <summary>
+/// Defines <see cref="RandomCommands"/> templates for command families that are tested separately because they need special values.
+/// </summary>
 /// <remarks>
-/// Also <c>{bit}</c>, the <c>{offset}</c> of one and the <c>{type}</c> of a field, one <c>{element}</c> of many, a <c>{longitude}</c>, a
-/// <c>{latitude}</c>, and a <c>{distance}</c> with its <c>{unit}</c>.
+/// The additional placeholders are <c>{bit}</c>, <c>{offset}</c> for a bit offset, <c>{type}</c> for a bitfield type, <c>{element}</c> for
+/// a high-cardinality value, <c>{longitude}</c>, <c>{latitude}</c>, <c>{distance}</c> and <c>{unit}</c>.
 /// </remarks>
 internal static class RandomTemplates
 {
-    /// <summary>Of bits, in strings of bytes and in those that are numbers.</summary>
+    /// <summary>Gets the templates for bitmap commands, which are applied to both raw and integer-encoded strings.</summary>
     public static string[] Bitmaps { get; } =
     [
         "SET {k} {v}", "SET {k} {n}", "DEL {k}", "INCR {k}", "APPEND {k} {v}", "GETRANGE {k} {n} {n}", "PEXPIREAT {k} {t}", "OBJECT ENCODING {k}", "STRLEN {k}",
@@ -20,7 +22,7 @@ internal static class RandomTemplates
         "BITFIELD {k} SET u1 3000 1 OVERFLOW FAIL INCRBY {type} {offset} 200 SET {type} {offset} -100", "BITFIELD_RO {k} GET {type} {offset}",
     ];
 
-    /// <summary>Of HyperLogLogs, with strings among them that are none, or damaged.</summary>
+    /// <summary>Gets the templates for HyperLogLog commands.</summary>
     public static string[] HyperLogLogs { get; } =
     [
         "PFADD {k} {element}", "PFADD {k} {element} {element} {element}", "PFADD {k}",
@@ -29,11 +31,11 @@ internal static class RandomTemplates
         "PFDEBUG ENCODING {k}", "PFDEBUG DECODE {k}", "COPY {k} {k} REPLACE", "COPY {k} {k} REPLACE", "RENAME {k} {k}", "PEXPIREAT {k} {t}",
     ];
 
-    /// <summary>Commands that damage a HyperLogLog, or put something else in its place.</summary>
+    /// <summary>Gets the templates for commands that corrupt or overwrite a HyperLogLog.</summary>
     public static string[] Damages { get; } =
         ["SETRANGE {k} {offset} {v}", "APPEND {k} {v}", "SET {k} {v}", "SETRANGE {k} {c} {v}", "SETBIT {k} {offset} {bit}", "DEL {k}", "PFDEBUG TODENSE {k}"];
 
-    /// <summary>Of places, all over the earth and close together.</summary>
+    /// <summary>Gets the templates for geospatial commands, using both scattered and clustered locations.</summary>
     public static string[] Geo { get; } =
     [
         "GEOADD {k} {longitude} {latitude} {m}", "GEOADD {k} {longitude} {latitude} {m} {longitude} {latitude} {m} {longitude} {latitude} {m}", "GEOADD {k} {longitude} {latitude} {m} {longitude} {latitude} {m} {longitude} {latitude} {m}", "GEOADD {k} NX CH {longitude} {latitude} {m}",

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Conformance.Tests.Scripts;
 
-/// <summary>Makes scripts by chance that end, and show all their variables. Some of them fail, which has to look the same too.</summary>
+/// <summary>
+/// Generates random Lua scripts that terminate and return all their variables. Some scripts raise errors, which must also match Redis.
+/// </summary>
 internal sealed class RandomScripts(int seed)
 {
     private const int MaxDepth = 3;
@@ -21,7 +23,7 @@ internal sealed class RandomScripts(int seed)
 
     private readonly System.Random _random = new(seed);
 
-    /// <summary>The next script.</summary>
+    /// <summary>Generates the next random script.</summary>
     public string Next()
     {
         var script = new StringBuilder("local a,b,c,d=1,'two',{1,2,k='v'},nil ");

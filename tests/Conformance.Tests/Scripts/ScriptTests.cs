@@ -4,13 +4,13 @@ using RedisLib.Resp;
 
 namespace Conformance.Tests.Scripts;
 
-/// <summary>Scripts on redis-server and on ours: the same replies, letter by letter.</summary>
+/// <summary>Runs the same Lua scripts on redis-server and RaftNode, and verifies that the replies are identical.</summary>
 public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
-    /// <summary>Scripts of a seed, each of which may leave some.</summary>
+    /// <summary>The number of random scripts to generate for each seed.</summary>
     private const int RandomScriptCount = 300;
 
-    /// <summary>Shows values as text, tables in the order in which they are gone through.</summary>
+    /// <summary>Lua helper functions that format values as text. Tables are formatted in iteration order.</summary>
     private const string Prelude = """
         local function show(v) if type(v) == 'table' then local r = {} for k, x in pairs(v) do r[#r + 1] = tostring(k) .. '=' .. (type(x) == 'table' and '{}' or tostring(x)) end return '{' .. table.concat(r, ',') .. '}' elseif type(v) == 'string' then return string.format('%q', v) elseif type(v) == 'function' then return 'function' else return tostring(v) end end local function P(...) local r = {} for i = 1, select('#', ...) do r[i] = show((select(i, ...))) end return table.concat(r, ' ') end 
         """;
@@ -55,7 +55,7 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
         Assert.True(differences.Length == 0, differences.ToString());
     }
 
-    /// <summary>A reply without the addresses of tables.</summary>
+    /// <summary>Formats a reply for comparison, masking the memory addresses of Lua tables.</summary>
     private static string Comparable(byte[] reply) => Address().Replace(Notation.Format(reply), "0x");
 
     [GeneratedRegex("0x7[0-9a-f]+", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]

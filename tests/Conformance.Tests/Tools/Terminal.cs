@@ -3,13 +3,15 @@ using System.Text;
 
 namespace Conformance.Tests.Tools;
 
-/// <summary>A program in a terminal of its own, which is typed to when it asks.</summary>
+/// <summary>Runs an interactive program in a pseudo-terminal so that a test can read its output and type input.</summary>
 internal sealed class Terminal : IDisposable
 {
-    /// <summary>Longer than any answer takes on a busy machine.</summary>
+    /// <summary>The time to wait for expected output, with a generous margin for busy machines.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    /// <summary>A program that finds no size asks the terminal where its cursor is, which nobody answers here.</summary>
+    /// <summary>
+    /// The terminal width. Without an explicit size, a program would query the cursor position, which this terminal doesn't support.
+    /// </summary>
     private const int Columns = 200;
     private const int Rows = 50;
 
@@ -20,7 +22,7 @@ internal sealed class Terminal : IDisposable
 
     private Terminal(Process process) => _process = process;
 
-    /// <summary>All that it has shown so far.</summary>
+    /// <summary>Gets all output read from the program so far.</summary>
     public string Output => _output.ToString();
 
     public static Terminal Start(string command)
@@ -35,7 +37,9 @@ internal sealed class Terminal : IDisposable
         return new Terminal(Process.Start(start) ?? throw new InvalidOperationException("script did not start: is bsdutils installed?"));
     }
 
-    /// <summary>Waits until it shows a text behind what was waited for before, such as its prompt: what is typed earlier is lost.</summary>
+    /// <summary>
+    /// Waits until the text appears after the previous match. Wait for the prompt before typing, because earlier input is lost.
+    /// </summary>
     public async Task ExpectAsync(string text)
     {
         using var limit = new CancellationTokenSource(Patience);
@@ -58,7 +62,7 @@ internal sealed class Terminal : IDisposable
         _seen = found + text.Length;
     }
 
-    /// <summary>Types a line.</summary>
+    /// <summary>Types a line of input followed by Enter.</summary>
     public async Task TypeAsync(string line)
     {
         await _process.StandardInput.WriteAsync(line + "\r");

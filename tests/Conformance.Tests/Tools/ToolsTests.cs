@@ -4,7 +4,7 @@ using TestServers;
 
 namespace Conformance.Tests.Tools;
 
-/// <summary>The programs that users have already work with ours.</summary>
+/// <summary>Verifies that standard Redis tools and Node.js clients work with RaftNode.</summary>
 public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
     private string Port => servers.RaftNode.Port.ToString(CultureInfo.InvariantCulture);
@@ -111,7 +111,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
         Assert.Equal(3, output.Split('\n').Count(line => line.EndsWith(" ok", StringComparison.Ordinal)));
     }
 
-    /// <summary>Returns the output of redis-cli until a text appears.</summary>
+    /// <summary>Runs redis-cli until the specified text appears, and returns its output.</summary>
     private async Task<string> ShownAsync(string arguments, string text)
     {
         using var terminal = Terminal.Start($"redis-cli -p {Port} {arguments}");

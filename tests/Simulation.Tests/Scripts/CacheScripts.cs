@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>The waits for a near cache that never acknowledges, in simulated time.</summary>
+/// <summary>Tests, in simulated time, how long the leader waits for a near cache that never acknowledges invalidations.</summary>
 public sealed class CacheScripts
 {
-    /// <summary>The time of a write that waits for no cache.</summary>
+    /// <summary>The maximum latency of a write that doesn't wait for a near cache.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(20);
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class CacheScripts
         Assert.Equal(leases.Ask("CLIENT ID"), leases.Ask("RAFT.CACHE OPEN"));
     }
 
-    /// <summary>Caches keys at the leader, and returns the lease.</summary>
+    /// <summary>Caches keys from the leader and returns the start time and duration of the lease.</summary>
     private static (TimeSpan Began, TimeSpan Length) Cache(ScriptedLife script, params string[] keys)
     {
         var (leases, data) = (script.Connect(script.Leader), script.Connect(script.Leader));

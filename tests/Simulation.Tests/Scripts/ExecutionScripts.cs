@@ -1,9 +1,9 @@
 namespace Simulation.Tests.Scripts;
 
-/// <summary>The execution of single writes.</summary>
+/// <summary>Tests how individual writes are replicated and applied.</summary>
 public sealed class ExecutionScripts
 {
-    /// <summary>Some of all families, those among them that depend on chance and on the clock.</summary>
+    /// <summary>A sample of write commands for the main data types, including commands that depend on randomness or the clock.</summary>
     private static readonly string[] Writes =
     [
         "SET s v", "APPEND s w", "SETRANGE s 1 x", "SETEX t 100 v", "GETEX t PX 5000", "MSET a 1 b 2", "INCR a", "INCRBYFLOAT a 0.1", "GETDEL b",
@@ -12,7 +12,7 @@ public sealed class ExecutionScripts
         "FLUSHALL",
     ];
 
-    /// <summary>A life judges throughout that all members have the same data after each entry (I5).</summary>
+    /// <summary>The simulation also verifies after each entry that all nodes have the same data (invariant I5).</summary>
     [Fact]
     public void J1_each_write_is_one_entry_and_all_members_execute_it_once()
     {

@@ -3,10 +3,13 @@ using Simulation.Nemeses;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>A group of which one client asks one thing: nothing else that happens carries that on.</summary>
+/// <summary>Tests single requests to an idle Raft group, where no other traffic can mask a missed wakeup.</summary>
 public sealed class IdleScripts
 {
-    /// <summary>Ways of 2 ms at most, there and back: from the client to a server, and between two servers. A heartbeat would come after 60 ms.</summary>
+    /// <summary>
+    /// The maximum latency of a prompt reply. It allows for client and peer round trips at up to 2 ms per hop, and is well below the 60 ms
+    /// heartbeat interval.
+    /// </summary>
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(15);
 
     [Fact]
@@ -56,7 +59,7 @@ public sealed class IdleScripts
         Assert.StartsWith("-CLUSTERDOWN No raft leader: this node's disk is full", script.Ask(full, "GET", "a"), StringComparison.Ordinal);
         Assert.Contains("raft_problem:this node's disk is full", script.Ask(full, "RAFT.INFO"), StringComparison.Ordinal);
 
-        // Enough to start again, and not for what others have written meanwhile.
+        // Free enough space for the node to restart, but not for the entries that it missed.
         full.Disk.Room = 500;
         script.Run(milliseconds: 3000);
         Assert.DoesNotContain("The Raft log is writable again", script.Story, StringComparison.Ordinal);

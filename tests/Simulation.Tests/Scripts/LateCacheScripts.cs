@@ -2,7 +2,9 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>The caches that get no lease: those that keep delaying writes, and all of them while the group has older nodes.</summary>
+/// <summary>
+/// Tests when leases are denied: to caches that repeatedly delay writes, and to all caches while the group has nodes on an older version.
+/// </summary>
 public sealed class LateCacheScripts
 {
     private const string NoLease = ":0";
@@ -26,7 +28,7 @@ public sealed class LateCacheScripts
         using var script = new ScriptedLife(founders: 3, new Tuning { ElectionMilliseconds = 600 });
         var slow = new Cache(script);
 
-        // Every third acknowledgement is prompt, which doesn't clear the record.
+        // Every third acknowledgment is prompt, but that doesn't reset the count of late ones.
         Assert.Equal(5, Enumerable.Range(1, 20).Count(write => slow.TryDelayWrite(milliseconds: write % 3 == 0 ? 10 : 150)));
     }
 
@@ -77,7 +79,10 @@ public sealed class LateCacheScripts
 
         public string Renew() => _leases(["RAFT.CACHE", "LEASE", $"{_invalidations}"]);
 
-        /// <summary>Caches a key, writes it, and acknowledges the invalidation late. Returns false if no lease was granted.</summary>
+        /// <summary>
+        /// Caches a key, writes it, and acknowledges the invalidation after a delay. Returns <see langword="false"/> if no lease was
+        /// granted.
+        /// </summary>
         public bool TryDelayWrite(double milliseconds)
         {
             if (Renew() == NoLease)

@@ -1,6 +1,6 @@
 namespace Simulation.Tests.Scripts;
 
-/// <summary>The end of a member's lead: what becomes of what was executed and of what was promised.</summary>
+/// <summary>Tests what happens to applied writes and pending requests when a node loses leadership.</summary>
 public sealed class LeadScripts
 {
     [Fact]
@@ -25,7 +25,9 @@ public sealed class LeadScripts
         script.Settle();
     }
 
-    /// <summary>A snapshot takes the place of the data, and nobody says which keys it has changed.</summary>
+    /// <summary>
+    /// Installing a snapshot replaces all data without reporting which keys changed, so every watched key must be treated as modified.
+    /// </summary>
     [Fact]
     public void What_a_client_watched_at_a_follower_may_have_changed_once_that_was_sent_a_snapshot()
     {
@@ -51,7 +53,9 @@ public sealed class LeadScripts
         Assert.Equal("_", client(["EXEC"]));
     }
 
-    /// <summary>The old leader learns all at once what has come meanwhile: that it leads no more, and what others have decided.</summary>
+    /// <summary>
+    /// When the old leader resumes, it learns at the same time that it was deposed and that the new leader has committed entries.
+    /// </summary>
     [Fact]
     public void B16_who_waits_on_a_leader_that_was_paused_gets_nothing_of_what_others_have_decided()
     {

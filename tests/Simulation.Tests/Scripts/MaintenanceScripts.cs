@@ -2,7 +2,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>Planned handovers for clients that do not follow MOVED.</summary>
+/// <summary>Tests planned leadership transfers with clients that don't follow <c>MOVED</c> redirects.</summary>
 public sealed class MaintenanceScripts : IDisposable
 {
     private const string On = "CLIENT MAINT_NOTIFICATIONS ON";

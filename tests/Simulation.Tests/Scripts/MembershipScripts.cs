@@ -4,10 +4,12 @@ using Simulation.Nemeses;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>Members that come and go.</summary>
+/// <summary>Tests Raft membership changes.</summary>
 public sealed class MembershipScripts
 {
-    /// <summary>The member reads of the first members, and is none of them, before it reads of itself.</summary>
+    /// <summary>
+    /// While catching up, the new node replays the initial membership, which doesn't include it, before it reaches the entry that adds it.
+    /// </summary>
     [Fact]
     public void A_member_that_joins_late_does_not_take_itself_for_removed()
     {

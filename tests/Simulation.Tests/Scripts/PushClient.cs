@@ -4,7 +4,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>A client with RESP3 that takes replies and pushes in the order of their arrival.</summary>
+/// <summary>A RESP3 test client that queues replies and push messages in arrival order.</summary>
 internal sealed class PushClient
 {
     private readonly Life _life;

@@ -3,7 +3,9 @@ using Simulation.Nodes;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>A node restarts from an older copy of its disk, while the leader remembers what it had acknowledged.</summary>
+/// <summary>
+/// Tests restarting a node from an older copy of its disk while the leader still remembers what the node had acknowledged.
+/// </summary>
 public sealed class RestoredDiskScripts
 {
     [Theory]

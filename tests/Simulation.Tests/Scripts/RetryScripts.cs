@@ -3,10 +3,12 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>Writes that come more than once (RAFT.ONCE).</summary>
+/// <summary>Tests the deduplication of retried writes with <c>RAFT.ONCE</c>.</summary>
 public sealed class RetryScripts
 {
-    /// <summary>The first time it was sent it was held up on the way, and comes when its client has long been answered.</summary>
+    /// <summary>
+    /// Simulates an original request that is delayed in the network and arrives long after the client's retry has received a reply.
+    /// </summary>
     [Fact]
     public void B13_a_write_that_found_nothing_to_change_changes_nothing_when_it_comes_again()
     {

@@ -3,7 +3,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>A group to which only happens what a test has happen.</summary>
+/// <summary>A simulated Raft group that is driven step by step by a test, without random fault injection.</summary>
 internal sealed class ScriptedLife : IDisposable
 {
     private readonly StringWriter _story = new();
@@ -18,12 +18,12 @@ internal sealed class ScriptedLife : IDisposable
 
     public SimulatedNode Leader => Life.Leader!;
 
-    /// <summary>The lines that tell what has happened, those of the servers' logs among them.</summary>
+    /// <summary>Gets the simulation trace, including the servers' log messages.</summary>
     public string Story => _story.ToString();
 
     public IEnumerable<SimulatedNode> Followers => Life.Nodes.Where(node => node.Id != 0 && node != Life.Leader);
 
-    /// <summary>Asks a server, and runs until it has answered.</summary>
+    /// <summary>Sends a command to a server and runs the simulation until the reply arrives.</summary>
     public string Ask(SimulatedNode node, params string[] words)
     {
         string? answer = null;
@@ -32,11 +32,13 @@ internal sealed class ScriptedLife : IDisposable
         return answer!;
     }
 
-    /// <summary>Asks a server, and does not wait.</summary>
+    /// <summary>Sends a command to a server without waiting for the reply.</summary>
     public void Begin(SimulatedNode node, string[] words, Action<string> answered) =>
         Life.Clients.Ask(node, Operation.Request(words), replies: 1, reply => answered(reply is { } value ? Operation.TextOf(value) : "nothing"));
 
-    /// <summary>Connects with a server, and asks it for one thing after the other.</summary>
+    /// <summary>
+    /// Opens a connection to a server and returns a function that sends a command on that connection and waits for the reply.
+    /// </summary>
     public Func<string[], string> Connect(SimulatedNode node)
     {
         string? answer = null;
@@ -50,7 +52,7 @@ internal sealed class ScriptedLife : IDisposable
         };
     }
 
-    /// <summary>Cuts a member off from the others. Clients still reach it.</summary>
+    /// <summary>Partitions a node from the other nodes. Clients can still reach it.</summary>
     public void CutOff(SimulatedNode node)
     {
         foreach (var other in Life.Nodes.Where(other => other != node && other.Id != 0))
@@ -61,7 +63,9 @@ internal sealed class ScriptedLife : IDisposable
 
     public void Run(double milliseconds) => Life.Run(TimeSpan.FromMilliseconds(milliseconds));
 
-    /// <summary>Runs until all have executed the same, which has to make the same data of all.</summary>
+    /// <summary>
+    /// Runs the simulation until all nodes have applied the leader's entire log. The simulation also verifies that their data is identical.
+    /// </summary>
     public void Settle() => Life.RunUntil(() => Life.AreEquallyFar, "all members equally far");
 
     public void Dispose() => Life.Nodes.ForEach(node => node.Crash(losesPower: false));

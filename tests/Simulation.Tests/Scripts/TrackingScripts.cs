@@ -1,6 +1,6 @@
 namespace Simulation.Tests.Scripts;
 
-/// <summary>CLIENT TRACKING in a group.</summary>
+/// <summary>Tests <c>CLIENT TRACKING</c> in a Raft group.</summary>
 public sealed class TrackingScripts : IDisposable
 {
     private const string On = "CLIENT TRACKING ON";

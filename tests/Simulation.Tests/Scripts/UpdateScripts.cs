@@ -2,7 +2,7 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace Simulation.Tests.Scripts;
 
-/// <summary>A group is updated one member after the other, so members of an older release are in it meanwhile.</summary>
+/// <summary>Tests rolling upgrades, during which the Raft group contains nodes that run an older release.</summary>
 public sealed class UpdateScripts
 {
     private const string UpdateFirst = "update all members first";

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Simulation.Checkers;
 
-/// <summary>The operations that were executed: those whose clients were told the result, and those that nobody knows of.</summary>
+/// <summary>
+/// The set of operations that the linearizability search has executed so far. Operations with known and unknown outcomes are tracked
+/// separately.
+/// </summary>
 internal sealed class DoneSet
 {
     private const int Bits = 64;
@@ -11,8 +14,10 @@ internal sealed class DoneSet
     private readonly ulong[] _told;
     private readonly ulong[] _unknown;
 
-    /// <summary>Creates a set in which nothing is done yet.</summary>
-    /// <param name="areUnknown">Whether nobody knows of an operation, for each in the order of their invocation.</param>
+    /// <summary>Initializes an empty set.</summary>
+    /// <param name="areUnknown">
+    /// One flag per operation, in invocation order, that indicates whether the operation's outcome is unknown.
+    /// </param>
     public DoneSet(IReadOnlyList<bool> areUnknown)
     {
         _places = new (bool, int)[areUnknown.Count];
@@ -26,7 +31,10 @@ internal sealed class DoneSet
         _unknown = new ulong[(unknown / Bits) + 1];
     }
 
-    /// <summary>The told ones, as text that is equal for equal sets. The first are all done soon, so that only their number is in it.</summary>
+    /// <summary>
+    /// Gets a dictionary key that identifies the set of executed operations with known outcomes. To keep the key short, the leading run of
+    /// executed operations is encoded as a count.
+    /// </summary>
     public string Told
     {
         get
@@ -42,10 +50,10 @@ internal sealed class DoneSet
         }
     }
 
-    /// <summary>The unknown ones, as they are now.</summary>
+    /// <summary>Gets a copy of the bitmap of executed operations with unknown outcomes.</summary>
     public ulong[] Unknown => [.. _unknown];
 
-    /// <summary>Whether all of these unknown ones are done, and maybe more.</summary>
+    /// <summary>Determines whether the executed operations with unknown outcomes are a superset of the specified bitmap.</summary>
     public bool HasAllUnknownOf(ulong[] unknown)
     {
         for (var i = 0; i < unknown.Length; i++)

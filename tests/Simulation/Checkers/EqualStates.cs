@@ -5,7 +5,7 @@ using RaftNode.Store.Tables;
 
 namespace Simulation.Checkers;
 
-/// <summary>I5: whoever has executed the log up to one position has the same data.</summary>
+/// <summary>Checks invariant I5: all nodes that have applied the log up to the same position have identical data.</summary>
 internal sealed class EqualStates
 {
     private readonly Dictionary<LogPosition, (string Digest, ulong Member)> _digests = [];
@@ -20,7 +20,7 @@ internal sealed class EqualStates
         }
     }
 
-    /// <summary>Returns a digest of all that members have in common: keys, as DEBUG DIGEST has them, scripts and functions.</summary>
+    /// <summary>Returns a digest of a server's replicated state: its keys (as in <c>DEBUG DIGEST</c>), scripts and functions.</summary>
     public static string DigestOf(ServerContext server)
     {
         var digest = new DataDigest(server.State.Objects, HashOf).Of(server.Databases);
@@ -32,7 +32,9 @@ internal sealed class EqualStates
         return digest.ToString();
     }
 
-    /// <summary>64 bits tell two states apart. SHA-1 would take a third of a life's time.</summary>
+    /// <summary>
+    /// Computes a 64-bit hash, which is enough to distinguish states. SHA-1 would account for a third of the simulation's run time.
+    /// </summary>
     private static void HashOf(ReadOnlySpan<byte> bytes, Span<byte> target)
     {
         target.Clear();

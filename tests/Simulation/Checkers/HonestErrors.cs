@@ -2,18 +2,20 @@ using Simulation.Clients;
 
 namespace Simulation.Checkers;
 
-/// <summary>
-/// I6: an error says whether what was asked for has happened. Those that say that it has not are held against what is read later, since a
-/// write that failed has no place in the history.
-/// </summary>
+/// <summary>Checks invariant I6: every error must indicate whether the command may have been applied.</summary>
+/// <remarks>
+/// A write that definitely failed is excluded from the history, so the linearizability check fails if a later read observes that write.
+/// </remarks>
 internal static class HonestErrors
 {
     private static readonly string[] Definite = ["MOVED ", "CLUSTERDOWN ", "LOADING ", "NOCLUSTER ", "UNBLOCKED ", "EXECABORT ", "NOTLEADER "];
 
-    /// <summary>Whether it says that nobody knows.</summary>
+    /// <summary>Determines whether an error means that the command may or may not have been applied.</summary>
     public static bool IsUnknown(string error) => error.StartsWith("TIMEOUT ", StringComparison.Ordinal);
 
-    /// <summary>An error that clients cannot know, or that makes no sense here, is a violation itself.</summary>
+    /// <summary>
+    /// Reports an invariant violation unless the error is one of the expected errors that mean the command wasn't applied.
+    /// </summary>
     public static void Judge(string error, Operation operation) => ViolationException.Require(
         Definite.Any(start => error.StartsWith(start, StringComparison.Ordinal)), "I6", $"{operation} is answered {error}");
 }

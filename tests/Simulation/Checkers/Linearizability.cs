@@ -5,33 +5,45 @@ using Simulation.Models;
 namespace Simulation.Checkers;
 
 /// <summary>
-/// I2: what clients were told is what one server would have told them that executes each operation at one moment between its invocation and
-/// its completion. The search is that of Wing and Gong with the memory of Lowe: operations are tried in turn as the next one, and no
-/// set of executed operations is looked at twice with the same state.
+/// Checks linearizability (invariant I2): the replies must match those of a single server that executes each operation atomically at some
+/// point between its invocation and its completion.
 /// </summary>
 /// <remarks>
-/// An operation of which nobody knows may have happened at any time since, or never: the more of them there are, the more a wrong choice among them costs,
-/// and it shows late. So they are tried where nothing else fits; and where the same was reached before with fewer of them, the search goes back.
+/// <para>This is the Wing and Gong algorithm with Lowe's memoization. Each candidate is tried as the next operation, and the same
+/// combination of executed operations and state is never explored twice.</para>
+/// <para>An operation with an unknown outcome may have taken effect at any time after its invocation, or not at all. A wrong guess about
+/// such an operation is detected late and is expensive, so these operations are tried only when no other operation fits. The search
+/// backtracks if it has already reached the same state with a subset of them.</para>
 /// </remarks>
 internal sealed class Linearizability
 {
-    /// <summary>A history for which more operations are tried is not decided: it would take hours, and says more about the search than about the server.</summary>
+    /// <summary>
+    /// The maximum number of search steps. A history that needs more is reported as undecided, because checking it could take hours.
+    /// </summary>
     private const int MostSteps = 1_000_000;
 
     private readonly Operation[] _operations;
     private readonly Event _head = new();
     private readonly DoneSet _done;
 
-    /// <summary>The states that were reached, by what was done that clients were told of.</summary>
+    /// <summary>
+    /// The visited search states. The key is the set of executed operations with known outcomes plus the model state. The value lists the
+    /// sets of unknown-outcome operations that led there.
+    /// </summary>
     private readonly Dictionary<(string Told, string State), List<ulong[]>> _seen = [];
 
     /// <summary>
-    /// For an operation that nobody knows of, the one before it with the same commands, else -1. They cannot be told apart, so they are executed in
-    /// their order only: or a counter would be looked at with each choice among the INCRs that nobody knows of.
+    /// For each operation with an unknown outcome, the index of the previous such operation with the same commands, or -1.
     /// </summary>
+    /// <remarks>
+    /// Identical operations are interchangeable, so they are tried only in invocation order. Otherwise, the search would explore every
+    /// subset of a counter's unacknowledged <c>INCR</c> commands.
+    /// </remarks>
     private readonly int[] _twins;
 
-    /// <summary>The values that were set with a time to live. They may go at any time after: how the leader's clock runs nobody knows.</summary>
+    /// <summary>
+    /// The values that were set with a TTL. The model lets them expire at any time, because the leader's clock can be arbitrarily wrong.
+    /// </summary>
     private readonly HashSet<string> _mortal;
 
     private Linearizability(IReadOnlyList<Operation> operations)
@@ -43,8 +55,8 @@ internal sealed class Linearizability
         _mortal = [.. _operations.Where(operation => operation.Commands is [["SET", _, _, .., "PX", _]]).Select(operation => $"{operation.Commands[0][1]}=${operation.Commands[0][2]}")];
     }
 
-    /// <summary>Judges the operations on some keys.</summary>
-    /// <returns>False when it took too long.</returns>
+    /// <summary>Checks that the operations on a group of keys are linearizable.</summary>
+    /// <returns><see langword="false"/> if the search reached its step limit without a result.</returns>
     public static bool TryJudge(string keys, IReadOnlyList<Operation> operations)
     {
         var decided = new Linearizability(operations).Search();
@@ -52,7 +64,10 @@ internal sealed class Linearizability
         return decided is not null;
     }
 
-    /// <summary>Has all values be the same that were written by who knows when and that nobody has seen: they cannot be told apart either.</summary>
+    /// <summary>
+    /// Replaces the value of an unknown-outcome write with a placeholder if no client ever read that value. This makes such writes
+    /// interchangeable, which shrinks the search.
+    /// </summary>
     private static Operation WithoutUnseen(Operation operation, string results) =>
         operation is { Result: null, Commands: [[("SET" or "RPUSH" or "FUNCTION") and var name, var key, var value, .. var rest]] } && !results.Contains(value, StringComparison.Ordinal)
             ? operation with { Commands = [[name, key, new string(rest.Contains("PX") ? '!' : '?', value.Length), .. rest]] }
@@ -76,7 +91,7 @@ internal sealed class Linearizability
         return twins;
     }
 
-    /// <summary>Whether there is an order; null when that is not known.</summary>
+    /// <summary>Returns whether a valid linearization exists, or <see langword="null"/> if the search reached its step limit.</summary>
     private bool? Search()
     {
         Link();
@@ -85,7 +100,7 @@ internal sealed class Linearizability
         var entry = _head.Next;
         var isUnknownTried = false;
 
-        // All that is left in the end was never completed.
+        // The search succeeds when the only remaining operations are those that never completed.
         for (var steps = 0; entry is { IsNever: false };)
         {
             Event? call = null;
@@ -118,7 +133,7 @@ internal sealed class Linearizability
                     call.Unlift();
                 }
 
-                // A read that fits changes nothing, so no other choice in its place could lead further.
+                // A matching read doesn't change the state, so there is no need to try other operations in its place.
                 (entry, isUnknownTried) = call is null ? (_head.Next, true)
                     : _operations[call.Number].IsRead ? (call.Match, true)
                     : (call.Next, IsUnknown(call));
@@ -151,7 +166,10 @@ internal sealed class Linearizability
 
     private bool IsUnknown(Event call) => _operations[call.Number].Result is null;
 
-    /// <summary>Executes an operation next, if that gives what its client was told. Where nobody knows, and nothing would come of it, it is left for later or never.</summary>
+    /// <summary>
+    /// Tries to execute an operation as the next step. The result must match the reply that the client received. An operation with an
+    /// unknown outcome is skipped if it wouldn't change the state.
+    /// </summary>
     private bool TryExecute(int number, string state, out string after)
     {
         var operation = _operations[number];
@@ -174,14 +192,17 @@ internal sealed class Linearizability
         return isNew;
     }
 
-    /// <summary>Has the only value end that there is, if it has a time to live.</summary>
+    /// <summary>Tries to expire the only value in the state, provided that the value was set with a TTL.</summary>
     private bool TryExpire(string state, out string after)
     {
         after = "";
         return _mortal.Contains(state) && Remember(after);
     }
 
-    /// <summary>Whether this state was not reached yet with as much left to happen, or more.</summary>
+    /// <summary>
+    /// Records a search state. Returns <see langword="false"/> if the state was already reached with at least the same operations still
+    /// available.
+    /// </summary>
     private bool Remember(string state)
     {
         ref var unknowns = ref CollectionsMarshal.GetValueRefOrAddDefault(_seen, (_done.Told, state), out _);
@@ -214,15 +235,19 @@ internal sealed class Linearizability
         }
     }
 
-    /// <summary>The invocation or the completion of an operation, in a list of those that are not executed yet.</summary>
+    /// <summary>An invocation or completion event in the linked list of operations that haven't been executed yet.</summary>
     private sealed class Event
     {
         public int Number { get; init; }
 
-        /// <summary>The completion of an invocation.</summary>
+        /// <summary>
+        /// Gets the completion event that matches this invocation, or <see langword="null"/> if this event is a completion.
+        /// </summary>
         public Event? Match { get; init; }
 
-        /// <summary>Whether it is a completion that nobody knows of.</summary>
+        /// <summary>
+        /// Gets a value indicating whether this is the placeholder completion event of an operation that never completed.
+        /// </summary>
         public bool IsNever { get; init; }
 
         public Event? Next { get; set; }

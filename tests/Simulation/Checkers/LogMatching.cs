@@ -4,18 +4,18 @@ using RaftNode.Raft.Core.Log;
 namespace Simulation.Checkers;
 
 /// <summary>
-/// I4, log matching, state machine safety and leader completeness: an entry of one position is everywhere the same, what was committed stays, and
-/// whoever leads has it (Raft paper, figure 3).
+/// Checks invariant I4, which covers the Log Matching, State Machine Safety and Leader Completeness properties in figure 3 of the Raft
+/// paper. Entries with the same index and term are identical on all nodes, and every leader has all committed entries.
 /// </summary>
 internal sealed class LogMatching
 {
     private readonly Dictionary<LogPosition, (LogPosition Previous, LogEntry Entry)> _entries = [];
     private readonly Dictionary<long, (LogPosition Position, long Term)> _committed = [];
 
-    /// <summary>The highest index that any member ever knew to be committed.</summary>
+    /// <summary>Gets the highest commit index observed on any node.</summary>
     public long Committed { get; private set; }
 
-    /// <summary>A member has an entry, and what precedes it.</summary>
+    /// <summary>Records an appended entry and verifies that the entry and its predecessor's position are the same on all nodes.</summary>
     public void Appends(LogPosition previous, LogEntry entry)
     {
         if (!_entries.TryAdd(entry.Position, (previous, entry)))
@@ -28,10 +28,12 @@ internal sealed class LogMatching
         }
     }
 
-    /// <summary>A member knows a position to be committed.</summary>
-    /// <param name="member">Who.</param>
-    /// <param name="term">The term in which it does.</param>
-    /// <param name="position">What.</param>
+    /// <summary>
+    /// Records that a node considers a log position committed, and verifies that no other entry was committed at that index.
+    /// </summary>
+    /// <param name="member">The ID of the node.</param>
+    /// <param name="term">The node's current term.</param>
+    /// <param name="position">The committed log position.</param>
     public void Commits(ulong member, long term, LogPosition position)
     {
         if (!_committed.TryAdd(position.Index, (position, term)))
@@ -43,7 +45,7 @@ internal sealed class LogMatching
         Committed = Math.Max(Committed, position.Index);
     }
 
-    /// <summary>A member leads: its log has all that was committed in earlier terms.</summary>
+    /// <summary>Verifies that a new leader's log contains every entry that was committed in an earlier term.</summary>
     public void Leads(RaftMember leader)
     {
         for (var index = leader.LogStart.Index + 1; index <= Committed; index++)

@@ -3,10 +3,13 @@ using Simulation.Clients;
 
 namespace Simulation.Checkers;
 
-/// <summary>I1: what was acknowledged is there in the end. Counters and lists tell it plainly, however long the history is.</summary>
+/// <summary>
+/// Checks invariant I1: no acknowledged write is lost. The check uses counters and lists, which can be verified cheaply regardless of the
+/// length of the history.
+/// </summary>
 internal static class NothingLost
 {
-    /// <summary>Judges a whole history, at the end of which all was read.</summary>
+    /// <summary>Checks a complete history, which must end with a read of every key.</summary>
     public static void Judge(IReadOnlyList<Operation> operations)
     {
         foreach (var keys in operations.Where(operation => operation is { HasFailed: false, Keys.Length: > 0 }).GroupBy(operation => operation.Keys, StringComparer.Ordinal))

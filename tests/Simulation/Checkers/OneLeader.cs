@@ -1,11 +1,11 @@
 namespace Simulation.Checkers;
 
-/// <summary>I3, election safety: at most one leader a term.</summary>
+/// <summary>Checks invariant I3 (Election Safety): each term has at most one leader.</summary>
 internal sealed class OneLeader
 {
     private readonly Dictionary<long, ulong> _leaders = [];
 
-    /// <summary>Which terms had a leader.</summary>
+    /// <summary>Gets the number of terms in which a leader was elected.</summary>
     public int Elections => _leaders.Count;
 
     public void Leads(long term, ulong member)

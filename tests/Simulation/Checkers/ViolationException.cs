@@ -2,12 +2,12 @@ using System.Runtime.CompilerServices;
 
 namespace Simulation.Checkers;
 
-/// <summary>Something happened that must never happen.</summary>
-/// <param name="invariant">Which rule it breaks, as scenarios are numbered: I1 to I8.</param>
-/// <param name="violation">The description of what happened.</param>
+/// <summary>The exception that is thrown when an invariant is violated.</summary>
+/// <param name="invariant">The ID of the violated invariant, such as I1 through I8.</param>
+/// <param name="violation">A description of the violation.</param>
 internal sealed class ViolationException(string invariant, string violation) : Exception($"{invariant}: {violation}")
 {
-    /// <summary>Throws unless it holds.</summary>
+    /// <summary>Throws a <see cref="ViolationException"/> if the condition is false.</summary>
     public static void Require(bool holds, string invariant, string violation)
     {
         if (!holds)
@@ -16,7 +16,10 @@ internal sealed class ViolationException(string invariant, string violation) : E
         }
     }
 
-    /// <summary>Throws unless it holds. The text is made only then, since checks run in every round.</summary>
+    /// <summary>
+    /// Throws a <see cref="ViolationException"/> if the condition is false. The message is formatted only on failure, because checks run on
+    /// every event loop iteration.
+    /// </summary>
     public static void Require(bool holds, string invariant, [InterpolatedStringHandlerArgument(nameof(holds))] ref Text violation) =>
         Require(holds, invariant, holds ? "" : violation.Take());
 

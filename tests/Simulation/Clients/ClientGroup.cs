@@ -4,28 +4,31 @@ using Simulation.Nodes;
 
 namespace Simulation.Clients;
 
-/// <summary>All clients of a life.</summary>
+/// <summary>Manages all clients in a simulation run.</summary>
 internal sealed class ClientGroup(Life life)
 {
     private readonly List<SimulatedClient> _clients = [];
     private readonly List<Connection> _single = [];
 
-    /// <summary>The connections on which followers ask the leader for their clients.</summary>
+    /// <summary>Gets the connections that followers use to forward client requests to the leader.</summary>
     public ForwardingLines Forwarding { get; } = new(life);
 
     public List<CachingClient> Caching { get; } = [];
 
-    /// <summary>Whether any waits for a reply.</summary>
+    /// <summary>Gets a value indicating whether any client is waiting for a reply.</summary>
     public bool IsBusy => _clients.Exists(client => client.IsBusy);
 
-    /// <summary>Has some clients ask, of whom none, some or most only read.</summary>
+    /// <summary>Starts the specified number of clients. A randomly chosen fraction of them is read-only.</summary>
     public void Begin(int count, Workload workload)
     {
         var readers = 40 * life.Random.Next(3);
         _clients.AddRange(Enumerable.Range(1, count).Select(number => new SimulatedClient(life, workload, number, onlyReads: life.Random.Next(100) < readers)));
     }
 
-    /// <summary>Adds clients with near caches. Cuts of the network spare them, so that they stay with a leader that is cut off.</summary>
+    /// <summary>
+    /// Starts clients that use near caches. Network partitions don't affect these clients, so they can stay connected to an isolated
+    /// leader.
+    /// </summary>
     public void BeginCaching(int count, Workload workload)
     {
         life.History.Answered += new Witness(life).Repeat;
@@ -38,7 +41,7 @@ internal sealed class ClientGroup(Life life)
         Caching.ForEach(client => client.Stop());
     }
 
-    /// <summary>The network is cut in two: each client reaches the servers on one side.</summary>
+    /// <summary>Assigns each client to a random side of a network partition. The client can reach only the servers on that side.</summary>
     public void Split(Func<SimulatedNode, bool> isOnOneSide)
     {
         foreach (var client in _clients)
@@ -48,7 +51,7 @@ internal sealed class ClientGroup(Life life)
         }
     }
 
-    /// <summary>All clients reach all servers again.</summary>
+    /// <summary>Makes all servers reachable by all clients again.</summary>
     public void Heal() => _clients.ForEach(client => client.Reach(_ => true));
 
     public void NodeIsGone(SimulatedNode node)
@@ -62,11 +65,11 @@ internal sealed class ClientGroup(Life life)
         }
     }
 
-    /// <summary>Asks a server for one thing.</summary>
+    /// <summary>Sends a one-off request to a server on a new connection.</summary>
     /// <param name="node">The server.</param>
-    /// <param name="request">The bytes that are sent.</param>
-    /// <param name="replies">The number of replies that come; the last one counts.</param>
-    /// <param name="done">Told the reply, or null when there is none.</param>
+    /// <param name="request">The encoded request.</param>
+    /// <param name="replies">The number of replies to expect. Only the last reply or the first error is reported.</param>
+    /// <param name="done">The callback that receives the reply, or <see langword="null"/> if the connection is lost.</param>
     public void Ask(SimulatedNode node, byte[] request, int replies, Action<RespValue?> done)
     {
         Connection? connection = null;

@@ -3,7 +3,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Clients;
 
-/// <summary>A client's connection with a server: requests out, replies in.</summary>
+/// <summary>A simulated client connection that sends requests to a server and parses its RESP replies.</summary>
 internal sealed class Connection
 {
     private readonly Action<RespValue> _received;
@@ -12,12 +12,14 @@ internal sealed class Connection
     private readonly Line _line;
     private bool _isOver;
 
-    /// <summary>Connects.</summary>
-    /// <param name="life">The life that it is a part of.</param>
-    /// <param name="node">With whom.</param>
-    /// <param name="name">The address of the client.</param>
-    /// <param name="received">Takes the replies.</param>
-    /// <param name="broken">Told, once, that nothing more will come, and whether there was a connection at all.</param>
+    /// <summary>Opens a connection to a server.</summary>
+    /// <param name="life">The simulation.</param>
+    /// <param name="node">The server to connect to.</param>
+    /// <param name="name">The client's address.</param>
+    /// <param name="received">The callback that receives each reply.</param>
+    /// <param name="broken">
+    /// The callback that is invoked once when the connection is lost. Its argument indicates whether the connection had been established.
+    /// </param>
     public Connection(Life life, SimulatedNode node, string name, Action<RespValue> received, Action<bool> broken)
     {
         Node = node;
@@ -31,7 +33,7 @@ internal sealed class Connection
     /// <inheritdoc cref="Line.Send"/>
     public void Send(byte[] bytes) => _line.Send(bytes);
 
-    /// <summary>The client does not want it any more.</summary>
+    /// <summary>Closes the connection from the client side.</summary>
     public void Close()
     {
         _isOver = true;

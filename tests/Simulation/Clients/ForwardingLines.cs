@@ -3,14 +3,14 @@ using Simulation.World;
 
 namespace Simulation.Clients;
 
-/// <summary>The connections of followers with the leader, on which they forward what their clients ask.</summary>
+/// <summary>Simulates the connections that followers use to forward client requests to the leader.</summary>
 internal sealed class ForwardingLines(Life life)
 {
     private readonly List<(SimulatedNode From, SimulatedNode To, Line Line)> _lines = [];
 
-    /// <summary>Connects a server with another one.</summary>
-    /// <returns>The server's end.</returns>
-    /// <exception cref="IOException">Nobody is there, which some systems know at once.</exception>
+    /// <summary>Opens a connection from one server to another.</summary>
+    /// <returns>The connecting server's socket.</returns>
+    /// <exception cref="IOException">The target server is down. Some operating systems report this error synchronously.</exception>
     public SimulatedSocket Connect(SimulatedNode from, SimulatedMachine machine, SimulatedNode to)
     {
         if (!to.IsUp && life.Random.Next(2) == 0)

@@ -1,11 +1,11 @@
 namespace Simulation.Clients;
 
-/// <summary>The operations of all clients and their results, in order.</summary>
+/// <summary>Records the operations of all clients and their results in invocation order.</summary>
 internal sealed class History
 {
     private long _events;
 
-    /// <summary>Gets each operation that has just succeeded.</summary>
+    /// <summary>Gets or sets the callback that is invoked after an operation succeeds.</summary>
     public Action<Operation>? Answered { get; set; }
 
     public List<Operation> Operations { get; } = [];

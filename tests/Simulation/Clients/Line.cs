@@ -3,7 +3,7 @@ using Simulation.World;
 
 namespace Simulation.Clients;
 
-/// <summary>A connection with a server, as the one sees it who has made it: bytes come in order, and some time later.</summary>
+/// <summary>The client side of a simulated TCP connection. Bytes are delivered in order after a random delay.</summary>
 internal sealed class Line
 {
     private readonly SimulatedNode _node;
@@ -13,12 +13,17 @@ internal sealed class Line
     private readonly Action<byte[]?> _received;
     private bool _isOver;
 
-    /// <summary>Connects.</summary>
-    /// <param name="life">The life that it is a part of.</param>
-    /// <param name="node">With whom.</param>
-    /// <param name="name">The address of the one who connects.</param>
-    /// <param name="received">Takes what the server sends, at first nothing: it is connected by then. Null, once, when nothing more will come.</param>
-    /// <param name="isCut">Whether nothing gets through now; what is under way waits, as with TCP.</param>
+    /// <summary>Opens a connection to a server.</summary>
+    /// <param name="life">The simulation.</param>
+    /// <param name="node">The server to connect to.</param>
+    /// <param name="name">The client's address.</param>
+    /// <param name="received">
+    /// The callback that receives data from the server. An empty array signals that the connection is established, and
+    /// <see langword="null"/> signals that it is closed.
+    /// </param>
+    /// <param name="isCut">
+    /// Returns whether the link is currently partitioned. As with TCP, data in flight is delayed until the partition heals.
+    /// </param>
     public Line(Life life, SimulatedNode node, string name, Action<byte[]?> received, Func<bool>? isCut = null)
     {
         _node = node;
@@ -33,17 +38,17 @@ internal sealed class Line
         });
     }
 
-    /// <summary>Whether the server has let it in.</summary>
+    /// <summary>Gets a value indicating whether the server accepted the connection.</summary>
     public bool IsConnected { get; private set; }
 
-    /// <summary>Sends something.</summary>
+    /// <summary>Sends bytes to the server.</summary>
     public void Send(byte[] bytes) => _there.Carry(() =>
     {
         _socket.Give(bytes);
         _node.Wake();
     });
 
-    /// <summary>Whoever has made it does not want it any more.</summary>
+    /// <summary>Closes the connection from the client side.</summary>
     public void Close()
     {
         _isOver = true;
@@ -54,7 +59,10 @@ internal sealed class Line
         });
     }
 
-    /// <summary>The server is gone: with a power cut nobody tells so.</summary>
+    /// <summary>
+    /// Simulates the server going down. The client is notified only if <paramref name="tells"/> is <see langword="true"/>, because a power
+    /// failure doesn't close connections.
+    /// </summary>
     public void ServerIsGone(bool tells)
     {
         if (tells)

@@ -1,17 +1,17 @@
 namespace Simulation.Clients;
 
-/// <summary>One direction of a connection.</summary>
-/// <param name="life">The life that it is a part of.</param>
-/// <param name="isCut">Whether nothing gets through now.</param>
+/// <summary>One direction of a simulated TCP connection.</summary>
+/// <param name="life">The simulation.</param>
+/// <param name="isCut">Returns whether delivery is currently blocked.</param>
 internal sealed class LineWay(Life life, Func<bool>? isCut)
 {
-    /// <summary>The time after which TCP sends again what has not come.</summary>
+    /// <summary>The simulated TCP retransmission timeout.</summary>
     private static readonly TimeSpan Repetition = TimeSpan.FromMilliseconds(50);
 
     private readonly Queue<Action> _underWay = new();
     private TimeSpan _last;
 
-    /// <summary>Has something arrive, after all that was sent before.</summary>
+    /// <summary>Schedules a delivery after a random delay, preserving the order of earlier deliveries.</summary>
     public void Carry(Action arrives)
     {
         _underWay.Enqueue(arrives);

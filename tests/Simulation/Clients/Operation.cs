@@ -3,48 +3,58 @@ using RedisLib.Resp;
 
 namespace Simulation.Clients;
 
-/// <summary>Something that a client asks for, and what came of it.</summary>
-/// <param name="Client">Who.</param>
-/// <param name="Keys">The part of the data that it is about, which is judged together.</param>
-/// <param name="Commands">The commands; several are a transaction.</param>
+/// <summary>Represents a client operation and its outcome.</summary>
+/// <param name="Client">The ID of the client.</param>
+/// <param name="Keys">The key group that the operation accesses. Each key group is checked separately.</param>
+/// <param name="Commands">The commands to execute. Multiple commands run as a transaction.</param>
 internal sealed record Operation(int Client, string Keys, string[][] Commands)
 {
-    /// <summary>The time at which it was asked for, as the number of the event.</summary>
+    /// <summary>Gets or sets the logical time (event sequence number) at which the operation was invoked.</summary>
     public long InvokedAt { get; set; }
 
-    /// <summary>The time at which its end was known; the greatest number while it is not.</summary>
+    /// <summary>
+    /// Gets or sets the logical time at which the operation completed, or <see cref="long.MaxValue"/> if it hasn't completed.
+    /// </summary>
     public long CompletedAt { get; set; } = long.MaxValue;
 
-    /// <summary>The reply in a form that can be compared; null while it is not known.</summary>
+    /// <summary>Gets or sets the reply in normalized text form, or <see langword="null"/> if no reply was received.</summary>
     public string? Result { get; set; }
 
-    /// <summary>Whether it is known that nothing came of it.</summary>
+    /// <summary>Gets or sets a value indicating whether the operation is known to have had no effect.</summary>
     public bool HasFailed { get; set; }
 
-    /// <summary>Whether it only reads.</summary>
+    /// <summary>Gets a value indicating whether the operation is read-only.</summary>
     public bool IsRead => Commands.All(command => command[0] is "GET" or "LRANGE" or "XRANGE" or "FCALL_RO");
 
     public bool IsTransaction => Commands.Length > 1;
 
-    /// <summary>Whether it can have a number: it is one write, and does not wait.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the operation can be sent with <c>RAFT.ONCE</c>, which requires a single non-blocking write.
+    /// </summary>
     public bool MayHaveNumber => this is { IsRead: false, IsTransaction: false, Expected: null } && Commands[0][0] != "BLPOP";
 
-    /// <summary>The values of a transaction only count when a watched value was this.</summary>
+    /// <summary>
+    /// Gets the value that the watched key must have for a compare-and-set to succeed, or <see langword="null"/> for other operations.
+    /// </summary>
     public string? Expected { get; init; }
 
-    /// <summary>Its number among the client's writes, so that it can be sent again; null when it has none.</summary>
+    /// <summary>
+    /// Gets the per-client sequence number that makes the write safe to retry, or <see langword="null"/> if the write isn't deduplicated.
+    /// </summary>
     public long? Number { get; init; }
 
-    /// <summary>The runner that executes the commands.</summary>
+    /// <summary>Gets a value that specifies how the commands are executed.</summary>
     public Runner Runner { get; init; }
 
-    /// <summary>Whether it reads a value that is changed by comparing: it watches it first.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the operation is the read step of a compare-and-set, which sends <c>WATCH</c> before <c>GET</c>.
+    /// </summary>
     public bool Watches => Commands is [["GET", ['w', ..]]];
 
-    /// <summary>The number of replies that it gets; the last one counts.</summary>
+    /// <summary>Gets the number of replies to expect. The last reply is the operation's result.</summary>
     public int Replies => Commands.Length + (IsTransaction || Expected is not null ? 2 : 0) + (Watches ? 1 : 0);
 
-    /// <summary>Returns the bytes that are sent.</summary>
+    /// <summary>Encodes the operation as one or more RESP requests.</summary>
     public byte[] ToBytes()
     {
         var bytes = new List<byte>();
@@ -61,7 +71,7 @@ internal sealed record Operation(int Client, string Keys, string[][] Commands)
         return [.. bytes];
     }
 
-    /// <summary>A request as it is sent.</summary>
+    /// <summary>Encodes a command as a RESP request.</summary>
     public static byte[] Request(params string[] command)
     {
         var text = new StringBuilder($"*{command.Length}\r\n");
@@ -73,7 +83,7 @@ internal sealed record Operation(int Client, string Keys, string[][] Commands)
         return Encoding.ASCII.GetBytes(text.ToString());
     }
 
-    /// <summary>A reply in the form that models answer.</summary>
+    /// <summary>Converts a reply to the normalized text form that the command models return.</summary>
     public static string TextOf(RespValue reply) => reply.Type switch
     {
         RespType.Null => "_",

@@ -3,10 +3,12 @@ using RaftNode.Server.Features.Scripts;
 
 namespace Simulation.Clients;
 
-/// <summary>Scripts and functions. Any command with one key can be left to one of them, and has the same reply then.</summary>
+/// <summary>
+/// Wraps commands in Lua scripts and functions. A single-key command returns the same reply whether it runs directly or through a wrapper.
+/// </summary>
 internal static class Programs
 {
-    /// <summary>The answer of a library's function before a client has loaded another library.</summary>
+    /// <summary>The value that the <c>version</c> function returns until a client replaces its library.</summary>
     public const string FirstVersion = "none";
 
     private const string Script = "return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))";
@@ -20,16 +22,20 @@ internal static class Programs
 
     private static readonly string Hash = ScriptCache.HashOf(Encoding.ASCII.GetBytes(Script));
 
-    /// <summary>The requests that have to be made before clients begin. They may be made twice.</summary>
+    /// <summary>
+    /// Gets the requests that load the script and function libraries before the clients start. These requests are idempotent.
+    /// </summary>
     public static IEnumerable<string[]> Loads { get; } = [["SCRIPT", "LOAD", Script], LoadOf(Library), RequestOf(["FUNCTION", "version", FirstVersion])];
 
-    /// <summary>Whether programs can execute some commands.</summary>
+    /// <summary>Determines whether the commands can be run from a script or function.</summary>
     public static bool CanRun(string[][] commands) => !commands.Any(command => command[0] is "BLPOP" or "XGROUP" or "SCRIPT" or "FUNCTION" or "FCALL_RO");
 
-    /// <summary>The request that has a command executed.</summary>
-    /// <param name="command">The command. <c>FUNCTION name text</c> stands for loading a library whose function answers the text.</param>
-    /// <param name="runner">The runner that executes it.</param>
-    /// <param name="isRead">Whether it changes nothing, so that a follower may be asked.</param>
+    /// <summary>Builds the request that executes a command.</summary>
+    /// <param name="command">
+    /// The command. The pseudo-command <c>FUNCTION name text</c> loads a library whose function returns the text.
+    /// </param>
+    /// <param name="runner">Specifies how the command is executed.</param>
+    /// <param name="isRead">Whether the command is read-only and can therefore be served by a follower.</param>
     public static string[] RequestOf(string[] command, Runner runner = Runner.Client, bool isRead = false) => (runner, command) switch
     {
         (Runner.Script, [var name, var key, .. var rest]) => [isRead ? "EVALSHA_RO" : "EVALSHA", Hash, "1", key, name, .. rest],
@@ -41,14 +47,14 @@ internal static class Programs
     private static string[] LoadOf(string library) => ["FUNCTION", "LOAD", "REPLACE", library];
 }
 
-/// <summary>The runner that executes a command.</summary>
+/// <summary>Specifies how a command is executed.</summary>
 internal enum Runner
 {
-    /// <summary>The client asks for it.</summary>
+    /// <summary>The client sends the command directly.</summary>
     Client,
     Script,
     Function,
 
-    /// <summary>The client reads its near cache.</summary>
+    /// <summary>The client serves the read from its near cache.</summary>
     Cache,
 }

@@ -4,12 +4,12 @@ using Simulation.Nodes;
 
 namespace Simulation.Clients;
 
-/// <summary>Asks for one thing after the other, of whom it is sent to, and notes what it is told.</summary>
+/// <summary>A simulated client that sends one operation at a time, follows redirects, and records the results in the history.</summary>
 internal sealed class SimulatedClient
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    /// <summary>From now on a follower may answer what is read, once it has asked the leader.</summary>
+    /// <summary>The command that lets a follower serve reads on this connection after obtaining a read index from the leader.</summary>
     private static readonly byte[] ReadsAtFollowers = "RAFT.READS FOLLOWER\r\n"u8.ToArray();
 
     private readonly Life _life;
@@ -28,11 +28,13 @@ internal sealed class SimulatedClient
     private int _turn;
     private long _writes;
 
-    /// <summary>Begins to ask.</summary>
-    /// <param name="life">The life that it is a part of.</param>
-    /// <param name="workload">The operations that it asks for.</param>
-    /// <param name="number">Which one it is.</param>
-    /// <param name="onlyReads">Whether it never writes: whoever does notices soon that a leader has lost its majority.</param>
+    /// <summary>Creates the client and schedules its first operation.</summary>
+    /// <param name="life">The simulation.</param>
+    /// <param name="workload">The workload that generates the client's operations.</param>
+    /// <param name="number">The client ID.</param>
+    /// <param name="onlyReads">
+    /// Whether the client is read-only. A client that writes would quickly notice that its leader has lost quorum.
+    /// </param>
     public SimulatedClient(Life life, Workload workload, int number, bool onlyReads)
     {
         _life = life;
@@ -43,13 +45,13 @@ internal sealed class SimulatedClient
         Later(life.ThinkTime());
     }
 
-    /// <summary>Whether it asks for nothing more.</summary>
+    /// <summary>Gets or sets a value indicating whether the client has stopped starting new operations.</summary>
     public bool IsStopped { get; set; }
 
-    /// <summary>Whether it waits for a reply.</summary>
+    /// <summary>Gets a value indicating whether the client is waiting for a reply.</summary>
     public bool IsBusy => _current is not null;
 
-    /// <summary>A server ended.</summary>
+    /// <summary>Notifies the client that a server process has exited.</summary>
     public void NodeIsGone(SimulatedNode node)
     {
         if (_connection?.Node == node)
@@ -58,7 +60,7 @@ internal sealed class SimulatedClient
         }
     }
 
-    /// <summary>Only some servers can be reached from now on.</summary>
+    /// <summary>Restricts the set of servers that the client can reach.</summary>
     public void Reach(Func<SimulatedNode, bool> isReached)
     {
         _isReached = isReached;
@@ -164,7 +166,7 @@ internal sealed class SimulatedClient
             _next = _life.NodeOf(reply.AsString().Split(' ')[2]);
         }
 
-        // Where WATCH is refused, the value that follows is watched by nobody.
+        // Keep the first error. If WATCH was rejected, the value that is read next isn't being watched.
         _error ??= reply.IsError ? reply.AsString() : null;
         if (--_repliesLeft > 0)
         {
@@ -181,7 +183,7 @@ internal sealed class SimulatedClient
         _life.Trace($"{operation} = {text} by {_connection!.Node.Name}");
         if ((operation.Expected is not null || operation.IsTransaction) && reply.IsNull)
         {
-            // What was watched has changed.
+            // The transaction was aborted because a watched key changed.
             _life.History.Fail(operation);
         }
         else
@@ -196,7 +198,7 @@ internal sealed class SimulatedClient
         End(text);
         if (_watched is null && _life.Random.Next(10) == 0)
         {
-            // The next one asks somebody else, who need not lead.
+            // Disconnect so that the next operation may go to another node, which might not be the leader.
             _connection!.Close();
             _connection = null;
         }
@@ -204,7 +206,7 @@ internal sealed class SimulatedClient
         Later(_life.ThinkTime());
     }
 
-    /// <summary>A write that has its answer comes once more, as if it had been held up on another way: nothing may come of it.</summary>
+    /// <summary>Resends an acknowledged write later to simulate a delayed duplicate. The duplicate must have no effect.</summary>
     private void SendCopy(Operation operation) => _life.Agenda.In(
         Patience * _life.Random.NextDouble(), () => _life.Clients.Ask(_life.SomeNode(_ => true), operation.ToBytes(), operation.Replies, _ => { }));
 
@@ -223,7 +225,7 @@ internal sealed class SimulatedClient
         Later(_life.ThinkTime());
     }
 
-    /// <summary>Nobody knows what came of it: what has a number is sent again, until there is an answer (B13).</summary>
+    /// <summary>Handles a lost connection. A write with a sequence number is retried until it gets a reply (scenario B13).</summary>
     private void Lost(bool wasConnected)
     {
         _connection = null;

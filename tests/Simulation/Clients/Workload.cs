@@ -1,19 +1,21 @@
 namespace Simulation.Clients;
 
-/// <summary>The operations that clients ask for: each client writes values that nobody else does.</summary>
+/// <summary>Generates random client operations. Written values are unique, so each one can be traced to a single write.</summary>
 internal sealed class Workload
 {
     private readonly Random _random;
     private readonly (int Weight, Func<Workload, string[][]> Draw)[] _kinds;
     private int _values;
 
-    /// <summary>Draws the kinds of operations. A narrow workload has one, so that all clients meet at the same keys.</summary>
+    /// <summary>
+    /// Randomly selects the kinds of operations for a run. A narrow workload uses a single kind, so all clients contend for the same keys.
+    /// </summary>
     public Workload(Random random, bool isNarrow = false)
     {
         _random = random;
 
-        // Not all kinds in each life, but one that reads: a leader that nobody writes to, and whose keys do not end, has nothing to tell it that it
-        // leads no more.
+        // Use a random subset of the operation kinds, including at least one that reads. Without writes or expiring keys,
+        // a deposed leader has no failed replication to alert it, which can expose stale reads.
         _kinds = [Kinds[random.Next(Kinds.Length - 1)], .. Kinds.Where(_ => !isNarrow && random.Next(2) == 0)];
     }
 
@@ -31,9 +33,9 @@ internal sealed class Workload
         (12, workload => workload.Noise()),
     ];
 
-    /// <summary>Draws what a client asks for next.</summary>
-    /// <param name="client">Who.</param>
-    /// <param name="watched">The value that it has just read and that is changed by comparing; null when it has not.</param>
+    /// <summary>Generates a client's next operation.</summary>
+    /// <param name="client">The client ID.</param>
+    /// <param name="watched">The value that the client just read for a compare-and-set, or <see langword="null"/> if there is none.</param>
     public Operation Draw(int client, string? watched)
     {
         if (watched is not null)
@@ -54,7 +56,7 @@ internal sealed class Workload
         throw new InvalidOperationException("The weights are wrong.");
     }
 
-    /// <summary>Reads all that is judged, for the end.</summary>
+    /// <summary>Returns the operations that read every checked key at the end of a run.</summary>
     public static IEnumerable<Operation> ReadAll() =>
         new[] { "s0", "s1", "n0", "n1", "l0", "l1", "q0", "t0", "x0", "w0", "version" }
             .Select(key => key[0] switch
@@ -67,7 +69,10 @@ internal sealed class Workload
             .Select(command => new Operation(0, command[1], [command]))
             .Append(new Operation(0, "p", [["LRANGE", "p0", "0", "-1"], ["LRANGE", "p1", "0", "-1"]]));
 
-    /// <summary>Keys of one transaction are judged together, and what is only there to be equal everywhere is not judged.</summary>
+    /// <summary>
+    /// Returns the key group for the commands. Keys used in the same transaction share a group. An empty string marks data that is only
+    /// compared across nodes and isn't checked for linearizability.
+    /// </summary>
     public static string KeysOf(string[][] commands) => commands[0][1][0] switch
     {
         _ when commands[0][0] is "XGROUP" or "SCRIPT" => "",

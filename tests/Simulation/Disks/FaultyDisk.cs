@@ -3,8 +3,8 @@ using RaftNode.Raft.Wal.Disks;
 namespace Simulation.Disks;
 
 /// <summary>
-/// A disk in memory that keeps apart what is on it and what is only in the memory of the system, loses its power, fails, is full and
-/// decays when it is told to.
+/// An in-memory disk for fault injection. It tracks synced data separately from the OS page cache, and can simulate power loss, I/O errors,
+/// a full disk and bit rot.
 /// </summary>
 internal sealed class FaultyDisk : IDisk
 {
@@ -12,31 +12,35 @@ internal sealed class FaultyDisk : IDisk
     private readonly Dictionary<string, FaultyInode> _durableNames = [];
     private readonly List<(string Name, FaultyInode? File)[]> _pendingNames = [];
 
-    /// <summary>Counts up with each start of the machine or process: files that were open before cannot be used any more.</summary>
+    /// <summary>
+    /// Gets a counter that increases each time the process or machine restarts. Files opened before a restart can no longer be modified.
+    /// </summary>
     public int Life { get; private set; }
 
-    /// <summary>The number of further changes that the disk takes before the process or the machine ends; null for any number.</summary>
+    /// <summary>
+    /// Gets or sets the number of modifications that succeed before a simulated crash, or <see langword="null"/> for no limit.
+    /// </summary>
     public int? ChangesLeft { get; set; }
 
-    /// <summary>The number of further syncs that succeed; null for any number.</summary>
+    /// <summary>Gets or sets the number of syncs that succeed before syncs start to fail, or <see langword="null"/> for no limit.</summary>
     public int? SyncsLeft { get; set; }
 
-    /// <summary>The room that is left, in bytes; null for any.</summary>
+    /// <summary>Gets or sets the free space in bytes, or <see langword="null"/> for no limit.</summary>
     public long? Room { get; set; }
 
-    /// <summary>Whether a sync that fails does so for want of room.</summary>
+    /// <summary>Gets or sets a value indicating whether a failing sync reports a full disk instead of an I/O error.</summary>
     public bool IsFullAtSync { get; set; }
 
-    /// <summary>The number of changes that were asked for.</summary>
+    /// <summary>Gets the number of attempted modifications.</summary>
     public int Changes { get; private set; }
 
-    /// <summary>The number of writes that were asked for.</summary>
+    /// <summary>Gets the number of attempted writes.</summary>
     public int Writes { get; private set; }
 
-    /// <summary>Files that were synced, in order.</summary>
+    /// <summary>Gets the names of the synced files, in the order they were synced.</summary>
     public List<string> Syncs { get; } = [];
 
-    /// <summary>The action that runs before a file is synced.</summary>
+    /// <summary>Gets or sets the callback that is invoked before a file is synced.</summary>
     public Action<string> Syncing { get; set; } = _ => { };
 
     public IReadOnlyList<string> List()
@@ -90,27 +94,27 @@ internal sealed class FaultyDisk : IDisk
         }
     }
 
-    /// <summary>The bytes of a file.</summary>
+    /// <summary>Returns a copy of a file's contents.</summary>
     public byte[] Read(string name) => _names[name].Current;
 
-    /// <summary>The places of a file that mean something: a long row of zeros fills pages up.</summary>
+    /// <summary>Returns the file offsets that hold meaningful data, skipping long runs of zero padding.</summary>
     public IEnumerable<int> Offsets(string name)
     {
         var bytes = Read(name);
         return Enumerable.Range(0, bytes.Length).Where(at => bytes.AsSpan(Math.Max(0, at - 50), Math.Min(100, bytes.Length - Math.Max(0, at - 50))).ContainsAnyExcept((byte)0));
     }
 
-    /// <summary>Replaces the bytes of a file, on the disk.</summary>
+    /// <summary>Replaces the durable contents of a file.</summary>
     public void Overwrite(string name, byte[] bytes) => _names[name].Decay(bytes);
 
-    /// <summary>Removes a file behind the back of the system.</summary>
+    /// <summary>Deletes a file immediately and durably, bypassing the file system API.</summary>
     public void Lose(string name)
     {
         _names.Remove(name);
         _durableNames.Remove(name);
     }
 
-    /// <summary>Another bit in one byte of a file, on the disk.</summary>
+    /// <summary>Flips one bit in the durable contents of a file.</summary>
     public void Flip(string name, long offset, int bit)
     {
         var bytes = Read(name);
@@ -118,10 +122,10 @@ internal sealed class FaultyDisk : IDisk
         Overwrite(name, bytes);
     }
 
-    /// <summary>The process ended: the system has what it was given, and may not have brought it to the disk.</summary>
+    /// <summary>Simulates a process crash. Unsynced writes remain in the OS page cache but aren't durable yet.</summary>
     public void Kill() => Restart();
 
-    /// <summary>All is on the disk that was written.</summary>
+    /// <summary>Makes all pending writes and directory changes durable.</summary>
     public void SettleAll()
     {
         foreach (var file in _names.Values)
@@ -138,9 +142,9 @@ internal sealed class FaultyDisk : IDisk
         _pendingNames.Clear();
     }
 
-    /// <summary>The power is lost: of what was not synced any sectors and names are there, and any not.</summary>
-    /// <param name="random">Which.</param>
-    /// <param name="share">The share of them that is there.</param>
+    /// <summary>Simulates a power failure in which a random subset of the unsynced sectors and directory changes survives.</summary>
+    /// <param name="random">The random number generator that selects the surviving changes.</param>
+    /// <param name="share">The probability that each unsynced change survives.</param>
     public void CutPower(Random random, double share)
     {
         foreach (var change in _pendingNames)
@@ -166,7 +170,7 @@ internal sealed class FaultyDisk : IDisk
         Restart();
     }
 
-    /// <summary>Another disk with the same content, all of it on the disk.</summary>
+    /// <summary>Creates a copy of the disk in which all current contents are durable.</summary>
     public FaultyDisk Copy()
     {
         var copy = new FaultyDisk();
@@ -190,8 +194,8 @@ internal sealed class FaultyDisk : IDisk
         ChangesLeft--;
     }
 
-    /// <summary>Takes room for a write.</summary>
-    /// <returns>The part of the growth of a file that there is room for.</returns>
+    /// <summary>Reserves disk space for a write.</summary>
+    /// <returns>The number of additional bytes that fit on the disk.</returns>
     internal long TakeWrite(long growth)
     {
         Writes++;

@@ -2,7 +2,7 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.Disks;
 
-/// <summary>An open file of a <see cref="FaultyDisk"/>.</summary>
+/// <summary>Represents an open file on a <see cref="FaultyDisk"/>.</summary>
 internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file) : IDiskFile
 {
     private readonly int _life = disk.Life;
@@ -17,7 +17,7 @@ internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file)
         var growth = Math.Max(0, offset + bytes.Length - file.Length);
         var lacking = growth - disk.TakeWrite(growth);
 
-        // A part fits.
+        // If the disk is full, write only the bytes that fit.
         file.Write(bytes[..(int)Math.Max(0, bytes.Length - lacking)], offset);
         if (lacking > 0)
         {
@@ -50,7 +50,7 @@ internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file)
 
     public void Dispose()
     {
-        // There is nothing to close.
+        // An in-memory file has no handle to close.
     }
 
     private void Change()

@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Simulation.Disks;
 
-/// <summary>The content of a file: on the disk, and as the system sees it.</summary>
+/// <summary>Holds both the durable contents of a simulated file and its contents in the OS page cache.</summary>
 internal sealed class FaultyInode
 {
-    /// <summary>A disk writes as many bytes as one, mostly.</summary>
+    /// <summary>The sector size in bytes. Sector writes are usually atomic.</summary>
     private const int SectorBytes = 512;
 
     private readonly List<(long Offset, byte[]? Bytes)> _pending = [];
@@ -13,7 +13,7 @@ internal sealed class FaultyInode
     private List<byte> _durable = [];
     private List<byte> _current = [];
 
-    /// <summary>A copy of the content as the system sees it.</summary>
+    /// <summary>Gets a copy of the file's current contents, including unsynced writes.</summary>
     public byte[] Current
     {
         get
@@ -55,7 +55,7 @@ internal sealed class FaultyInode
         }
     }
 
-    /// <summary>Brings to the disk what was written since the last sync, and not what an earlier one failed to bring there.</summary>
+    /// <summary>Makes the writes since the last sync durable. Writes dropped by an earlier failed sync aren't retried.</summary>
     public void Sync()
     {
         lock (_lock)
@@ -70,7 +70,7 @@ internal sealed class FaultyInode
         }
     }
 
-    /// <summary>All that the system has comes to the disk.</summary>
+    /// <summary>Makes the file's entire current contents durable.</summary>
     public void Settle()
     {
         lock (_lock)
@@ -80,7 +80,7 @@ internal sealed class FaultyInode
         }
     }
 
-    /// <summary>A sync failed: the system keeps what it could not write in its memory and takes it for written.</summary>
+    /// <summary>Simulates a failed fsync. The OS keeps the unwritten pages in its cache but marks them as clean.</summary>
     public void Forget() => _pending.Clear();
 
     public void Decay(byte[] bytes)
@@ -104,7 +104,7 @@ internal sealed class FaultyInode
                 var length = Math.Min(SectorBytes - ((offset + start) % SectorBytes), bytes.Length - start);
                 if (random.NextDouble() < share)
                 {
-                    // Some are torn: the end of what was to be written is not there.
+                    // Occasionally simulate a torn write, in which the end of the sector is missing.
                     var count = random.Next(20) == 0 ? random.Next((int)length) : (int)length;
                     Put(_durable, offset + start, bytes.AsSpan((int)start, count));
                 }

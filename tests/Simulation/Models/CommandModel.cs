@@ -1,14 +1,14 @@
 namespace Simulation.Models;
 
-/// <summary>The model of commands on the values of a few keys, one after the other: the sequential server that a group must look like.</summary>
+/// <summary>The sequential model of Redis commands that the linearizability checker compares the Raft group against.</summary>
 /// <remarks>
-/// A state is text, so that it is compared and remembered easily: <c>key=value</c> in lines ordered by key, where a value is <c>$text</c> or
-/// <c>[item,item</c> or a stream, and a key without a value is not there.
+/// The state is a string so that it is easy to compare and memoize. It has one <c>key=value</c> line per existing key, sorted by key. A
+/// value is <c>$text</c> for a string, <c>[item,item</c> for a list, or an encoded stream.
 /// </remarks>
 internal static class CommandModel
 {
-    /// <summary>Executes a transaction, or a single command.</summary>
-    /// <returns>The state after it, and the reply.</returns>
+    /// <summary>Executes a transaction or a single command against the model.</summary>
+    /// <returns>The new state and the reply.</returns>
     public static (string State, string Reply) Execute(string state, string[][] commands, bool isTransaction)
     {
         var replies = new List<string>();
@@ -21,7 +21,7 @@ internal static class CommandModel
         return (state, isTransaction ? $"[{string.Join(' ', replies)}]" : replies[0]);
     }
 
-    /// <summary>The value of a key; null for none.</summary>
+    /// <summary>Returns the value of a key, or <see langword="null"/> if the key doesn't exist.</summary>
     public static string? ValueOf(string state, string key)
     {
         foreach (var line in state.AsSpan().EnumerateLines())

@@ -1,9 +1,9 @@
 namespace Simulation.Models;
 
-/// <summary>Lists.</summary>
+/// <summary>The sequential model of the list commands.</summary>
 internal static class ListModel
 {
-    /// <summary>Executes a command on a value as <see cref="CommandModel"/> has it.</summary>
+    /// <summary>Executes a list command against a value encoded in the <see cref="CommandModel"/> format.</summary>
     public static (string? After, string Reply) Execute(string[] command, string? before) => command switch
     {
         ["LRANGE", ..] => (before, $"[{string.Join(' ', ItemsOf(before).Select(item => $"${item}"))}]"),

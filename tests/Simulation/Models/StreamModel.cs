@@ -2,10 +2,13 @@ using System.Globalization;
 
 namespace Simulation.Models;
 
-/// <summary>Streams whose entries have the time 1 and the field f. A value is <c>(4|2 text,4 text</c>: the last number, and the entries with theirs.</summary>
+/// <summary>The sequential model of the stream commands. All entries have the timestamp 1 and a single field named <c>f</c>.</summary>
+/// <remarks>
+/// A stream is encoded as <c>(4|2 text,4 text</c>: the last sequence number, followed by the sequence number and value of each entry.
+/// </remarks>
 internal static class StreamModel
 {
-    /// <summary>Executes a command on a value as <see cref="CommandModel"/> has it.</summary>
+    /// <summary>Executes a stream command against a value encoded in the <see cref="CommandModel"/> format.</summary>
     public static (string? After, string Reply) Execute(string[] command, string? before)
     {
         var (last, entries) = Parse(before);

@@ -3,10 +3,12 @@ using Simulation.Clients;
 
 namespace Simulation.Models;
 
-/// <summary>Strings, and what removes keys of any kind. A function that answers a text is one too.</summary>
+/// <summary>
+/// The sequential model of the string commands and <c>DEL</c>. A Redis function that returns a constant is also modeled as a string.
+/// </summary>
 internal static class StringModel
 {
-    /// <summary>Executes a command on a value as <see cref="CommandModel"/> has it.</summary>
+    /// <summary>Executes a string command against a value encoded in the <see cref="CommandModel"/> format.</summary>
     public static (string? After, string Reply) Execute(string[] command, string? before) => command switch
     {
         ["GET", _] => (before, before ?? "_"),

@@ -10,10 +10,10 @@ using Simulation.World;
 
 namespace Simulation.Mutants;
 
-/// <summary>Defects that the simulation has to find.</summary>
+/// <summary>Defines the deliberately injected bugs (mutants) that the simulation must detect.</summary>
 internal static class AllMutants
 {
-    /// <summary>Each with its name.</summary>
+    /// <summary>Gets the name and factory method of every mutant.</summary>
     public static IReadOnlyList<(string Name, Func<Mutant> Make)> List { get; } =
     [
         ("a vote is not persisted", () => new LogMutant(write => write with { HardState = write.HardState is { } state ? state with { Vote = 0 } : null }, [])),
@@ -35,8 +35,8 @@ internal static class AllMutants
         .. CacheMutants.List,
     ];
 
-    /// <summary>Makes the one with this name.</summary>
-    /// <exception cref="ArgumentException">There is none.</exception>
+    /// <summary>Returns the factory method for the mutant with the specified name.</summary>
+    /// <exception cref="ArgumentException">No mutant has that name.</exception>
     public static Func<Mutant> Find(string name) => List.FirstOrDefault(mutant => mutant.Name == name).Make
         ?? throw new ArgumentException($"there is no mutant '{name}', but:\n{string.Join('\n', List.Select(mutant => mutant.Name))}", nameof(name));
 

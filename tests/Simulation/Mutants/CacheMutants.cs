@@ -2,7 +2,9 @@ using RaftNode.Raft.Core;
 
 namespace Simulation.Mutants;
 
-/// <summary>The rules of docs/design/near-cache.md, dropped one at a time. Rule 3 only saves time.</summary>
+/// <summary>
+/// Defines mutants that each break one rule in docs/design/near-cache.md. Rule 3 has no mutant because it is only an optimization.
+/// </summary>
 internal static class CacheMutants
 {
     public static IReadOnlyList<(string Name, Func<Mutant> Make)> List { get; } =

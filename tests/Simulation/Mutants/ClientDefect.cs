@@ -1,6 +1,6 @@
 namespace Simulation.Mutants;
 
-/// <summary>The rule that the caching clients of a life break. <see cref="CacheMutants"/> describes each.</summary>
+/// <summary>Specifies a bug to inject into the caching clients. <see cref="CacheMutants"/> describes each bug.</summary>
 internal enum ClientDefect
 {
     None,

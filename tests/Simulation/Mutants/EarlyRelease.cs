@@ -12,14 +12,19 @@ using Simulation.World;
 
 namespace Simulation.Mutants;
 
-/// <summary>Leaders that reveal a change as soon as a majority has it. They are right as long as no cache is waited for.</summary>
+/// <summary>
+/// Mutants in which the leader exposes a write as soon as a majority has it, without waiting for near caches to acknowledge the
+/// invalidation.
+/// </summary>
 internal static class EarlyRelease
 {
-    /// <summary>Returns the member of a server if it leads and waits for a cache, else null.</summary>
+    /// <summary>
+    /// Returns the server's Raft node if it is a leader that is waiting for a cache acknowledgment; otherwise, <see langword="null"/>.
+    /// </summary>
     private static GroupNode? WaitingLeader(ServerContext? server) =>
         server?.Services.Group.Lifecycle.Node is { Lead.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
 
-    /// <summary>Returns the index that a leader would have committed without caches.</summary>
+    /// <summary>Returns the commit index that the leader would have if it didn't wait for near caches.</summary>
     private static long Agreed(RaftMember core) => !core.AreMembersCommitted ? core.Commit
         : Math.Max(core.Commit, Quorum.Reached([core.PersistedIndex, .. core.Progress.Where(one => one.IsVoter).Select(one => one.Match)]));
 
@@ -54,7 +59,7 @@ internal static class EarlyRelease
         protected virtual bool Overtakes(ReadOnlySpan<byte> key) => true;
     }
 
-    /// <summary>Answers reads of keys that no cache still has.</summary>
+    /// <summary>A mutant that replies early to reads of keys that have no pending cache invalidation.</summary>
     internal sealed class OfOtherKeys() : OfCommands("GET", "LRANGE", "XRANGE")
     {
         private readonly List<(string Key, LeasedCache Cache, long Number)> _open = [];

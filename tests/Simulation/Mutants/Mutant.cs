@@ -7,23 +7,26 @@ using Simulation.World;
 
 namespace Simulation.Mutants;
 
-/// <summary>A defect that the servers of a life have on purpose, to see that it is found. It stands at the doors of a member, which are the same for all.</summary>
+/// <summary>
+/// Represents a bug that is deliberately injected to verify that the simulation detects it. Mutants wrap a node's interfaces, such as its
+/// disk, log and peer transport.
+/// </summary>
 internal class Mutant
 {
-    /// <summary>Nothing is wrong.</summary>
+    /// <summary>Gets a mutant that injects no bug.</summary>
     public static Mutant None { get; } = new();
 
-    /// <summary>The rules for the decisions of a leader.</summary>
+    /// <summary>Gets the rules that the leader uses for commit and membership decisions.</summary>
     public virtual LeaderRules Rules => LeaderRules.Raft;
 
     public LeaseRules Leases { get; init; } = LeaseRules.Exact;
 
     public ClientDefect ClientDefect { get; init; }
 
-    /// <summary>Whether it can only show in a life with near caches.</summary>
+    /// <summary>Gets a value indicating whether the bug can only be detected in a run that uses near caches.</summary>
     public virtual bool NeedsCaches => Leases != LeaseRules.Exact || ClientDefect != ClientDefect.None;
 
-    /// <summary>Meddles with a server after each of its rounds.</summary>
+    /// <summary>Called after each event loop iteration so that the mutant can modify the server's state.</summary>
     public virtual void AfterRound(ServerContext server)
     {
     }

@@ -8,13 +8,13 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.Mutants;
 
-/// <summary>A log that writes something else than it is given, or tells too early that it has.</summary>
-/// <param name="log">The log.</param>
-/// <param name="change">Makes the write that takes its place.</param>
-/// <param name="eager">The needs for which all that was posted counts as written.</param>
+/// <summary>A faulty Raft log that alters writes or reports them as durable too early.</summary>
+/// <param name="log">The underlying log.</param>
+/// <param name="change">The function that alters each write.</param>
+/// <param name="eager">The flush reasons for which all pending writes are immediately reported as durable.</param>
 internal sealed class WrongLog(IGroupLog log, Func<LogWrite, LogWrite> change, DiskNeed[] eager) : IGroupLog
 {
-    /// <summary>The number of times in a row that a leader has something better to do than to write.</summary>
+    /// <summary>The leader performs only one in this many flushes for clients and skips the rest.</summary>
     private const int MostPutOff = 50;
 
     private long _posted;
@@ -54,10 +54,10 @@ internal sealed class WrongLog(IGroupLog log, Func<LogWrite, LogWrite> change, D
     public void Dispose() => log.Dispose();
 }
 
-/// <summary>A way to the others on which messages change, or are answered by nobody.</summary>
-/// <param name="peers">The way.</param>
-/// <param name="change">Makes the message that takes its place.</param>
-/// <param name="answer">Is handed each message, and may answer it at once.</param>
+/// <summary>A faulty peer transport that alters outgoing messages or forges replies to them.</summary>
+/// <param name="peers">The underlying transport.</param>
+/// <param name="change">The function that alters each message.</param>
+/// <param name="answer">The callback that receives each message and may forge an immediate reply.</param>
 internal sealed class WrongPeers(IPeers peers, Func<RaftMessage, RaftMessage> change, Action<RaftMessage> answer) : IPeers
 {
     public TimeSpan? NextDeadline => peers.NextDeadline;

@@ -6,19 +6,21 @@ using RaftNode.Raft.Host.Retries;
 
 namespace Simulation.Mutants;
 
-/// <summary>Data that is not what entries and snapshots make of it.</summary>
+/// <summary>A faulty state machine that applies log entries or snapshots incorrectly.</summary>
 internal sealed class WrongData(IGroupData data) : IGroupData
 {
     private bool _isUsed;
     private bool _isFirst = true;
 
-    /// <summary>Whether it keeps what was never agreed upon, when it is to be built anew.</summary>
+    /// <summary>Gets a value indicating whether uncommitted data is kept when the state machine should be cleared for a rebuild.</summary>
     public bool IsNeverEmptied { get; init; }
 
-    /// <summary>Whether the first entry after a snapshot is executed twice.</summary>
+    /// <summary>Gets a value indicating whether the first entry after a snapshot is applied twice.</summary>
     public bool IsDoubled { get; init; }
 
-    /// <summary>Whether a snapshot lacks what was answered to clients that may ask again.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the stored replies used to deduplicate retries are lost when a snapshot is loaded.
+    /// </summary>
     public bool LacksAnswers { get; init; }
 
     public long Time => data.Time;
@@ -62,7 +64,7 @@ internal sealed class WrongData(IGroupData data) : IGroupData
         }
     }
 
-    /// <summary>Has them forgotten as too old, since a client that there is not asks much later than all others.</summary>
+    /// <summary>Expires all stored replies by applying an entry for a fake client with a timestamp far in the future.</summary>
     private void ForgetAnswers()
     {
         var effects = new Effects();

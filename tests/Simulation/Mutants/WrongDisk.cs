@@ -2,7 +2,7 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.Mutants;
 
-/// <summary>A disk whose files nobody syncs.</summary>
+/// <summary>A faulty disk on which syncing a file does nothing.</summary>
 internal sealed class WrongDisk(IDisk disk) : IDisk
 {
     public IReadOnlyList<string> List() => disk.List();
@@ -29,7 +29,7 @@ internal sealed class WrongDisk(IDisk disk) : IDisk
 
         public void Sync()
         {
-            // This is what is wrong.
+            // This is the injected bug: the file is never synced.
         }
 
         public void Dispose() => file.Dispose();

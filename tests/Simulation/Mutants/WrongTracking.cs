@@ -6,7 +6,7 @@ using RaftNode.Server.Tracking;
 
 namespace Simulation.Mutants;
 
-/// <summary>A defect between a server's tracking table and its leased caches.</summary>
+/// <summary>The base class for mutants that intercept invalidations between a server's tracking table and its leased near caches.</summary>
 internal abstract class WrongTracking : Mutant
 {
     private readonly List<Relay> _relays = [];
@@ -36,12 +36,12 @@ internal abstract class WrongTracking : Mutant
         }
     }
 
-    /// <summary>Whether an invalidation is not sent at all.</summary>
+    /// <summary>Determines whether an invalidation should be dropped.</summary>
     protected virtual bool Drops(Relay relay, Session? changer) => false;
 
     protected virtual void Invalidate(LeasedCache cache, ReadOnlySpan<byte> key, Session? changer) => cache.Invalidate(key, changer);
 
-    /// <summary>Handles a cache whose connection is lost.</summary>
+    /// <summary>Called when a near cache has lost its connection.</summary>
     protected virtual void Lose(Relay relay)
     {
     }
@@ -60,7 +60,7 @@ internal abstract class WrongTracking : Mutant
     {
         protected override void Invalidate(LeasedCache cache, ReadOnlySpan<byte> key, Session? changer)
         {
-            // Of the cached keys only the lock expires.
+            // The lock key is the only cached key that expires, so any other invalidation without a writer is a table eviction.
             var end = cache.Lease.End;
             cache.Lease.End = changer is null && !key.SequenceEqual("x0"u8) ? TimeSpan.Zero : end;
             cache.Invalidate(key, changer);
@@ -87,7 +87,7 @@ internal abstract class WrongTracking : Mutant
         }
     }
 
-    /// <summary>Stands in the table in the place of a cache.</summary>
+    /// <summary>A proxy that replaces a near cache in the tracking table so that the mutant can intercept its invalidations.</summary>
     protected sealed record Relay(WrongTracking Defect, ServerContext Server, LeasedCache Cache, string Address) : IKeyCache
     {
         public void Invalidate(ReadOnlySpan<byte> key, Session? changer)

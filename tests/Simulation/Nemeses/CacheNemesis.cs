@@ -2,7 +2,10 @@ using Simulation.Clients.Caching;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Stalls caching clients and breaks their connections. In some lives it also hands the lead over often.</summary>
+/// <summary>
+/// Injects faults into caching clients by stalling them and dropping their connections. In some runs, it also triggers frequent leadership
+/// transfers.
+/// </summary>
 internal sealed class CacheNemesis(Life life, OperatorNemesis operators)
 {
     public void Begin(TimeSpan until)
@@ -47,7 +50,10 @@ internal sealed class CacheNemesis(Life life, OperatorNemesis operators)
         }
     }
 
-    /// <summary>A transfer is given up after two election timeouts, so a request that takes three finds the leader serving again.</summary>
+    /// <summary>
+    /// Starts a leadership transfer, sometimes delaying the transfer message by three election timeouts. The leader aborts a transfer after
+    /// two timeouts, so the delayed message arrives after it has resumed serving.
+    /// </summary>
     private void Transfer()
     {
         life.Network.TransferDelay = 3 * life.ElectionTime * life.Random.Next(2);

@@ -2,7 +2,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Makes disks slow or full, has them fail, and lets the bits of one decay: what all the others have is never lost with it.</summary>
+/// <summary>Injects disk faults: slow writes, full disks, failed syncs and bit rot. Only one node's disk is corrupted at a time.</summary>
 internal sealed class DiskNemesis(Life life)
 {
     private Random Random => life.Random;
@@ -11,7 +11,7 @@ internal sealed class DiskNemesis(Life life)
 
     public static void Hurry(SimulatedNode node) => node.SlowestWrite = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>There is hardly any room left.</summary>
+    /// <summary>Leaves a node's disk with almost no free space.</summary>
     public void Fill(SimulatedNode node)
     {
         node.HasDiskFault = true;
@@ -19,10 +19,10 @@ internal sealed class DiskNemesis(Life life)
         life.Trace($"{node.Name} has room for {node.Disk.Room} bytes");
     }
 
-    /// <summary>There is room again.</summary>
+    /// <summary>Removes the free space limit from a node's disk.</summary>
     public static void Empty(SimulatedNode node) => node.Disk.Room = null;
 
-    /// <summary>Makes a sync fail, some time soon.</summary>
+    /// <summary>Makes one of the next few syncs fail on a random node.</summary>
     public void FailSync() => WithSome(node => node.IsUp, node =>
     {
         node.HasDiskFault = true;
@@ -30,10 +30,12 @@ internal sealed class DiskNemesis(Life life)
         life.Trace($"{node.Name} fails to sync after {node.Disk.SyncsLeft}");
     });
 
-    /// <summary>
-    /// A process ends, and a bit on its disk changes. A second disk that decays before the first is whole again may lose what both had. Nor does the power
-    /// go at the same time: it may take the proof that the last write was there, and what decayed of it looks torn (ARCHITECTURE.md).
-    /// </summary>
+    /// <summary>Kills a random node and flips one bit on its disk.</summary>
+    /// <remarks>
+    /// Only one disk is corrupted at a time, because corrupting a second could destroy every copy of an entry. Power isn't cut at the same
+    /// time either. That could erase the evidence that the last write completed, making the corruption look like a torn write (see
+    /// ARCHITECTURE.md).
+    /// </remarks>
     public void Decay()
     {
         if (life.Nodes.Exists(node => node.IsDamaged))

@@ -4,26 +4,32 @@ using Simulation.Nodes;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Has servers die between two messages: what they have said before was heard, and what comes after it never leaves.</summary>
+/// <summary>Crashes servers between two Raft messages, so that earlier messages are delivered and later ones are never sent.</summary>
 internal sealed class MomentNemesis(Life life)
 {
-    /// <summary>Not all pre-votes between rivals are lost, so that an election that needs both still ends.</summary>
+    /// <summary>
+    /// The percentage of pre-vote requests to drop between rival nodes. It is below 100 so that an election that needs both nodes can still
+    /// finish.
+    /// </summary>
     private const int RivalLossPercent = 80;
 
     private readonly HashSet<SimulatedNode> _dying = [];
 
     private Random Random => life.Random;
 
-    /// <summary>The percentage of those who have just voted that die. They are back while others still ask for votes: theirs has to be on the disk (B9).</summary>
+    /// <summary>
+    /// Gets the percentage of nodes that crash right after granting a vote. They restart during the same election, which verifies that the
+    /// vote was persisted (scenario B9).
+    /// </summary>
     public int VoterPercent { get; init; }
 
     /// <summary>
-    /// The percentage of a new leader's messages that are its last before the group has its log. What earlier leaders left is not decided then, and one
-    /// of those may be the next (Raft paper, figure 8).
+    /// Gets the probability, in percent, that a new leader crashes on each append request before it has committed an entry. This leaves
+    /// entries from earlier terms uncommitted, as in figure 8 of the Raft paper.
     /// </summary>
     public int LeaderPercent { get; init; }
 
-    /// <summary>Watches all messages from now on.</summary>
+    /// <summary>Starts intercepting Raft messages.</summary>
     public void Begin() => life.Network.Filter = message =>
     {
         if (life.Nodes.Find(node => node.Id == message.From) is not { } sender)
@@ -46,7 +52,7 @@ internal sealed class MomentNemesis(Life life)
 
             if (message is AppendRequest && sender.Core is { Role: RaftRole.Leader, IsEstablishedLeader: false } && Random.Next(100) < LeaderPercent)
             {
-                // Its disk may still get what it has not told anybody.
+                // Delay the crash slightly so that entries the leader hasn't sent can still reach its disk.
                 Die(sender, TimeSpan.FromMilliseconds(4), isBackWithin: 3 * life.ElectionTime);
             }
         }
@@ -54,13 +60,16 @@ internal sealed class MomentNemesis(Life life)
         return !_dying.Contains(sender);
     };
 
-    /// <summary>Lets all live.</summary>
+    /// <summary>Stops intercepting messages and crashing nodes.</summary>
     public void Rest() => life.Network.Filter = _ => true;
 
     /// <summary>
-    /// Whether two members miss each other's pre-votes: a third of the pairs do, other ones in each term. Pre-candidates that meet settle
-    /// the election, but only two candidates of one term can show a lost vote.
+    /// Determines whether two nodes should miss each other's pre-vote requests, which applies to a different third of the pairs in each
+    /// term.
     /// </summary>
+    /// <remarks>
+    /// Pre-candidates that hear from each other agree on one candidate, but detecting a lost vote requires two candidates in the same term.
+    /// </remarks>
     private static bool AreRivals(RaftMessage message) => ((long)(message.From + message.To) + message.Term) % 3 == 0;
 
     private void Die(SimulatedNode node, TimeSpan within, TimeSpan isBackWithin)

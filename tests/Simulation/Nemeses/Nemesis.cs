@@ -2,7 +2,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Makes the life of a group hard, at random. What it breaks is mended after a while, so that there is always something to break.</summary>
+/// <summary>Injects random faults into a Raft group. Faults are repaired after a while so that the group keeps making progress.</summary>
 internal sealed class Nemesis
 {
     private readonly Life _life;
@@ -51,14 +51,14 @@ internal sealed class Nemesis
             (3, _operators.StepClock),
         ];
 
-        // Each life has troubles of its own: some defects only show where it is quiet otherwise, some where one thing happens again and again. In
-        // some lives hardly an election is over before the next begins: there it shows whether votes and logs last.
+        // Vary the mix of faults between runs. Some bugs appear only in an otherwise quiet group, and others only when one fault repeats.
+        // Some runs have back-to-back elections, which tests the durability of votes and log entries.
         _actions = isUnrest ? [(1, HangAll), (2, () => { })] : [.. all.Select(action => (action.Weight * Prominence(), action.Action))];
     }
 
     private Random Random => _life.Random;
 
-    /// <summary>Does one thing after the other, for a while.</summary>
+    /// <summary>Injects a random sequence of faults for the specified duration.</summary>
     public void Act(TimeSpan time)
     {
         _moments.Begin();
@@ -82,7 +82,7 @@ internal sealed class Nemesis
         }
     }
 
-    /// <summary>Ends all trouble.</summary>
+    /// <summary>Stops injecting faults and repairs the active ones.</summary>
     public void Rest()
     {
         _life.Trace("all trouble ends");
@@ -111,7 +111,7 @@ internal sealed class Nemesis
         _ => 5,
     };
 
-    /// <summary>Does something to a node like that, if there is one.</summary>
+    /// <summary>Runs an action on a random node that matches the predicate, if there is one.</summary>
     private void With(Func<SimulatedNode, bool> which, Action<SimulatedNode> action)
     {
         var nodes = _life.Nodes.Where(which).ToArray();
@@ -121,7 +121,10 @@ internal sealed class Nemesis
         }
     }
 
-    /// <summary>Crashes or pauses one, mostly where the group can go on without it: else hardly anything would happen in a life.</summary>
+    /// <summary>
+    /// Crashes or pauses a random node. This is usually skipped if the group would lose quorum, because the run would then make little
+    /// progress.
+    /// </summary>
     private void Stop(Func<SimulatedNode, bool> which, Action<SimulatedNode> stop)
     {
         if (_life.Nodes.Count(node => node.IsRunning) > _life.Members.Quorum || Chance(10))
@@ -130,10 +133,12 @@ internal sealed class Nemesis
         }
     }
 
-    /// <summary>Half of it is over before others have noticed.</summary>
+    /// <summary>Schedules an action after a random delay. Half of the delays are too short for other nodes to notice the fault.</summary>
     private void AfterAWhile(Action action) => _life.Agenda.In(_life.ElectionTime * (Chance(50) ? 0.2 : 3) * Random.NextDouble(), action);
 
-    /// <summary>Cuts the network until others have elected a leader, or for less. Seldom there is more than one cut.</summary>
+    /// <summary>
+    /// Partitions the network for a random duration, often long enough for a new leader to be elected. Overlapping partitions are rare.
+    /// </summary>
     private void Cut(Action cut)
     {
         if (!_isCut || Chance(10))
@@ -154,7 +159,7 @@ internal sealed class Nemesis
         AfterAWhile(end);
     }
 
-    /// <summary>The power of the whole room goes.</summary>
+    /// <summary>Simulates a power failure on all nodes at once.</summary>
     private void CrashAll()
     {
         _life.Trace("the power goes everywhere");
@@ -164,7 +169,10 @@ internal sealed class Nemesis
         }
     }
 
-    /// <summary>All hang for as long as an election takes, as machines of one host do. Then they wake nearly at once, and all want to lead.</summary>
+    /// <summary>
+    /// Pauses all nodes for longer than the election timeout, as happens to VMs on one host. The nodes resume almost simultaneously and all
+    /// start an election.
+    /// </summary>
     private void HangAll()
     {
         var pause = _life.ElectionTime * (2 + Random.NextDouble());
@@ -175,7 +183,7 @@ internal sealed class Nemesis
         }
     }
 
-    /// <summary>Whoever is down, for whatever reason, is started again, and whoever is lost for good is replaced.</summary>
+    /// <summary>Schedules a restart of every node that is down, and replaces nodes that can't be restarted.</summary>
     private void Mend()
     {
         if (_life.Nodes.Exists(node => node.IsLost))

@@ -2,7 +2,9 @@ using Simulation.World;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Cuts members off from each other, wholly, in part or one way, and loses, doubles, delays and reorders what they send.</summary>
+/// <summary>
+/// Injects network faults between nodes: full, partial and one-way partitions, and lost, duplicated, delayed and reordered messages.
+/// </summary>
 internal sealed class NetworkNemesis(Life life)
 {
     private Random Random => life.Random;
@@ -49,7 +51,7 @@ internal sealed class NetworkNemesis(Life life)
         life.Trace($"{life.Network.Faults}");
     }
 
-    /// <summary>Nothing is lost, doubled or slow any more.</summary>
+    /// <summary>Stops dropping, duplicating and delaying messages.</summary>
     public void EndFaults() => life.Network.Faults = NetworkFaults.None;
 
     private void Isolate(ulong id) => Split([id]);
@@ -60,7 +62,7 @@ internal sealed class NetworkNemesis(Life life)
         life.Network.CutOneWay(from, to);
     }
 
-    /// <summary>All reach all again.</summary>
+    /// <summary>Heals all network partitions.</summary>
     public void Heal()
     {
         life.Trace("all reach all");
@@ -68,7 +70,7 @@ internal sealed class NetworkNemesis(Life life)
         life.Clients.Heal();
     }
 
-    /// <summary>Cuts some off from the rest, and clients with them: each is on one side.</summary>
+    /// <summary>Partitions the specified nodes from the rest. Each client is assigned to one side of the partition.</summary>
     public void Split(ulong[] side)
     {
         life.Trace($"cut between {string.Join(", ", side)} and the rest");
@@ -83,7 +85,7 @@ internal sealed class NetworkNemesis(Life life)
         life.Clients.Split(node => side.Contains(node.Id));
     }
 
-    /// <summary>All others only reach one, and not each other.</summary>
+    /// <summary>Cuts most links between the other nodes, leaving only the specified node connected to all of them.</summary>
     private void Bridge(ulong bridge)
     {
         life.Trace($"only {bridge} reaches all");

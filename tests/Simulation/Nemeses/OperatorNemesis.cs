@@ -7,14 +7,16 @@ using Simulation.Nodes;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Does what operators do: adds and removes members, puts new ones where others were, hands the lead over, takes snapshots, sets clocks.</summary>
+/// <summary>
+/// Simulates operator actions: adding, removing and replacing nodes, transferring leadership, taking snapshots and changing clocks.
+/// </summary>
 internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
 {
     private static readonly UInt128 Cluster = new(0x0123456789abcdef, 0x0123456789abcdef);
 
     private Random Random => life.Random;
 
-    /// <summary>Hands the lead over, to some member or to whoever is furthest.</summary>
+    /// <summary>Transfers leadership to either a random node or the most up-to-date follower.</summary>
     public void Transfer()
     {
         if (life.Leader is { } leader)
@@ -33,7 +35,9 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
         }
     }
 
-    /// <summary>Adds a member where there is none, or where one was that was removed, whether it knows that or not (J11).</summary>
+    /// <summary>
+    /// Adds a node at an unused address or at the address of a removed node, even if that node doesn't know it was removed (scenario J11).
+    /// </summary>
     public void Add()
     {
         if (life.Leader is not { } leader || life.Nodes.Find(node => node is { Id: 0, IsUp: false } || IsRemoved(node, leader.Core!)) is not { } spare)
@@ -53,7 +57,9 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
         });
     }
 
-    /// <summary>Removes a member: the one whose disk is broken, if there is one, so that a majority of the rest is whole.</summary>
+    /// <summary>
+    /// Removes a node from the group. A node with a corrupted disk is preferred, so that a majority of the remaining nodes is healthy.
+    /// </summary>
     public void Remove()
     {
         if (life.Leader is not { } leader || life.Members.VoterCount <= 3)
@@ -64,7 +70,10 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
         Remove(leader, life.Nodes.Find(node => node.IsDamaged)?.Id ?? SomeMember().Id);
     }
 
-    /// <summary>Replaces a member that will never be back: first another one comes, so that it is always three of whom one may fail.</summary>
+    /// <summary>
+    /// Performs the next step of replacing a permanently failed node. The new node is added first so that the group never has fewer than
+    /// three voters.
+    /// </summary>
     public void ReplaceLost()
     {
         if (life.Members.VoterCount > 3)
@@ -78,8 +87,8 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
     }
 
     /// <summary>
-    /// Cuts the leader and a minority off, and has it remove two of the others at once: an operator who takes them for dead (J3). It must not
-    /// decide that with the rest, since the others elect a leader of their own.
+    /// Partitions the leader into a minority and asks it to remove two nodes on the other side at once (scenario J3). The leader must not
+    /// commit these changes with its minority, because the majority elects its own leader.
     /// </summary>
     public void RemoveAcross()
     {
@@ -96,7 +105,10 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
         Remove(leader, others[cut + 1]);
     }
 
-    /// <summary>Sets a clock wrong, by less than half an hour: answers to writes that are sent again are kept for an hour of the log's time.</summary>
+    /// <summary>
+    /// Makes a random node's wall clock jump or drift. Jumps are under 30 minutes, because replies for deduplicating retries are kept for
+    /// one hour of log time.
+    /// </summary>
     public void StepClock()
     {
         var clock = life.Nodes[Random.Next(life.Nodes.Count)].Clock;

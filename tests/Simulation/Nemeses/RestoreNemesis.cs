@@ -5,10 +5,10 @@ using Simulation.Nodes;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Copies a node's disk and later restores the copy, as a volume snapshot does.</summary>
+/// <summary>Copies a node's disk and later restores the copy, simulating a rollback to a volume snapshot.</summary>
 /// <remarks>
-/// No consensus protocol survives the loss of an acknowledged entry's only other copy. So a disk is restored only while the other members
-/// have all of its entries, and its member list is still current.
+/// No consensus protocol can survive losing every copy of an acknowledged entry. A disk is therefore restored only when the other nodes
+/// have all of its entries and the membership hasn't changed since the copy was made.
 /// </remarks>
 internal sealed class RestoreNemesis(Life life, NetworkNemesis network)
 {
@@ -16,7 +16,9 @@ internal sealed class RestoreNemesis(Life life, NetworkNemesis network)
 
     public bool IsStopped { get; set; }
 
-    /// <summary>Often isolates the leader first, so that the copy ends with entries that never commit.</summary>
+    /// <summary>
+    /// Schedules a disk copy and restore. The leader is often isolated first so that the copy contains entries that are never committed.
+    /// </summary>
     public void Begin()
     {
         var running = life.Nodes.Where(node => node is { IsRunning: true, Core: not null }).ToArray();

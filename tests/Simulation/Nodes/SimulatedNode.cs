@@ -13,13 +13,15 @@ using Simulation.World;
 
 namespace Simulation.Nodes;
 
-/// <summary>A place where a server runs, with its disk and its clock: one member after the other may be there.</summary>
+/// <summary>
+/// A simulated host that runs a server and has its own disk and clock. When a node is replaced, the new node can reuse the same host.
+/// </summary>
 internal sealed class SimulatedNode
 {
-    /// <summary>Between two rounds of a server that has something to do.</summary>
+    /// <summary>The simulated time between two event loop iterations of a busy server.</summary>
     private static readonly TimeSpan RoundTime = TimeSpan.FromMicroseconds(100);
 
-    /// <summary>So many rounds in a row that were cut short go in circles.</summary>
+    /// <summary>The number of consecutive interrupted event loop iterations that is treated as a livelock.</summary>
     private const int MaxCutShort = 20;
 
     private readonly Life _life;
@@ -45,32 +47,32 @@ internal sealed class SimulatedNode
 
     public string Name => $"node{Number}";
 
-    /// <summary>The address for clients. It is a number, so that nobody has to be asked for it.</summary>
+    /// <summary>Gets the address that clients connect to. It is an IP address so that no DNS lookup is needed.</summary>
     public string ClientAddress => $"10.0.0.{Number}:6000";
 
     public SimulatedClock Clock { get; }
 
     public FaultyDisk Disk { get; private set; } = new();
 
-    /// <summary>The member that is there, or was there before a crash; 0 for none.</summary>
+    /// <summary>Gets the Raft node ID, which survives crashes, or 0 if this host hasn't joined the group.</summary>
     public ulong Id { get; private set; }
 
     public bool IsUp => _server is not null;
 
-    /// <summary>Whether it is a member that is down, and can be started again.</summary>
+    /// <summary>Gets a value indicating whether the node is down and can be restarted.</summary>
     public bool MayStart => this is { IsUp: false, IsLost: false, Id: not 0 };
 
     public bool IsPaused => _machine is { IsPaused: true };
 
     public bool IsRunning => IsUp && !IsPaused;
 
-    /// <summary>Whether its disk decayed, and it has not repaired that yet.</summary>
+    /// <summary>Gets a value indicating whether the node has disk corruption that it hasn't repaired yet.</summary>
     public bool IsDamaged { get; private set; }
 
-    /// <summary>Whether its disk has lost so much that it refuses to start.</summary>
+    /// <summary>Gets a value indicating whether the node's disk is so badly corrupted that the server refuses to start.</summary>
     public bool IsLost { get; private set; }
 
-    /// <summary>Whether the disk fails it, so that it may end.</summary>
+    /// <summary>Gets or sets a value indicating whether a disk fault was injected, in which case the server is allowed to exit.</summary>
     public bool HasDiskFault { get; set; }
 
     public GroupLifecycle? Group => _server?.Group;
@@ -79,7 +81,7 @@ internal sealed class SimulatedNode
 
     public bool IsLeader => IsRunning && Group is { Node.Lead: not null };
 
-    /// <summary>The longest time that a write takes.</summary>
+    /// <summary>Sets the maximum latency of a disk write.</summary>
     public TimeSpan SlowestWrite
     {
         set
@@ -123,7 +125,7 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>Starts it if it is a member that is down.</summary>
+    /// <summary>Restarts the node if it is down and can be restarted.</summary>
     public void StartAgain()
     {
         if (MayStart)
@@ -132,7 +134,7 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>The power is cut, or the process killed.</summary>
+    /// <summary>Simulates a power failure or a killed process.</summary>
     public void Crash(bool losesPower)
     {
         if (_machine is not { } machine || _server is not { } server)
@@ -178,7 +180,7 @@ internal sealed class SimulatedNode
         Wake(machine);
     }
 
-    /// <summary>Another machine at the same address, with an empty disk.</summary>
+    /// <summary>Replaces the host with a new one that has the same address and an empty disk.</summary>
     public void Replace()
     {
         Crash(losesPower: false);
@@ -200,14 +202,14 @@ internal sealed class SimulatedNode
         _wholeAt = Math.Max(_wholeAt, last);
     }
 
-    /// <summary>Its disk has lost something, or all.</summary>
+    /// <summary>Marks the node's disk as corrupted until the node catches up with the current commit index.</summary>
     public void Damage()
     {
         IsDamaged = true;
         _wholeAt = _life.Logs.Committed;
     }
 
-    /// <summary>Makes the server the member that a group has taken in.</summary>
+    /// <summary>Joins the server to the Raft group with the identity that the leader assigned.</summary>
     public void Enter(Joined joined)
     {
         Id = joined.Id;
@@ -222,7 +224,7 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>The member that it was made when the group was founded.</summary>
+    /// <summary>Sets the node ID that was assigned when the group was bootstrapped.</summary>
     public void IsFounded(ulong id) => Id = id;
 
     public void Receive(RaftMessage message)
@@ -242,7 +244,7 @@ internal sealed class SimulatedNode
         Wake(machine);
     }
 
-    /// <summary>Messages to a member are lost.</summary>
+    /// <summary>Notifies the server that a peer is unreachable.</summary>
     public void Unreachable(ulong id)
     {
         if (IsRunning)
@@ -251,7 +253,7 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>The process of a member has ended.</summary>
+    /// <summary>Notifies the server that a peer's process has exited.</summary>
     public void Gone(ulong id)
     {
         if (IsRunning)
@@ -260,8 +262,8 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>Lets a client in.</summary>
-    /// <returns>False when nobody is there.</returns>
+    /// <summary>Accepts a client connection.</summary>
+    /// <returns><see langword="false"/> if the server is down.</returns>
     public bool TryAdmit(SimulatedSocket socket)
     {
         if (IsPaused)
@@ -276,10 +278,10 @@ internal sealed class SimulatedNode
         return IsUp;
     }
 
-    /// <summary>Whether a machine is the one that runs here now.</summary>
+    /// <summary>Determines whether the specified machine is the one currently running on this host.</summary>
     public bool Has(SimulatedMachine machine) => machine == _machine;
 
-    /// <summary>Something has come for its event loop.</summary>
+    /// <summary>Wakes the server's event loop.</summary>
     public void Wake() => Wake(_machine);
 
     public void Wake(SimulatedMachine? machine)
@@ -386,7 +388,7 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>The process ends by itself: its disk fails it.</summary>
+    /// <summary>Simulates the process exiting because of a disk failure.</summary>
     private void End(Exception problem)
     {
         _life.Trace($"{Name} ends: {problem.Message}");
@@ -406,7 +408,7 @@ internal sealed class SimulatedNode
         _life.Clients.NodeIsGone(this);
     }
 
-    /// <summary>Whether a server may end or not start so: loudly, where its disk has failed it.</summary>
+    /// <summary>Determines whether an exception is an expected fatal error caused by an injected disk fault.</summary>
     private bool IsExpected(Exception problem) => (HasDiskFault || IsDamaged) && problem is IOException or LogException or RdbException;
 
     private ServerSetup Setup()
@@ -432,7 +434,7 @@ internal sealed class SimulatedNode
         group.LeasePenalty = tuning.LeasePenalty;
         setup.Configuration.Server.Port = 0;
 
-        // The time stands still while a server does something.
+        // Disable busy-waiting, because simulated time doesn't advance while a server is running.
         setup.Configuration.Server.BusyWaitMicroseconds = 0;
         return setup;
     }

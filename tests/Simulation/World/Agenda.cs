@@ -1,6 +1,8 @@
 namespace Simulation.World;
 
-/// <summary>The time of a simulation, and what is to happen when: at equal times in the order in which it was planned.</summary>
+/// <summary>
+/// The simulation's virtual clock and event queue. Events scheduled for the same time run in the order they were scheduled.
+/// </summary>
 internal sealed class Agenda
 {
     private readonly PriorityQueue<Action, (TimeSpan Time, long Number)> _plans = new();
@@ -10,8 +12,8 @@ internal sealed class Agenda
 
     public void In(TimeSpan delay, Action action) => _plans.Enqueue(action, (Now + delay, _planned++));
 
-    /// <summary>Does what is next, unless that is later.</summary>
-    /// <returns>Whether something was done.</returns>
+    /// <summary>Runs the next event, unless it is scheduled after <paramref name="until"/>.</summary>
+    /// <returns><see langword="true"/> if an event was run.</returns>
     public bool Step(TimeSpan until)
     {
         if (!_plans.TryPeek(out var action, out var when) || when.Time > until)

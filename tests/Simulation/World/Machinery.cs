@@ -5,13 +5,13 @@ using Simulation.Mutants;
 
 namespace Simulation.World;
 
-/// <summary>The parts that machines have in common.</summary>
-/// <param name="Send">Has a message carried.</param>
-/// <param name="Connect">Connects a machine with another one.</param>
-/// <param name="Wake">Has a machine do a round.</param>
-/// <param name="Appended">Told of each entry that a member has its disk write, and of the position before it.</param>
-/// <param name="Mutant">The defect that the servers have on purpose, or none.</param>
-/// <param name="Tuning">The settings of the servers.</param>
+/// <summary>The callbacks and settings shared by all simulated machines.</summary>
+/// <param name="Send">Sends a Raft message over the simulated network.</param>
+/// <param name="Connect">Opens a connection from a machine to an endpoint.</param>
+/// <param name="Wake">Schedules an event loop iteration on a machine.</param>
+/// <param name="Appended">Receives each entry that a node writes to its log, along with the preceding position.</param>
+/// <param name="Mutant">The deliberately injected bug, if any.</param>
+/// <param name="Tuning">The server settings.</param>
 internal sealed record Machinery(
     Action<RaftMessage> Send,
     Func<SimulatedMachine, IPEndPoint, SimulatedSocket> Connect,

@@ -1,6 +1,6 @@
 namespace Simulation.World;
 
-/// <summary>The faults of a simulated network.</summary>
+/// <summary>Describes the latency and fault rates of the simulated network.</summary>
 internal sealed record NetworkFaults
 {
     public static NetworkFaults None { get; } = new();
@@ -9,15 +9,15 @@ internal sealed record NetworkFaults
 
     public TimeSpan MaximumDelay { get; init; } = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>The percentage of messages that are lost.</summary>
+    /// <summary>Gets the percentage of messages that are dropped.</summary>
     public int LossPercent { get; init; }
 
-    /// <summary>The percentage of messages that come twice.</summary>
+    /// <summary>Gets the percentage of messages that are duplicated.</summary>
     public int DoublePercent { get; init; }
 
-    /// <summary>The percentage of messages that take much longer, so that later ones overtake them.</summary>
+    /// <summary>Gets the percentage of messages that get an extra delay, which causes reordering.</summary>
     public int SlowPercent { get; init; }
 
-    /// <summary>The longest delay of these.</summary>
+    /// <summary>Gets the maximum extra delay for a slow message.</summary>
     public TimeSpan SlowDelay { get; init; } = TimeSpan.FromMilliseconds(400);
 }

@@ -1,6 +1,6 @@
 namespace Simulation.World;
 
-/// <summary>The clocks of a machine: one that never goes back and runs a little fast or slow, and one on the wall that somebody sets.</summary>
+/// <summary>Simulates a machine's clocks: a monotonic clock that runs slightly fast or slow, and an adjustable wall clock.</summary>
 internal sealed class SimulatedClock(Agenda agenda) : TimeProvider
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -9,12 +9,12 @@ internal sealed class SimulatedClock(Agenda agenda) : TimeProvider
     private TimeSpan _wall;
     private double _wallRate = 1;
 
-    /// <summary>The speed of the clock that never goes back. It does not change: what the clock shows would jump.</summary>
+    /// <summary>Gets the rate of the monotonic clock. The rate is fixed because changing it would make the clock jump.</summary>
     public double Rate { get; init; } = 1;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    /// <summary>The time of the clock that never goes back.</summary>
+    /// <summary>Gets the current time of the monotonic clock.</summary>
     public TimeSpan Monotonic => agenda.Now * Rate;
 
     private TimeSpan Wall => _wall + ((agenda.Now - _setAt) * _wallRate);
@@ -23,13 +23,13 @@ internal sealed class SimulatedClock(Agenda agenda) : TimeProvider
 
     public override DateTimeOffset GetUtcNow() => Start + Wall;
 
-    /// <summary>Sets the clock on the wall so much forward or back.</summary>
+    /// <summary>Moves the wall clock forward or backward by the specified amount.</summary>
     public void Step(TimeSpan by) => Set(Wall + by, _wallRate);
 
-    /// <summary>Has the clock on the wall run so fast from now on.</summary>
+    /// <summary>Sets the rate at which the wall clock advances.</summary>
     public void Drift(double rate) => Set(Wall, rate);
 
-    /// <summary>Sets the clock on the wall right.</summary>
+    /// <summary>Resets the wall clock to the correct time and rate.</summary>
     public void Correct() => Set(agenda.Now, 1);
 
     private void Set(TimeSpan wall, double rate)

@@ -4,7 +4,7 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.World;
 
-/// <summary>The log of a member with a disk that takes its time; what its thread does in a server happens here between two rounds.</summary>
+/// <summary>A Raft log with simulated disk latency. The work of the real log's writer thread runs between event loop iterations.</summary>
 internal sealed class SimulatedLog : IGroupLog
 {
     private readonly RecoveredLog _recovered;
@@ -57,7 +57,7 @@ internal sealed class SimulatedLog : IGroupLog
         Begin();
     }
 
-    /// <summary>The power goes in the midst of it: some of what is being written may be there.</summary>
+    /// <summary>Simulates a crash during a write. Part of the in-progress write may reach the disk.</summary>
     public void Tear()
     {
         if (_isBusy && !_isClosed && Problem is null)

@@ -11,7 +11,9 @@ using Simulation.Disks;
 
 namespace Simulation.World;
 
-/// <summary>One life of a machine, from a start to a crash, as a server sees it: all that the server does ends with it.</summary>
+/// <summary>
+/// The environment of a simulated server from startup until it crashes. A crash cancels all of the server's pending work.
+/// </summary>
 internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 {
     private static readonly TimeSpan ThreadPause = TimeSpan.FromMilliseconds(2);
@@ -49,16 +51,22 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 
     public bool IsAlive { get; private set; } = true;
 
-    /// <summary>Takes what comes from other members; null while the server is no member.</summary>
+    /// <summary>Gets the inbox for messages from other nodes, or <see langword="null"/> if the server hasn't joined a group.</summary>
     public PeerInbox? Inbox { get; private set; }
 
-    /// <summary>The longest time that a write takes.</summary>
+    /// <summary>Gets or sets the maximum latency of a disk write.</summary>
     public TimeSpan SlowestWrite { get; set; } = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>Whether the snapshot that is being taken still waits for the group: its thread does, too.</summary>
+    /// <summary>
+    /// Gets or sets a callback that returns whether the current snapshot is still waiting for its entries to commit. The simulated snapshot
+    /// thread is delayed until then.
+    /// </summary>
     public Func<bool> IsSnapshotUndecided { get; set; } = () => false;
 
-    /// <summary>While it is paused, what it waits for happens, and it takes no notice.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the machine is paused. Events that occur during a pause are deferred until the machine
+    /// resumes.
+    /// </summary>
     public bool IsPaused
     {
         get => _isPaused;
@@ -104,13 +112,13 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 
     public void Wake() => _machinery.Wake(this);
 
-    /// <summary>Returns the time that the disk takes now.</summary>
+    /// <summary>Returns a random latency for the next disk operation.</summary>
     public TimeSpan DiskDelay() => SlowestWrite * _random.NextDouble();
 
-    /// <summary>Whether it is so fast now that nobody minds to wait for it.</summary>
+    /// <summary>Randomly decides whether the disk is fast enough for a write to complete synchronously.</summary>
     public bool IsDiskFast() => SlowestWrite.TotalMilliseconds < 5 && _random.Next(2) == 0;
 
-    /// <summary>Does something after a while, unless the machine is off by then.</summary>
+    /// <summary>Schedules an action to run after a delay, unless the machine has been turned off by then.</summary>
     public void Later(TimeSpan delay, Action action)
     {
         _agenda.In(delay, Try);
@@ -132,8 +140,8 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
         }
     }
 
-    /// <summary>The machine is off, from one moment to the other.</summary>
-    /// <param name="steps">The number of further changes that reach the disk of what was being written.</param>
+    /// <summary>Turns the machine off abruptly.</summary>
+    /// <param name="steps">The number of disk modifications from the in-progress write that still succeed.</param>
     public void TurnOff(int steps)
     {
         _disk.ChangesLeft = steps;

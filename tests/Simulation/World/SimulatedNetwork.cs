@@ -2,17 +2,17 @@ using RaftNode.Raft.Core.Messages;
 
 namespace Simulation.World;
 
-/// <summary>Carries messages, or not.</summary>
+/// <summary>Delivers Raft messages between nodes, subject to simulated partitions, loss, duplication and delays.</summary>
 internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<RaftMessage> deliver)
 {
     private readonly HashSet<(ulong From, ulong To)> _cut = [];
 
     public NetworkFaults Faults { get; set; } = NetworkFaults.None;
 
-    /// <summary>Lets only messages through that it says yes to; for scripts.</summary>
+    /// <summary>Gets or sets a predicate that decides whether each message is sent.</summary>
     public Func<RaftMessage, bool> Filter { get; set; } = _ => true;
 
-    /// <summary>The further delay of requests to campaign.</summary>
+    /// <summary>Gets or sets the extra delay for leadership transfer requests.</summary>
     public TimeSpan TransferDelay { get; set; }
 
     public void Send(RaftMessage message)
@@ -51,7 +51,7 @@ internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<Raft
 
         agenda.In(message is TransferRequest ? delay + TransferDelay : delay, () =>
         {
-            // What is under way when a link is cut is lost with it.
+            // Messages that are in flight when a link is cut are lost.
             if (!_cut.Contains((message.From, message.To)))
             {
                 deliver(message);

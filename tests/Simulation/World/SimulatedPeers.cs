@@ -5,7 +5,7 @@ using RaftNode.Raft.Transport;
 
 namespace Simulation.World;
 
-/// <summary>The way of a machine to the others.</summary>
+/// <summary>The peer transport of a simulated machine.</summary>
 internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Action<RaftMessage> send) : IPeers
 {
     public TimeSpan? NextDeadline => null;
@@ -22,12 +22,12 @@ internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Ac
 
     public void SetMembers(MemberSet members, bool areLatest)
     {
-        // The network finds whoever a message is for.
+        // The simulated network routes by node ID, so it doesn't need the membership.
     }
 
     public void MayBeAt(ulong id, HostAndPort address)
     {
-        // The same.
+        // The simulated network routes by node ID, so it doesn't need addresses.
     }
 
     public void Send(RaftMessage message)
@@ -42,16 +42,16 @@ internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Ac
 
     public void Advance(TimeSpan now)
     {
-        // Nothing is done by the clock.
+        // The simulated transport has no timers.
     }
 
     public void Flush(TimeSpan now)
     {
-        // Nothing waits.
+        // Messages are sent immediately, so there is nothing to flush.
     }
 
     public void Dispose()
     {
-        // There is nothing to close.
+        // The simulated transport has no sockets to close.
     }
 }

@@ -4,13 +4,13 @@ using RaftNode.Network;
 
 namespace Simulation.World;
 
-/// <summary>Knows which connections of a machine have something to be read, and never waits: the simulation does.</summary>
-/// <param name="wake">Has the machine do a round.</param>
+/// <summary>A poller for simulated sockets. It never blocks, because the simulation controls the passage of time.</summary>
+/// <param name="wake">Schedules an event loop iteration on the machine.</param>
 internal sealed class SimulatedPoller(Action wake) : IPoller
 {
     private readonly SortedDictionary<int, (SimulatedSocket Socket, Readiness Wanted)> _watched = [];
 
-    /// <summary>Whether there is something to be read.</summary>
+    /// <summary>Gets a value indicating whether any watched socket is ready.</summary>
     public bool HasReady => _watched.Values.Any(watched => Of(watched) != Readiness.None);
 
     public void Add(IPollable socket, int token) => _watched.Add(token, ((SimulatedSocket)socket, Readiness.Read));
@@ -43,9 +43,9 @@ internal sealed class SimulatedPoller(Action wake) : IPoller
         watched.Wanted & ((watched.Socket.HasInput ? Readiness.Read : Readiness.None) | (watched.Socket.IsConnecting ? Readiness.None : Readiness.Write));
 }
 
-/// <summary>A network without listeners: clients are let in one by one.</summary>
-/// <param name="poller">Watches the sockets.</param>
-/// <param name="connect">Connects the machine with another one.</param>
+/// <summary>A simulated socket layer without listeners. The simulation passes client connections to the server directly.</summary>
+/// <param name="poller">The poller that watches the sockets.</param>
+/// <param name="connect">Opens a connection to another machine.</param>
 internal sealed class SimulatedSockets(SimulatedPoller poller, Func<IPEndPoint, SimulatedSocket> connect) : INetwork
 {
     public IPoller CreatePoller() => poller;

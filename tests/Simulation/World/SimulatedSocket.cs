@@ -2,9 +2,11 @@ using RaftNode.Network;
 
 namespace Simulation.World;
 
-/// <summary>A server's end of a connection.</summary>
-/// <param name="name">The address of the other end.</param>
-/// <param name="sent">Takes what the server sends; null is the end of it.</param>
+/// <summary>The server side of a simulated connection.</summary>
+/// <param name="name">The remote address.</param>
+/// <param name="sent">
+/// The callback that receives the bytes the server sends, or <see langword="null"/> when the server closes the socket.
+/// </param>
 internal sealed class SimulatedSocket(string name, Action<byte[]?> sent) : INetworkSocket
 {
     private readonly Queue<byte> _input = new();
@@ -22,25 +24,25 @@ internal sealed class SimulatedSocket(string name, Action<byte[]?> sent) : INetw
 
     public bool IsLoopback => true;
 
-    /// <summary>Whether the other end has not answered yet.</summary>
+    /// <summary>Gets or sets a value indicating whether the connection is still being established.</summary>
     public bool IsConnecting { get; set; }
 
-    /// <summary>Whether there are bytes, or the end of them.</summary>
+    /// <summary>Gets a value indicating whether there are bytes to read or the remote side has closed the connection.</summary>
     public bool HasInput => _input.Count > 0 || _isEnded;
 
     public void KeepAlive(int seconds)
     {
-        // A client that is gone is known to be.
+        // Simulated sockets don't use TCP keepalive.
     }
 
     public void LimitUnsent(int bytes)
     {
-        // There is always room.
+        // Simulated sockets have an unlimited send buffer.
     }
 
     public ConnectProblem? ConnectProblem() => _isRefused ? new ConnectProblem("Connection refused", IsRefused: true) : null;
 
-    /// <summary>Bytes come.</summary>
+    /// <summary>Adds received bytes to the input buffer.</summary>
     public void Give(byte[] bytes)
     {
         foreach (var value in bytes)
@@ -49,7 +51,7 @@ internal sealed class SimulatedSocket(string name, Action<byte[]?> sent) : INetw
         }
     }
 
-    /// <summary>The other end has closed it, or was never there.</summary>
+    /// <summary>Marks the connection as closed or refused by the remote side.</summary>
     public void End(bool isRefused = false) => (_isEnded, _isRefused) = (true, isRefused);
 
     public int Receive(Span<byte> target)

@@ -6,7 +6,7 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.World;
 
-/// <summary>A log that tells what is written, with the position that each entry follows.</summary>
+/// <summary>A Raft log wrapper that reports each appended entry and the preceding position to the log matching checker.</summary>
 internal sealed class WatchedLog : IGroupLog
 {
     private readonly IGroupLog _log;
@@ -44,7 +44,7 @@ internal sealed class WatchedLog : IGroupLog
 
         foreach (var entry in write.Entries)
         {
-            // A log that the group is founded with has an entry more than was found on the disk.
+            // A newly bootstrapped log has one more entry than was recovered from disk, so the preceding position may be missing.
             if (_positions.Count > 0 && _positions[^1].Index == entry.Index - 1)
             {
                 _machinery.Appended(_positions[^1], entry);

@@ -3,26 +3,29 @@ using RedisLib.Administration.Migration;
 
 namespace TestServers.Migration;
 
-/// <summary>Migrates under a steady load of writes, with faults on the way, and compares the data afterwards.</summary>
-/// <param name="application">The connection that follows the switches.</param>
-/// <param name="keys">The number of keys that are there from the start.</param>
-/// <param name="writesPerSecond">The rate of the load.</param>
+/// <summary>Runs a live migration under a steady write load, optionally injecting faults, and then verifies the data.</summary>
+/// <param name="application">The app's connection, which follows the cutover.</param>
+/// <param name="keys">The number of keys to create before the migration.</param>
+/// <param name="writesPerSecond">The write rate of the load.</param>
 public sealed class MigrationTrial(IRedisConnection application, int keys, int writesPerSecond)
 {
     private const int KeysAtOnce = 1000;
 
-    /// <summary>The first copy of a million keys on a busy machine is the longest wait.</summary>
+    /// <summary>The migration timeout, which allows for the initial sync of a million keys on a busy machine.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    /// <summary>The number of times that the link is cut: first as soon as the copy has begun, then after each catching up.</summary>
+    /// <summary>
+    /// Gets the number of times to drop the replication link. The link is dropped once the initial sync starts, and again each time the
+    /// target catches up.
+    /// </summary>
     public int Cuts { get; init; }
 
-    /// <summary>A further fault, which happens once the copy has begun and again after catching up; or null.</summary>
+    /// <summary>Gets an optional additional fault, which is injected twice with a catch-up in between.</summary>
     public Func<Task>? Fault { get; init; }
 
     private IEnumerable<int[]> Batches => Enumerable.Range(0, keys).Chunk(KeysAtOnce);
 
-    /// <summary>Writes the keys.</summary>
+    /// <summary>Writes the initial keys.</summary>
     public async Task FillAsync()
     {
         foreach (var batch in Batches)
@@ -32,7 +35,7 @@ public sealed class MigrationTrial(IRedisConnection application, int keys, int w
         }
     }
 
-    /// <summary>Migrates one way, and replaces the data of the target.</summary>
+    /// <summary>Migrates from the source to the target, overwriting the target's data.</summary>
     public async Task<TrialResult> MoveAsync(MigrationOptions options)
     {
         using var limit = new CancellationTokenSource(Patience);
@@ -78,6 +81,8 @@ public sealed class MigrationTrial(IRedisConnection application, int keys, int w
     }
 }
 
-/// <summary>The outcome of one way. The writer's pause is its slowest write from the beginning of the switch on.</summary>
+/// <summary>
+/// The result of a migration in one direction. The pause seen by the writer is the duration of its slowest write after the cutover begins.
+/// </summary>
 public sealed record TrialResult(
     WriteCounts Writes, int WrongKeys, double Rate, TimeSpan CaughtUp, TimeSpan ServersPause, TimeSpan WritersPause, TimeSpan Slowest);

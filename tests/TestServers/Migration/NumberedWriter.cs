@@ -3,10 +3,15 @@ using RedisLib;
 
 namespace TestServers.Migration;
 
-/// <summary>Appends the numbers from 0 to a list at a steady rate, without waiting for replies. The list shows the fate of each.</summary>
+/// <summary>
+/// Appends consecutive numbers to a list at a steady rate without waiting for replies. The list then reveals lost, duplicated or reordered
+/// writes.
+/// </summary>
 public sealed class NumberedWriter : IAsyncDisposable
 {
-    /// <summary>The writer falls behind its rate at this many unanswered writes, which is half of what a connection takes.</summary>
+    /// <summary>
+    /// The maximum number of writes in flight, which is half of a connection's limit. The writer slows down when it reaches this number.
+    /// </summary>
     private const int MaxUnanswered = 4000;
 
     private readonly IRedisConnection _connection;
@@ -18,24 +23,24 @@ public sealed class NumberedWriter : IAsyncDisposable
     private int _begun;
     private int _ended;
 
-    /// <summary>Begins to write.</summary>
+    /// <summary>Starts writing in the background.</summary>
     public NumberedWriter(IRedisConnection connection, int perSecond)
     {
         _connection = connection;
         _writing = Task.Run(() => RunAsync(perSecond));
     }
 
-    /// <summary>The time since the first write.</summary>
+    /// <summary>Gets the time elapsed since the writer started.</summary>
     public TimeSpan Now => _clock.Elapsed;
 
-    /// <summary>Waits until the present writes and so many further ones have ended.</summary>
+    /// <summary>Waits until all writes started so far, plus the specified number of additional writes, have completed.</summary>
     public Task WaitForAsync(int writes)
     {
         var wanted = Volatile.Read(ref _begun) + writes;
         return Eventually.Is(() => Volatile.Read(ref _ended) >= wanted, TimeSpan.FromMinutes(1));
     }
 
-    /// <summary>Ends the writes, and compares the acknowledged ones with the list.</summary>
+    /// <summary>Stops writing and compares the acknowledged writes with the contents of the list.</summary>
     public async Task<WriteCounts> CountAsync()
     {
         await DisposeAsync();
@@ -50,7 +55,9 @@ public sealed class NumberedWriter : IAsyncDisposable
             Failed: writes.Count(write => !write.IsAcknowledged));
     }
 
-    /// <summary>The durations of the writes that ended after a moment. The writer must have ended.</summary>
+    /// <summary>
+    /// Returns the durations of the writes that completed at or after the specified time. The writer must be stopped first.
+    /// </summary>
     public async Task<TimeSpan[]> DurationsAsync(TimeSpan from) =>
         [.. (await Task.WhenAll(_writes)).Where(write => write.End >= from).Select(write => write.End - write.Start)];
 
@@ -97,5 +104,5 @@ public sealed class NumberedWriter : IAsyncDisposable
     private readonly record struct Write(TimeSpan Start, TimeSpan End, bool IsAcknowledged);
 }
 
-/// <summary>The faults among the writes of a <see cref="NumberedWriter"/>.</summary>
+/// <summary>The numbers of lost, duplicated, reordered and failed writes of a <see cref="NumberedWriter"/>.</summary>
 public sealed record WriteCounts(int Lost = 0, int Twice = 0, int OutOfOrder = 0, int Failed = 0);

@@ -1,18 +1,18 @@
 namespace Libraries;
 
-/// <summary>A library that keeps something in Redis, and a use of it as its own documentation shows.</summary>
-/// <param name="Name">The name of its package.</param>
-/// <param name="Version">The version that is used.</param>
-/// <param name="UseAsync">Uses it. It calls <see cref="Place.DisturbAsync"/> in the middle, and throws when something is not as it should be.</param>
+/// <summary>Describes a compatibility test that uses a Redis-backed library as shown in the library's documentation.</summary>
+/// <param name="Name">The package name.</param>
+/// <param name="Version">The package version under test.</param>
+/// <param name="UseAsync">The test. It calls <see cref="Place.DisturbAsync"/> partway through and throws on failure.</param>
 internal sealed record Library(string Name, string Version, Func<Place, Task> UseAsync)
 {
-    /// <summary>Whether it connects over TLS, as a user with few rights.</summary>
+    /// <summary>Gets a value indicating whether the library connects over TLS as an ACL user with limited permissions.</summary>
     public bool IsRestricted { get; init; }
 
-    /// <summary>Makes a library of .NET: its version is that of the assembly that is loaded.</summary>
-    /// <param name="name">The name of its package.</param>
-    /// <param name="type">A type of it.</param>
-    /// <param name="useAsync">Uses it.</param>
+    /// <summary>Creates a test for a .NET library, reading the version from the loaded assembly.</summary>
+    /// <param name="name">The package name.</param>
+    /// <param name="type">Any type in the library's assembly.</param>
+    /// <param name="useAsync">The test.</param>
     public static Library Of(string name, Type type, Func<Place, Task> useAsync) => new(name, VersionOf(type), useAsync);
 
     private static string VersionOf(Type type) =>

@@ -4,10 +4,12 @@ using TestServers;
 
 namespace Libraries;
 
-/// <summary>The Redis that a library finds: a RaftNode server, or a Raft group that loses its leader while it is used.</summary>
+/// <summary>
+/// The deployment that a library is tested against: a standalone RaftNode server, or a Raft group whose leader is killed during the test.
+/// </summary>
 internal sealed class Place : IAsyncDisposable
 {
-    /// <summary>Makes the restricted user. INFO and CLUSTER let clients find the leader.</summary>
+    /// <summary>The command that creates the restricted ACL user. Clients need <c>INFO</c> and <c>CLUSTER</c> to find the leader.</summary>
     private const string SetUser = "ACL SETUSER app on >app-secret ~app:* +@read +@write +@connection +eval -@dangerous +info +cluster";
 
     private readonly Certificates? _certificates;
@@ -20,10 +22,13 @@ internal sealed class Place : IAsyncDisposable
 
     public RedisTls? Tls => _certificates?.Tls;
 
-    /// <summary>For libraries over StackExchange.Redis: all servers.</summary>
+    /// <summary>Gets a StackExchange.Redis connection string that lists all servers.</summary>
     public string ConnectionString => $"{string.Join(',', _endpoints)},abortConnect=false";
 
-    /// <summary>For libraries that are given one address: a server that stays, and forwards to the leader what only that may do.</summary>
+    /// <summary>
+    /// Gets the endpoint for libraries that accept only one address. This server isn't killed, and it forwards requests to the leader when
+    /// needed.
+    /// </summary>
     public RedisEndpoint Endpoint => _endpoints[_staying];
 
     public static async Task<Place> StartServerAsync(bool isRestricted)
@@ -56,7 +61,7 @@ internal sealed class Place : IAsyncDisposable
 
     public Task<ConnectionMultiplexer> ConnectAsync() => ConnectionMultiplexer.ConnectAsync(ConnectionString);
 
-    /// <summary>Kills the leader of a group, and returns when another one leads. A single server is left alone.</summary>
+    /// <summary>Kills the Raft leader and waits for a new one to be elected. Does nothing for a standalone server.</summary>
     public async Task DisturbAsync()
     {
         if (_group is not null)
@@ -82,7 +87,7 @@ internal sealed class Place : IAsyncDisposable
         _certificates?.Dispose();
     }
 
-    /// <summary>Starts a server. A restricted library is told only its port for TLS.</summary>
+    /// <summary>Starts a server and records its endpoint. For a restricted library, only the TLS port is recorded.</summary>
     private async Task<RaftNodeProcess> AddAsync(Func<string[], Task<RaftNodeProcess>> startAsync)
     {
         var port = FreePorts.Next();

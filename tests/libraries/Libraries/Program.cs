@@ -1,8 +1,8 @@
 using Libraries;
 using Libraries.DotNet;
 
-// Uses libraries that keep something in Redis against RaftNode, and prints what became of it as a table.
-//   Libraries FOLDER [NAME...]    FOLDER has the programs in other languages, or is one; all libraries unless some are named
+// Tests Redis-backed libraries against RaftNode and prints the results as a table.
+//   Libraries PATH [NAME...]    PATH is a Node.js or Python test, or a directory of them. NAME selects libraries (default: all).
 var programs = await Programs.FindAsync(args[0]);
 Library[] libraries = [.. Caches.All, .. Web.All, .. Locks.All, .. Work.All, NewerCalls.Library, RestrictedUser.Library, .. programs];
 var named = args[1..];

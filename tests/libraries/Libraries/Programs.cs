@@ -2,16 +2,17 @@ using System.Diagnostics;
 
 namespace Libraries;
 
-/// <summary>
-/// The programs in other languages. Each is a file that is told where Redis is by the variables REDIS_HOST and REDIS_PORT. It prints the line "disturb"
-/// when it is in the middle, waits for a line on its standard input, and ends with 0 when all was as it should be. Asked with --version, it prints
-/// the name and the version of its library.
-/// </summary>
+/// <summary>Finds and runs the library tests that are written in Node.js or Python.</summary>
+/// <remarks>
+/// Each test is a script that connects to <c>REDIS_HOST</c> and <c>REDIS_PORT</c>. To request a failover, it prints the line "disturb" and
+/// waits for a line on standard input. It exits with code 0 on success. When run with <c>--version</c>, it prints its library's name and
+/// version.
+/// </remarks>
 internal static class Programs
 {
     private static readonly (string Extension, string Command)[] Languages = [(".mjs", "node"), (".py", "python3")];
 
-    /// <summary>Longer than any of them takes on a busy machine.</summary>
+    /// <summary>The timeout for one test script, with a generous margin for busy machines.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     public static async Task<IReadOnlyList<Library>> FindAsync(string path)
@@ -32,7 +33,9 @@ internal static class Programs
         return libraries;
     }
 
-    /// <summary>Returns the file itself, or the files in a directory whose names don't start with an underscore.</summary>
+    /// <summary>
+    /// Returns the path itself if it is a file. Otherwise, returns the files in the directory whose names don't start with an underscore.
+    /// </summary>
     private static IEnumerable<string> FilesOf(string path) => File.Exists(path)
         ? [path]
         : Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories)

@@ -8,9 +8,12 @@ using Simulation.Nodes;
 namespace Simulation.Clients.Caching;
 
 /// <summary>
-/// A client with RedisLib's table of a near cache. It reads its copy of a key at the worst moment: right after any client has got a reply
-/// about that key. Unlike RedisLib it ignores times to live and reads during its own writes, so the leader alone keeps it exact.
+/// A simulated client that uses RedisLib's near cache table. To expose stale reads, it reads its cached copy of a key immediately after any
+/// client receives a reply for that key.
 /// </summary>
+/// <remarks>
+/// Unlike RedisLib, this client ignores TTLs and reads while its own writes are in flight, so consistency depends entirely on the leader.
+/// </remarks>
 internal sealed class CachingClient
 {
     private readonly Life _life;
@@ -19,7 +22,7 @@ internal sealed class CachingClient
     private readonly CacheTable _table = new(new NearCacheOptions());
     private readonly LocalReads _local;
 
-    /// <summary>The read of each key that it has ever cached.</summary>
+    /// <summary>The read command for each key that this client has ever cached.</summary>
     private readonly Dictionary<string, string[]> _reads = [];
     private LeaseLine _leases;
     private DataLine _data;
@@ -50,7 +53,7 @@ internal sealed class CachingClient
         _data.Close();
     }
 
-    /// <summary>Breaks the connection for leases.</summary>
+    /// <summary>Drops the client's lease connection.</summary>
     public void Break()
     {
         _leases.Break();
@@ -72,7 +75,7 @@ internal sealed class CachingClient
         _reads.Values.ToList().ForEach(read => Fill(new Operation(_number, Workload.KeysOf([read]), [read])));
     });
 
-    /// <summary>Has the client notice the loss of a connection, at once or later.</summary>
+    /// <summary>Makes the client detect a lost connection, either immediately or after a random delay.</summary>
     private void Lose(int connection) => _life.Agenda.In(Process.SomeTime() * _life.Random.Next(2), () => Reconnect(connection));
 
     private void Reconnect(int connection)
@@ -195,7 +198,7 @@ internal sealed class CachingClient
         }
     }
 
-    /// <summary>Watches a key, reads it locally, and sets it.</summary>
+    /// <summary>Performs a compare-and-set by watching a key, reading it from the near cache, and setting it in a transaction.</summary>
     private void CompareAndSet(Operation write)
     {
         var data = _data;

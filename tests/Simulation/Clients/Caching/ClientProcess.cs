@@ -2,10 +2,12 @@ using Simulation.Mutants;
 
 namespace Simulation.Clients.Caching;
 
-/// <summary>The process of a caching client: its clock runs fast or slow, and it hangs as a whole or in some of its threads.</summary>
+/// <summary>
+/// Simulates the process of a caching client. Its clock runs fast or slow, and individual threads or the whole process can stall.
+/// </summary>
 internal sealed class ClientProcess(Life life)
 {
-    /// <summary>The slowest clock that leases allow beside the fastest one of a server.</summary>
+    /// <summary>The slowest client clock rate that cache leases tolerate when the server's clock runs at its fastest rate.</summary>
     private const double SlowRate = 0.851;
     private const double FastRate = 1.1;
 
@@ -19,10 +21,12 @@ internal sealed class ClientProcess(Life life)
 
     public bool IsStalled(ClientThread thread) => life.Agenda.Now < _stalledUntil[(int)thread];
 
-    /// <summary>Returns a queue whose work a thread does in order.</summary>
+    /// <summary>Creates a FIFO work queue that pauses while the specified thread is stalled.</summary>
     public LineWay QueueOf(ClientThread thread) => new(life, () => IsStalled(thread));
 
-    /// <summary>Stalls some threads, each for a time of its own. The application goes on.</summary>
+    /// <summary>
+    /// Stalls a random subset of the background threads, each for a random duration. The application thread keeps running.
+    /// </summary>
     public void Stall()
     {
         foreach (var thread in (ClientThread[])[ClientThread.Invalidations, ClientThread.Leases, ClientThread.Replies])
@@ -34,7 +38,7 @@ internal sealed class ClientProcess(Life life)
         }
     }
 
-    /// <summary>Suspends the machine for a while.</summary>
+    /// <summary>Suspends the whole machine for a random duration.</summary>
     public void Sleep()
     {
         var time = SomeTime();
@@ -42,11 +46,11 @@ internal sealed class ClientProcess(Life life)
         _missedTime += Has(ClientDefect.ClockStopsInSleep) ? time : TimeSpan.Zero;
     }
 
-    /// <summary>Returns a time of up to about three leases.</summary>
+    /// <summary>Returns a random duration of up to about three lease periods.</summary>
     public TimeSpan SomeTime() => life.ElectionTime * life.Random.NextDouble();
 }
 
-/// <summary>The threads of a caching client. The protocol lets them overtake each other.</summary>
+/// <summary>Identifies a thread in a caching client. The protocol must be correct however these threads interleave.</summary>
 internal enum ClientThread
 {
     Application,

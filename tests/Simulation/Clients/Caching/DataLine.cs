@@ -4,7 +4,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Clients.Caching;
 
-/// <summary>A caching client's connection for data, with pipelined requests. The first error ends it.</summary>
+/// <summary>A caching client's pipelined data connection. The connection closes on the first error.</summary>
 internal sealed class DataLine
 {
     private readonly History _history;
@@ -22,7 +22,7 @@ internal sealed class DataLine
 
     public bool IsIdle => _awaited.Count == 0;
 
-    /// <summary>Sends a request. Its reply is the result of an operation, if one is given.</summary>
+    /// <summary>Sends a request. If an operation is specified, the reply is recorded in the history as its result.</summary>
     public void Ask(string[] request, Action<RespValue>? answered = null, Operation? operation = null)
     {
         if (_isClosed)
@@ -39,7 +39,7 @@ internal sealed class DataLine
         _connection.Send(Operation.Request(request));
     }
 
-    /// <summary>Closes it. The outcome of unanswered writes stays unknown.</summary>
+    /// <summary>Closes the connection. Writes that haven't received a reply keep an unknown outcome.</summary>
     public void Close()
     {
         _isClosed = true;

@@ -6,7 +6,7 @@ using Simulation.Nodes;
 
 namespace Simulation.Clients.Caching;
 
-/// <summary>A caching client's connection for leases, invalidations and acknowledgements.</summary>
+/// <summary>The connection that a caching client uses to renew leases and to receive and acknowledge invalidations.</summary>
 internal sealed class LeaseLine
 {
     private readonly ClientProcess _process;
@@ -61,14 +61,14 @@ internal sealed class LeaseLine
         _renewAt = _grant.From + _grant.Length;
     }
 
-    /// <summary>Ends the connection. The client does not notice.</summary>
+    /// <summary>Drops the connection without notifying the client.</summary>
     public void Break()
     {
         _isBroken = true;
         _connection.Close();
     }
 
-    /// <summary>Empties the cache, and then gives the lease back.</summary>
+    /// <summary>Clears the cache and then releases the lease.</summary>
     public void Close()
     {
         _table.Close(Lease);

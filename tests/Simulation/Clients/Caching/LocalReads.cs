@@ -3,11 +3,11 @@ using Simulation.Mutants;
 
 namespace Simulation.Clients.Caching;
 
-/// <summary>Reads a near cache, and adds the hits to the history.</summary>
+/// <summary>Reads from a near cache and records cache hits in the history.</summary>
 internal sealed class LocalReads(Life life, int client, ClientProcess process, CacheTable table)
 {
-    /// <summary>Reads a key in one step.</summary>
-    /// <returns>The value, or null for a miss.</returns>
+    /// <summary>Reads a key from the cache atomically.</summary>
+    /// <returns>The value, or <see langword="null"/> on a cache miss.</returns>
     public string? Read(string keys, string[] command)
     {
         if (Find(command) is not { } entry)
@@ -20,7 +20,7 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
         return value;
     }
 
-    /// <summary>Reads a key, with a pause between the look at the clock and the look at the value.</summary>
+    /// <summary>Reads a key from the cache, pausing between reading the clock and reading the value.</summary>
     public void ReadSlowly(string keys, string[] command)
     {
         if (Stored(command) is not { } early)
@@ -38,7 +38,7 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
         });
     }
 
-    /// <summary>Reads two keys as a transaction does, with a pause between them.</summary>
+    /// <summary>Reads two keys from the cache as one transaction, pausing between the two reads.</summary>
     public void ReadBoth(string keys, string[][] commands)
     {
         if (Find(commands[0]) is not { } first)
@@ -54,7 +54,7 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
                 : null));
     }
 
-    /// <summary>Returns an entry even if its lease has ended.</summary>
+    /// <summary>Returns a cache entry even if its lease has expired.</summary>
     public CacheEntry? Stored(string[] command) => table.Find(command[1], fields: default, TimeSpan.MinValue);
 
     private CacheEntry? Find(string[] command) =>
@@ -65,7 +65,7 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
         var read = new Operation(client, keys, commands) { Runner = Runner.Cache };
         life.History.Invoke(read);
 
-        // The life may end during the pause, so a read counts only once it has its value.
+        // The run may end during the pause, so treat the read as failed until it has a value.
         read.HasFailed = true;
         return read;
     }

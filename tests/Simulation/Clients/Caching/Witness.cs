@@ -1,6 +1,9 @@
 namespace Simulation.Clients.Caching;
 
-/// <summary>Repeats at a follower each read that is answered while the leader waits for a cache. The follower must not be behind.</summary>
+/// <summary>
+/// Repeats a completed read on a follower whenever the leader is waiting for a cache acknowledgment. The follower must not return older
+/// data.
+/// </summary>
 internal sealed class Witness(Life life)
 {
     private const int Number = 0;
@@ -13,7 +16,7 @@ internal sealed class Witness(Life life)
             return;
         }
 
-        // A read without an answer has no place in the history.
+        // Treat the read as failed until it gets a reply, so that the checker ignores it otherwise.
         var read = new Operation(Number, answered.Keys, answered.Commands) { HasFailed = true };
         life.History.Invoke(read);
         life.Clients.Ask(life.SomeNode(node => node.IsRunning && node != leader), read.ToBytes(), read.Replies, reply =>

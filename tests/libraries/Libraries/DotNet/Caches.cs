@@ -8,7 +8,7 @@ using ZiggyCreatures.Caching.Fusion.Serialization.SystemTextJson;
 
 namespace Libraries.DotNet;
 
-/// <summary>Caches that several instances of an application share.</summary>
+/// <summary>Compatibility tests for distributed caching libraries.</summary>
 internal static class Caches
 {
     private static readonly DistributedCacheEntryOptions Sliding = new() { SlidingExpiration = TimeSpan.FromMinutes(5) };
@@ -44,7 +44,7 @@ internal static class Caches
         var made = await first.GetRequiredService<HybridCache>().GetOrCreateAsync("number", _ => ValueTask.FromResult(1));
         await place.DisturbAsync();
 
-        // The other instance has nothing in its own memory, and finds the value in Redis.
+        // The second instance bypasses its local cache, so it must get the value from Redis.
         await Eventually.Is(async () => await second.GetRequiredService<HybridCache>().GetOrCreateAsync(
             "number", _ => ValueTask.FromResult(2), new HybridCacheEntryOptions { Flags = HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCacheWrite }) == made);
     }
@@ -59,7 +59,7 @@ internal static class Caches
         await Eventually.Is(async () => await other.GetOrDefaultAsync("price", 0) == 1);
         await place.DisturbAsync();
 
-        // The backplane tells the other instance that the value in its memory is an old one.
+        // The backplane notifies the second instance that its local copy is stale.
         await Eventually.Is(async () =>
         {
             await one.SetAsync("price", 2);

@@ -6,7 +6,7 @@ using TestServers;
 
 namespace Libraries.DotNet;
 
-/// <summary>Locks and rate limits, which are scripts in Redis.</summary>
+/// <summary>Compatibility tests for distributed lock and rate limiting libraries, which rely on Lua scripts.</summary>
 internal static class Locks
 {
     private static readonly TimeSpan Expiry = TimeSpan.FromSeconds(30);

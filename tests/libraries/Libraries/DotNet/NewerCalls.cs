@@ -3,7 +3,7 @@ using TestServers;
 
 namespace Libraries.DotNet;
 
-/// <summary>The calls of StackExchange.Redis that need commands of Redis 7.4 and 8.</summary>
+/// <summary>Tests the StackExchange.Redis APIs that require Redis 7.4 or Redis 8 commands.</summary>
 internal static class NewerCalls
 {
     private static readonly TimeSpan Expiry = TimeSpan.FromMinutes(10);

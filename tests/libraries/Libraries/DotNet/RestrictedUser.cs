@@ -3,7 +3,9 @@ using TestServers;
 
 namespace Libraries.DotNet;
 
-/// <summary>StackExchange.Redis as a restricted user over TLS. It knows all members, and finds the leader itself.</summary>
+/// <summary>
+/// Tests StackExchange.Redis over TLS as a restricted ACL user. The client is given all endpoints and must find the leader itself.
+/// </summary>
 internal static class RestrictedUser
 {
     public static Library Library { get; } =

@@ -7,7 +7,7 @@ using TestServers;
 
 namespace Libraries.DotNet;
 
-/// <summary>Libraries for what several instances of a web application share.</summary>
+/// <summary>Compatibility tests for the ASP.NET Core libraries that share state between app instances through Redis.</summary>
 internal static class Web
 {
     public static IEnumerable<Library> All { get; } =
@@ -22,7 +22,7 @@ internal static class Web
         await using var first = await StartAsync(place);
         await using var second = await StartAsync(place);
 
-        // A page is kept by its address, which is the same behind a load balancer.
+        // The cache key includes the host name, so send the same Host header to both instances, as a load balancer would.
         using var client = new HttpClient { DefaultRequestHeaders = { Host = "shop" } };
         var page = await client.GetStringAsync(new Uri($"{first.Urls.Single()}/page"));
         await place.DisturbAsync();

@@ -9,12 +9,15 @@ using TestServers;
 
 namespace Libraries.DotNet;
 
-/// <summary>Work that several instances of an application share.</summary>
+/// <summary>Compatibility tests for Hangfire and Orleans, which distribute work across app instances.</summary>
 internal static class Work
 {
     private const int Jobs = 20;
 
-    /// <summary>Hangfire looks for abandoned jobs once a minute, which no option changes, and needs up to three looks.</summary>
+    /// <summary>
+    /// The time to wait for all jobs to finish. Hangfire checks for abandoned jobs at a fixed one-minute interval and can need three
+    /// checks.
+    /// </summary>
     private static readonly TimeSpan RequeueDeadline = TimeSpan.FromMinutes(4);
 
     private static readonly ConcurrentDictionary<string, bool> Done = new(StringComparer.Ordinal);
@@ -32,7 +35,8 @@ internal static class Work
         var run = Guid.NewGuid().ToString("N");
         await using var redis = await place.ConnectAsync();
 
-        // The settings of docs/guides/recipes.md, shortened. With the defaults a lost message delays a job by 3 minutes, a lost reply by 30.
+        // Use shorter versions of the timeouts in docs/guides/recipes.md. With the defaults, a lost message delays a job by 3 minutes
+        // and a lost reply by 30 minutes.
         var options = new RedisStorageOptions { FetchTimeout = TimeSpan.FromSeconds(1), InvisibilityTimeout = TimeSpan.FromSeconds(10) };
         var storage = new RedisStorage(redis, options);
         var client = new BackgroundJobClient(storage);
@@ -64,7 +68,7 @@ internal static class Work
         await place.DisturbAsync();
         await Eventually.Is(async () => await counter.AddAsync() >= 2, TimeSpan.FromSeconds(60));
 
-        // Another life of the grain has what this one has written, wherever it is.
+        // A new activation of the grain must see the stored state, regardless of which silo hosts it.
         var known = await counter.AddAsync();
         await counter.LeaveAsync();
         await Eventually.Is(async () => await second.Services.GetRequiredService<IGrainFactory>().GetGrain<ICounter>("visits").AddAsync() > known, TimeSpan.FromSeconds(60));
@@ -95,24 +99,24 @@ internal static class Work
     }
 }
 
-/// <summary>A grain that counts, and keeps its count in Redis.</summary>
+/// <summary>A grain that maintains a counter in Redis.</summary>
 public interface ICounter : IGrainWithStringKey
 {
-    /// <summary>Adds one.</summary>
+    /// <summary>Increments the counter and returns the new value.</summary>
     Task<int> AddAsync();
 
-    /// <summary>Registers a reminder, and answers whether it is there.</summary>
+    /// <summary>Registers a reminder and returns whether it can be read back.</summary>
     Task<bool> RemindAsync();
 
-    /// <summary>Ends this life of the grain.</summary>
+    /// <summary>Deactivates the grain.</summary>
     Task LeaveAsync();
 }
 
-/// <summary>The state of a <see cref="Counter"/>.</summary>
+/// <summary>The persistent state of a <see cref="Counter"/> grain.</summary>
 [GenerateSerializer]
 public sealed class Count
 {
-    /// <summary>The number.</summary>
+    /// <summary>Gets or sets the counter value.</summary>
     [Id(0)]
     public int Value { get; set; }
 }
