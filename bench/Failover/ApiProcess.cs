@@ -54,7 +54,7 @@ internal sealed class ApiProcess : IAsyncDisposable
         var root = output;
         while (!File.Exists(Path.Combine(root.FullName, "aspire.sln")))
         {
-            root = root.Parent ?? throw new InvalidOperationException("aspire.sln is in no folder above this program.");
+            root = root.Parent ?? throw new InvalidOperationException("Could not find aspire.sln in any parent directory.");
         }
 
         return Path.Combine(root.FullName, "ApiService", "bin", configuration, output.Name, "ApiService.dll");

@@ -9,7 +9,7 @@ namespace Failover;
 internal sealed record FailoverSettings(
     IReadOnlyList<RedisMode> Modes, IReadOnlyList<Fault> Faults, IReadOnlyList<Client> Clients, Through Through, int Rounds, int RequestsPerSecond)
 {
-    private const string Usage = "write --mode master-replica|sentinel|cluster|raft --fault kill|pause "
+    private const string Usage = "expected --mode master-replica|sentinel|cluster|raft --fault kill|pause "
         + "--client redislib|stackexchange|both|nearcache --through api|library|cache --rounds N --rate N --parallel N.";
 
     private const int MaxParallelRounds = 16;
@@ -57,7 +57,7 @@ internal sealed record FailoverSettings(
     private static int Number(string text, int most) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= most
             ? number
-            : throw new FormatException($"{text}: write a number from 1 to {most}.");
+            : throw new FormatException($"{text}: expected a number from 1 to {most}.");
 }
 
 /// <summary>Specifies the fault to inject into the master.</summary>

@@ -29,7 +29,7 @@ return 0;
 async Task RunAsync(RedisMode mode, Fault fault)
 {
     Console.WriteLine($"{mode}, {fault} of a master, through the {settings.Through}, {settings.Rounds} rounds, {settings.RequestsPerSecond} requests/s");
-    Console.WriteLine("round  client         writes back  promoted  reads gap  slowest call  acknowledged  lost  switches  errors");
+    Console.WriteLine("round  client           write gap  promoted   read gap  slowest call  acknowledged  lost  switches  errors");
 
     // Run Raft rounds one at a time. Elections are so fast that starting another round would distort the measurement.
     var atOnce = new ParallelOptions { MaxDegreeOfParallelism = mode == RedisMode.Raft ? 1 : settings.ParallelRounds };

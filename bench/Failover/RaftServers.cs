@@ -34,7 +34,7 @@ internal sealed class RaftServers(RaftGroupServers group) : IServers
 
     public TimeSpan? TimeUntilPromotion(DateTime moment) => group.Servers
         .SelectMany(server => File.ReadLines(Path.Combine(server.Folder, LogFile)))
-        .Where(line => line.Contains("this member is Leader", StringComparison.Ordinal))
+        .Where(line => line.Contains("role is Leader", StringComparison.Ordinal))
         .Select(line => (TimeSpan?)(((DateTimeOffset)JsonNode.Parse(line)!["time"]!).LocalDateTime - moment))
         .Where(after => after >= TimeSpan.Zero)
         .Min();

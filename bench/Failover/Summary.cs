@@ -21,7 +21,8 @@ internal sealed class Summary
     /// <summary>Prints the summary as a Markdown table.</summary>
     public void Print()
     {
-        Console.WriteLine("| | client | writes back: median, longest | in time | until the servers had promoted: median, longest | longest gap between reads | slowest call | failed requests | acknowledged writes lost |");
+        Console.WriteLine("| | client | write gap (median, max) | within target | promotion (median, max) | max read gap "
+            + "| slowest call | failed requests | acknowledged writes lost |");
         Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- | --- |");
         foreach (var ((mode, fault, client), rounds) in _rows)
         {

@@ -75,6 +75,6 @@ internal static class Loads
         async Task<int> ReadNumberAsync() => int.Parse(await ReadAsync(), CultureInfo.InvariantCulture);
 
         async Task<string> ReadAsync() => await process.StandardOutput.ReadLineAsync().WaitAsync(Eventually.DefaultDeadline)
-            ?? throw new InvalidOperationException($"{command[0]} has ended early.");
+            ?? throw new InvalidOperationException($"{command[0]} exited unexpectedly.");
     }
 }

@@ -26,7 +26,7 @@ async Task DisturbAsync()
         await Task.Delay(pause);
         if (await RaftGroupServers.AskTextAsync(await group.LeaderAsync(), "RAFT.TRANSFER_LEADER", id!) is not "OK" and var error)
         {
-            throw new InvalidOperationException($"The lead was not handed over: {error}");
+            throw new InvalidOperationException($"The leadership transfer failed: {error}");
         }
     }
 

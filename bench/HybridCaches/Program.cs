@@ -15,7 +15,8 @@ if (args is not [] && !(args is ["--tries", var count] && int.TryParse(count, ou
 }
 
 await using var group = await RaftGroupServers.FormAsync();
-Console.WriteLine("| HybridCache | tries | reads after a write | old values | missing | local reads before the write | of all | time |");
+Console.WriteLine(
+    "| HybridCache | tries | reads after a write | stale | missing | local reads before a write | local reads overall | time |");
 Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
 var ours = await MeasureAsync("ours", builder => builder.AddRedisHybridCache("cache"));
 await MeasureAsync("Microsoft's", builder => builder.AddRedisDistributedCache("cache").Services.AddHybridCache());

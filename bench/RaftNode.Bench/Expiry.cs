@@ -22,7 +22,8 @@ internal static class Expiry
 
     public static async Task RunAsync(BenchSettings settings)
     {
-        Console.WriteLine($"random keys of 1,000,000, -c 50 -P 16, {settings.Rounds} rounds, medians of requests a second; the cost of an expiry on every key is to be under {Bar} %");
+        Console.WriteLine(
+            $"1,000,000 random keys, -c 50 -P 16, {settings.Rounds} rounds, median requests/s; target: TTL cost under {Bar}%");
         Console.WriteLine("server        load        without       with   cost %");
         foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartPeerAsync, ServerUnderTest.StartOursAsync])
         {

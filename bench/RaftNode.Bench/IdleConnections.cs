@@ -13,7 +13,7 @@ internal static class IdleConnections
 
     public static async Task RunAsync()
     {
-        Console.WriteLine($"{Count} connections, each of which has sent one PING; MB over the idle process, the bar is {Bar}");
+        Console.WriteLine($"{Count} idle connections after one PING each; memory growth in MB, target: {Bar}");
         foreach (var server in await ServerUnderTest.StartBothAsync("maxclients 20000"))
         {
             await using (server)
@@ -38,6 +38,6 @@ internal static class IdleConnections
         await client.SendAsync("PING\r\n"u8.ToArray());
         var reply = new byte[16];
         var count = await client.ReceiveAsync(reply);
-        return count == 7 ? client : throw new InvalidOperationException($"PING was answered by {count} bytes.");
+        return count == 7 ? client : throw new InvalidOperationException($"Unexpected {count}-byte reply to PING.");
     }
 }

@@ -19,7 +19,8 @@ internal static class Loading
             await connection.ExecuteAsync(RedisCommand.Create("SAVE"));
         }
 
-        Console.WriteLine($"1,000,000 strings from dump.rdb: ms from the start of the process to the first PONG, {settings.Rounds} rounds by turns; loading is what that takes longer than an empty start");
+        Console.WriteLine($"1,000,000 strings from dump.rdb: load time in ms (startup time minus that of an empty server), "
+            + $"{settings.Rounds} interleaved rounds");
         var loads = new Dictionary<Launch, List<double>> { [Launch.Peer] = [], [Launch.Built] = [] };
         for (var round = 0; round < settings.Rounds; round++)
         {
@@ -34,6 +35,8 @@ internal static class Loading
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{launch.Name,-14} median {Figures.Median(times),6:F0}  max {times.Max(),6:F0}"));
         }
 
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"ratio {Figures.Median(loads[Launch.Built]) / Figures.Median(loads[Launch.Peer]):F2}, the bar is 1.00"));
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"ratio {Figures.Median(loads[Launch.Built]) / Figures.Median(loads[Launch.Peer]):F2}, target: 1.00"));
     }
 }

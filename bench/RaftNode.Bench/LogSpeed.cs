@@ -33,18 +33,18 @@ internal static class LogSpeed
     /// <summary>The variants to compare. Each performs sequential writes and returns their latencies in microseconds.</summary>
     private static readonly (string Name, Func<FolderDisk, List<double>> Run)[] Ways =
     [
-        ("bare, file grows", disk => RunBare(disk, preparedBytes: 0)),
-        ("bare, prepared file", disk => RunBare(disk, Writes * WriteBytes)),
-        ("log, nothing prepared", disk => RunLog(disk, Unprepared, _ => { })),
+        ("raw, growing file", disk => RunBare(disk, preparedBytes: 0)),
+        ("raw, preallocated file", disk => RunBare(disk, Writes * WriteBytes)),
+        ("log, no preallocation", disk => RunLog(disk, Unprepared, _ => { })),
         ("log", disk => RunLog(disk, LogLimits.Default, _ => { })),
-        ("log, segments used again", disk => RunLog(disk, SmallSegments, log => log.Log.Compact(log.Log.Places.Last.Index))),
+        ("log, recycled segments", disk => RunLog(disk, SmallSegments, log => log.Log.Compact(log.Log.Places.Last.Index))),
     ];
 
     public static Task RunAsync(BenchSettings settings)
     {
         foreach (var count in new[] { 1, 3 })
         {
-            Console.WriteLine($"{count} at the same time, {settings.Rounds * Turns} times {Writes} writes each of {PayloadBytes} bytes, in microseconds");
+            Console.WriteLine($"{count} writer(s), {settings.Rounds * Turns} passes of {Writes} {PayloadBytes}-byte writes, latency in µs");
             var times = Ways.ToDictionary(way => way.Name, _ => new List<double>());
             for (var turn = 0; turn < settings.Rounds * Turns; turn++)
             {
@@ -69,7 +69,7 @@ internal static class LogSpeed
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{name,-25} median {median,6:F0}  p99 {Figures.Percentile(times, 0.99),6:F0}  p99.9 {Figures.Percentile(times, 0.999),6:F0}  "
-            + $"to bare, grows {median / grown:F2}  prepared {median / prepared:F2}"));
+            + $"ratio to raw: growing {median / grown:F2}  preallocated {median / prepared:F2}"));
     }
 
     private static IEnumerable<double> RunAtOnce(int count, Func<FolderDisk, List<double>> run)

@@ -20,8 +20,8 @@ internal static class Memory
 
     public static async Task RunAsync(BenchSettings settings)
     {
-        Console.WriteLine("1,000,000 elements, 16-byte names, 32-byte values: resident memory in MB, the idle process included");
-        Console.WriteLine($"data                        {(settings.Against is null ? "redis" : "other")}   ours  ratio    bar");
+        Console.WriteLine("1,000,000 elements, 16-byte names, 32-byte values: resident memory in MB, including the idle baseline");
+        Console.WriteLine($"data                        {(settings.Against is null ? "redis" : "other")}   ours  ratio target");
         foreach (var data in All.Where(data => settings.Only is null || data.Name == settings.Only))
         {
             var megabytes = new List<double>();

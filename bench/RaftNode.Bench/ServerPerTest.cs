@@ -20,7 +20,8 @@ internal static class ServerPerTest
     public static async Task RunAsync(BenchSettings settings)
     {
         var (tests, atOnce) = (Tests / settings.Shorten, AtOnce / settings.Shorten);
-        Console.WriteLine("a test starts a server, connects, writes, reads and ends it; in brackets this process before -> after");
+        Console.WriteLine(
+            "each test starts a server, writes, reads and stops it; this process's usage is in parentheses (before -> after)");
         await MeasureAsync("RaftNodeServer", StartOwnAsync, tests, atOnce);
         await MeasureAsync("redis-server", StartPeerAsync, tests, atOnce);
         await MeasureAsync("RaftNodeGroup", StartGroupAsync, tests / TestsPerGroup, atOnce / 3);
@@ -34,7 +35,7 @@ internal static class ServerPerTest
         var after = Holdings();
         Console.WriteLine(
             $"{name,-15} first {first.TotalMilliseconds:F0} ms, then {tests} tests in {all.TotalSeconds:F2} s, "
-            + $"{all.TotalMilliseconds / tests:F1} ms each; {await MemoryAsync(start, atOnce):F2} MB each of {atOnce} at once "
+            + $"{all.TotalMilliseconds / tests:F1} ms each; {await MemoryAsync(start, atOnce):F2} MB per server with {atOnce} running "
             + $"({before} -> {after})");
     }
 
@@ -76,7 +77,7 @@ internal static class ServerPerTest
         await client.WriteAsync("key", "value"u8.ToArray());
         if ((await client.ReadAsync("key")).Text != "value")
         {
-            throw new InvalidOperationException("The server has lost the value.");
+            throw new InvalidOperationException("The server did not return the written value.");
         }
     }
 

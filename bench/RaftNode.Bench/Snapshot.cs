@@ -16,7 +16,7 @@ internal static class Snapshot
 
     public static async Task RunAsync(BenchSettings settings)
     {
-        Console.WriteLine($"GET and SET by turns of random keys of 1,000,000, {Callers} connections, while BGSAVE runs; times in ms, the bar for p99.9 is {Bar}");
+        Console.WriteLine($"GET and SET on 1,000,000 random keys during BGSAVE, {Callers} connections; latency in ms, p99.9 target: {Bar}");
         Console.WriteLine("server        round  BGSAVE s   commands    p50    p99   p99.9     max");
         foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartPeerAsync, ServerUnderTest.StartOursAsync])
         {

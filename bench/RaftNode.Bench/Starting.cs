@@ -21,7 +21,7 @@ internal static class Starting
             launches.Add(new Launch(Path.GetFileName(Path.GetDirectoryName(Path.GetFullPath(program))!), program));
         }
 
-        Console.WriteLine($"start of the process to the first PONG, {settings.Rounds} rounds, in ms; the bar is {Bar}");
+        Console.WriteLine($"time from process start to the first PONG in ms, {settings.Rounds} rounds; target: {Bar}");
         foreach (var launch in launches)
         {
             var times = new List<double>();

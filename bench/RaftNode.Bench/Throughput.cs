@@ -53,11 +53,12 @@ internal static class Throughput
         Console.WriteLine($"-c {Connections}, {settings.Rounds} rounds, {Environment.ProcessorCount} processors, {(settings.Lines.Length == 0 ? "no persistence" : string.Join("; ", settings.Lines))}");
         if (settings.Against is not null)
         {
-            Console.WriteLine($"In place of redis-server: {settings.Against}");
+            Console.WriteLine($"Baseline instead of redis-server: {settings.Against}");
         }
 
-        Console.WriteLine("test        -P    -d    redis/s     ours/s  ratio    min    max    bar  cpu ratio  p99 redis  p99 ours  p99 ratio"
-            + "  µs a request, own+system: redis, ours");
+        Console.WriteLine(
+            "test        -P    -d    redis/s     ours/s  ratio    min    max target  cpu ratio  p99 redis  p99 ours  p99 ratio"
+            + "  µs per request, user+system: redis, ours");
         foreach (var bar in Bars.Where(bar => settings.Only is null || bar.Test == settings.Only))
         {
             foreach (var pipeline in (int[])[1, 16])

@@ -26,7 +26,7 @@ internal static class ClientLoad
                 var reply = await connection.ExecuteAsync(isGet ? RedisCommand.Create("GET", Key) : RedisCommand.Create("SET", Key, value));
                 if (isGet && reply.AsBytes().Length != ValueBytes)
                 {
-                    throw new InvalidOperationException($"GET answered {reply}, which is not the value set.");
+                    throw new InvalidOperationException($"GET returned an unexpected value: {reply}");
                 }
 
                 count++;

@@ -121,7 +121,7 @@ internal sealed class CachingClients : IAsyncDisposable
                 if (!counter.Acknowledged.Add(value) || value <= floor)
                 {
                     _lostWrites++;
-                    _tell($"{counter.Key} is incremented to {value} a second time");
+                    _tell($"{counter.Key} was incremented to {value} a second time");
                 }
             }
         }
@@ -145,7 +145,7 @@ internal sealed class CachingClients : IAsyncDisposable
                 if (NumberOf(read) < floor)
                 {
                     _staleReads++;
-                    _tell($"{counter.Key} is read as {read.Text} after {floor}, from {read.ServedBy}{(read.IsLocal ? ", cached" : "")}");
+                    _tell($"{counter.Key} returned {read.Text} after {floor}, from {read.ServedBy}{(read.IsLocal ? ", cached" : "")}");
                 }
             }
         }

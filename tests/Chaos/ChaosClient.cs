@@ -52,7 +52,10 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
         var start = Stopwatch.GetTimestamp();
         while (operation.Result is null)
         {
-            ViolationException.Require(Stopwatch.GetElapsedTime(start) < within, "I7", $"{operation} is not answered {within.TotalSeconds} s after all was healed");
+            ViolationException.Require(
+                Stopwatch.GetElapsedTime(start) < within,
+                "I7",
+                $"{operation} got no reply within {within.TotalSeconds} s of recovery");
             if (!await TryConnectAsync())
             {
                 continue;

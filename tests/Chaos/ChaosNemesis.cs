@@ -68,7 +68,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
     /// <summary>Repairs all active faults.</summary>
     public async Task HealAsync()
     {
-        tell("all is healed");
+        tell("healing all faults");
         foreach (var server in _paused)
         {
             server.Resume();
@@ -132,7 +132,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
     {
         var ids = await IdsAsync();
         var side = ids.Keys.Where(_ => random.Next(2) == 0).ToHashSet();
-        tell($"{string.Join(' ', side.Select(server => server.Endpoint))} are cut off");
+        tell($"{string.Join(' ', side.Select(server => server.Endpoint))} are partitioned");
         foreach (var server in ids.Keys)
         {
             await AskAsync(server, ["RAFT.DEBUG", "CUTOFF", .. ids.Where(other => side.Contains(other.Key) != side.Contains(server)).Select(other => other.Value)]);
@@ -149,7 +149,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         }
 
         var pair = ids.OrderBy(_ => random.Next()).Take(2).ToArray();
-        tell($"{pair[0].Key.Endpoint} and {pair[1].Key.Endpoint} are cut off from each other");
+        tell($"{pair[0].Key.Endpoint} and {pair[1].Key.Endpoint} are partitioned from each other");
         await AskAsync(pair[0].Key, "RAFT.DEBUG", "CUTOFF", pair[1].Value);
     }
 
@@ -159,7 +159,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         {
             if (await AskAsync(server, "RAFT.TRANSFER_LEADER") is "OK")
             {
-                tell($"{server.Endpoint} hands over");
+                tell($"{server.Endpoint} transferred leadership");
                 return;
             }
         }
@@ -190,7 +190,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
 
     private async Task JoinAgainAsync(RaftNodeProcess server, string id, RaftNodeProcess other)
     {
-        tell($"{server.Endpoint}, member {id}, is removed, and joins again");
+        tell($"{server.Endpoint}: node {id} was removed and is rejoining");
         _perhapsRemoved = null;
         await server.KillAsync();
         Directory.Delete(Path.Combine(server.Folder, "raft"), recursive: true);

@@ -74,9 +74,9 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         var undecided = Judge(history.Operations);
         var cached = await caching.JudgeAsync(HealedWithin);
         await WaitForEqualDataAsync(group);
-        return $"{history.Operations.Count} operations, {history.Succeeded} succeeded, {history.Unknown} of unknown outcome; "
-            + $"{nemesis.Faults} faults, {clients.Max(client => client.LongestGap.TotalSeconds):F1} s the longest a client had no answer; "
-            + $"{cached}{(undecided.Count == 0 ? "" : $"; not decided: {string.Join(' ', undecided)}")}";
+        return $"{history.Operations.Count} operations, {history.Succeeded} succeeded, {history.Unknown} with unknown outcome; "
+            + $"{nemesis.Faults} faults, longest gap between replies {clients.Max(client => client.LongestGap.TotalSeconds):F1} s; "
+            + $"{cached}{(undecided.Count == 0 ? "" : $"; undecided: {string.Join(' ', undecided)}")}";
     }
 
     private async Task WaitForEqualDataAsync(RaftGroupServers group)
@@ -89,8 +89,8 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         {
             foreach (var server in group.Servers)
             {
-                Tell($"{server.Endpoint} has:\n{await AnswerOfAsync(server, "INFO", "raft")}");
-                Tell($"its digest is {await AnswerOfAsync(server, "DEBUG", "DIGEST")}, and it says:\n{server.Errors}");
+                Tell($"{server.Endpoint} INFO raft:\n{await AnswerOfAsync(server, "INFO", "raft")}");
+                Tell($"digest: {await AnswerOfAsync(server, "DEBUG", "DIGEST")}, error output:\n{server.Errors}");
             }
 
             throw;

@@ -61,7 +61,7 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
                 var (expected, actual) = (step.Expected(version), Normal(step, reply));
                 if (expected != actual)
                 {
-                    differences.Add($"{@case.Title} ({version})\n  {step.Text}\n  expected {expected}\n  answered {actual}");
+                    differences.Add($"{@case.Title} ({version})\n  {step.Text}\n  expected {expected}\n  actual   {actual}");
                 }
             });
         }

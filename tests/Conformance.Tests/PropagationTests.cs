@@ -47,7 +47,7 @@ public sealed class PropagationTests(LoggingServers servers) : IClassFixture<Log
         });
         if (differences.Count > 0)
         {
-            Assert.Fail($"{differences.Count} requests are told differently:\n{string.Join('\n', differences)}");
+            Assert.Fail($"{differences.Count} requests were propagated differently:\n{string.Join('\n', differences)}");
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class RawConnection : IAsyncDisposable
         }
         catch (OperationCanceledException late)
         {
-            throw new TimeoutException($"There was no reply to {step.Text}", late);
+            throw new TimeoutException($"Timed out waiting for a reply to {step.Text}", late);
         }
     }
 

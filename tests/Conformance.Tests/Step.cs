@@ -58,7 +58,7 @@ internal sealed class Step
 
     /// <summary>Returns the expected reply for a protocol version, in case file notation.</summary>
     public string Expected(RespVersion version) =>
-        Replies[IndexOf(version)] ?? throw new FormatException($"A request of the table has no reply: {Text}");
+        Replies[IndexOf(version)] ?? throw new FormatException($"The case file has no expected reply for: {Text}");
 
     /// <summary>Parses a reply line from a case file and stores it as the expected reply.</summary>
     public void AddReply(string line)
@@ -94,7 +94,7 @@ internal sealed class Step
     {
         if (!InlineWords.TrySplit(Encoding.UTF8.GetBytes(line), out var words))
         {
-            throw new FormatException($"The quotes of a request do not balance: {line}");
+            throw new FormatException($"The request has unbalanced quotes: {line}");
         }
 
         var writer = new RespWriter(RespVersion.Resp2);

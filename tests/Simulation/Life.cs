@@ -117,10 +117,10 @@ internal sealed class Life
             node.Start();
             node.IsFounded((ulong)node.Number);
             string[] request = ["RAFT.CLUSTER", "CREATE", "0123456789abcdef0123456789abcdef", $"{node.Number}", .. members];
-            Clients.Ask(node, Operation.Request(request), replies: 1, reply => Trace($"{node.Name} is founded: {reply}"));
+            Clients.Ask(node, Operation.Request(request), replies: 1, reply => Trace($"{node.Name} bootstrapped: {reply}"));
         }
 
-        RunUntil(() => Leader is not null, "a first leader");
+        RunUntil(() => Leader is not null, "the first leader");
     }
 
     public void Run(TimeSpan time)
@@ -138,7 +138,7 @@ internal sealed class Life
         var until = Agenda.Now + Patience;
         while (!holds())
         {
-            ViolationException.Require(Agenda.Step(until), "I7", $"after {Patience.TotalSeconds} s there is still not: {what}");
+            ViolationException.Require(Agenda.Step(until), "I7", $"timed out after {Patience.TotalSeconds} s waiting for {what}");
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed class LifeStory(LifeSettings settings)
             _life.Found(founders: _life.Random.Next(3) == 0 ? 5 : 3);
             foreach (var request in Programs.Loads)
             {
-                AskLeader(Operation.Request(request), replies: 1, $"an answer to {request[0]} LOAD");
+                AskLeader(Operation.Request(request), replies: 1, $"a reply to {request[0]} LOAD");
             }
 
             var clients = _life.Random.Next(2, 8);
@@ -62,22 +62,22 @@ internal sealed class LifeStory(LifeSettings settings)
     /// </summary>
     private void Recover()
     {
-        AskLeader(Operation.Request("SET", "probe", "1"), replies: 1, "a write that succeeds");
+        AskLeader(Operation.Request("SET", "probe", "1"), replies: 1, "a successful write");
         _life.Run(TimeSpan.FromMilliseconds(300));
         _life.Clients.Stop();
-        _life.RunUntil(() => !_life.Clients.IsBusy, "an answer for every client");
+        _life.RunUntil(() => !_life.Clients.IsBusy, "every client to receive a reply");
         foreach (var operation in Workload.ReadAll())
         {
             Read(operation);
         }
 
-        _life.RunUntil(() => _life.AreEquallyFar, "all members equally far");
+        _life.RunUntil(() => _life.AreEquallyFar, "all nodes to catch up");
     }
 
     private void Read(Operation operation)
     {
         _life.History.Invoke(operation);
-        var reply = AskLeader(operation.ToBytes(), operation.Replies, $"an answer to {operation}");
+        var reply = AskLeader(operation.ToBytes(), operation.Replies, $"a reply to {operation}");
         _life.History.Succeed(operation, Operation.TextOf(reply));
     }
 

@@ -16,10 +16,10 @@ internal sealed class SimulationCommand(string[] arguments)
     private const int MutantSeeds = 1000;
 
     private const string Usage = """
-        dotnet run -c Release --project tests/Simulation -- --seed 123 [--trace]   one life, which is the same each time
-                                                            --seeds 10000 [--from 0]   many lives
-                                                            --mutants [part of a name]   planted defects, each of which is found
-        With --mutant "its name" the servers of one life or of many have one of these defects.
+        dotnet run -c Release --project tests/Simulation -- --seed 123 [--trace]   run one deterministic simulation
+                                                            --seeds 10000 [--from 0]   run a range of seeds
+                                                            --mutants [part of a name]   verify that each injected bug is detected
+        Add --mutant "NAME" to --seed or --seeds to inject one of these bugs.
         """;
 
     /// <summary>
@@ -71,7 +71,8 @@ internal sealed class SimulationCommand(string[] arguments)
     {
         var start = Stopwatch.GetTimestamp();
         var runs = new SeedRuns(first, count) { Mutant = MakeMutant };
-        runs.Run((seed, problem) => Console.WriteLine($"seed {seed}: {problem}\nTo see it again: {CommandOf(seed, ValueOf("--mutant"))} --trace"));
+        runs.Run((seed, problem) =>
+            Console.WriteLine($"seed {seed}: {problem}\nTo reproduce: {CommandOf(seed, ValueOf("--mutant"))} --trace"));
         Console.WriteLine($"{runs.Summary}, in {Stopwatch.GetElapsedTime(start).TotalSeconds:F1} s");
         Console.WriteLine($"{runs.Passed} passed, {runs.Failed.Count} failed");
         return runs.Failed.Count == 0 ? 0 : 1;
@@ -87,7 +88,7 @@ internal sealed class SimulationCommand(string[] arguments)
             Console.WriteLine($"{mutant.Name.PadRight(width)}  {(seed is null ? "  -" : $"{seed,3}")}  {problem}");
             return seed is not null;
         });
-        Console.WriteLine($"To see one again: {CommandOf(0, "its name")} with its seed\n{found} passed, {chosen.Count - found} failed");
+        Console.WriteLine($"To reproduce, use the mutant's seed in: {CommandOf(0, "NAME")}\n{found} passed, {chosen.Count - found} failed");
         return found > 0 && found == chosen.Count ? 0 : 1;
     }
 
@@ -101,7 +102,7 @@ internal sealed class SimulationCommand(string[] arguments)
         runs.Run((_, _) => { }, mostFailures: 1);
         if (runs.Failed.Count == 0)
         {
-            problem = $"NOT found in {MutantSeeds} lives";
+            problem = $"NOT detected in {MutantSeeds} runs";
             return null;
         }
 
@@ -109,7 +110,7 @@ internal sealed class SimulationCommand(string[] arguments)
         problem = problem.Split('\n')[0];
         if (make().NeedsCaches && !problem.StartsWith("I2", StringComparison.Ordinal))
         {
-            problem = $"NOT found as a stale read: seed {seed}: {problem}";
+            problem = $"NOT detected as a stale read: seed {seed}: {problem}";
             return null;
         }
 
@@ -120,7 +121,7 @@ internal sealed class SimulationCommand(string[] arguments)
             return seed;
         }
 
-        problem = $"NOT found: seed {seed} fails without it, too: {sound.Failed[seed]}";
+        problem = $"NOT detected: seed {seed} also fails without the mutant: {sound.Failed[seed]}";
         return null;
     }
 

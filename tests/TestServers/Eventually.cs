@@ -54,6 +54,6 @@ public static class Eventually
         }
         while (TimeProvider.System.GetElapsedTime(start) < patience);
 
-        throw new TimeoutException($"After {patience.TotalSeconds:F1} s it still does not hold: {what}", last);
+        throw new TimeoutException($"Timed out after {patience.TotalSeconds:F1} s waiting for: {what}", last);
     }
 }

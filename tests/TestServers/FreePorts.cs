@@ -31,7 +31,7 @@ public static class FreePorts
     {
         lock (Gate)
         {
-            return Ports.MoveNext() ? Ports.Current : throw new InvalidOperationException("All blocks of ports are held: end other runs.");
+            return Ports.MoveNext() ? Ports.Current : throw new InvalidOperationException("No free port block. Stop other test runs.");
         }
     }
 

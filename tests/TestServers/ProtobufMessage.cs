@@ -32,7 +32,7 @@ internal sealed class ProtobufMessage
                     bytes = bytes[sizeof(uint)..];
                     break;
                 default:
-                    throw new FormatException($"A field of Protocol Buffers has the type {tag & 7}.");
+                    throw new FormatException($"Unsupported Protocol Buffers wire type {tag & 7}.");
             }
         }
 

@@ -148,7 +148,8 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         catch (OperationCanceledException late)
         {
             run.Send(Signals.Kill);
-            throw new InvalidOperationException($"RaftNode on {Endpoint} did not end within {EndDeadline.TotalSeconds} s of SIGTERM.", late);
+            throw new InvalidOperationException(
+                $"RaftNode on {Endpoint} did not exit within {EndDeadline.TotalSeconds} s of SIGTERM.", late);
         }
     }
 
@@ -161,7 +162,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         if (!IsRunning)
         {
             await _run.WaitForEndAsync();
-            throw new InvalidOperationException($"RaftNode on {Endpoint} ended with code {ExitCode}:\n{Errors}");
+            throw new InvalidOperationException($"RaftNode on {Endpoint} exited with code {ExitCode}:\n{Errors}");
         }
     }
 }

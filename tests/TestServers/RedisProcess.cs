@@ -169,12 +169,13 @@ public sealed class RedisProcess : IAsyncDisposable
         }
         catch (TimeoutException exception)
         {
-            throw new InvalidOperationException($"redis-server on {Endpoint} does not answer:\n{Log}", exception);
+            throw new InvalidOperationException($"redis-server on {Endpoint} is not responding:\n{Log}", exception);
         }
 
         if (!IsRunning)
         {
-            throw new InvalidOperationException($"redis-server on {Endpoint} ended with code {_process.ExitCode}; is it installed?\n{Log}");
+            throw new InvalidOperationException(
+                $"redis-server on {Endpoint} exited with code {_process.ExitCode}. Is it installed?\n{Log}");
         }
     }
 

@@ -42,6 +42,6 @@ public static class Tool
 
         return process.ExitCode == 0
             ? await output
-            : throw new InvalidOperationException($"{command} ended with {process.ExitCode}:\n{await output}\n{await errors}");
+            : throw new InvalidOperationException($"{command} exited with code {process.ExitCode}:\n{await output}\n{await errors}");
     }
 }

@@ -108,6 +108,8 @@ internal sealed class EtcdClient(int port) : IDisposable
         var reply = await response.Content.ReadAsByteArrayAsync();
         var isOk = response.IsSuccessStatusCode
             && (!response.TrailingHeaders.TryGetValues("grpc-status", out var status) || status.First() == "0");
-        return isOk && reply.Length >= PrefixBytes ? reply[PrefixBytes..] : throw new InvalidOperationException($"etcd did not answer {method}.");
+        return isOk && reply.Length >= PrefixBytes
+            ? reply[PrefixBytes..]
+            : throw new InvalidOperationException($"The etcd call {method} failed.");
     }
 }

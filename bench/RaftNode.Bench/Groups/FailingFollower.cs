@@ -22,7 +22,8 @@ internal static class FailingFollower
     public static async Task RunAsync(BenchSettings settings)
     {
         await using var group = await RaftGroupServers.FormAsync(3, "--busy-wait-microseconds", "0");
-        Console.WriteLine($"{settings.Rounds} rounds with each follower; one client's SETs, times in ms, for {Measured.TotalSeconds} s before and after");
+        Console.WriteLine(
+            $"{settings.Rounds} rounds per follower; SET latency in ms, {Measured.TotalSeconds} s before and after the fault");
         Console.WriteLine("a follower      before: p50     p99     max   after: p50     p99     max");
         await MeasureAsync("is killed", group, settings.Rounds, async follower =>
         {
@@ -103,7 +104,7 @@ internal static class FailingFollower
             var reply = await client.ExecuteAsync(RedisCommand.Create("SET", "key", "value"));
             if (reply.IsError)
             {
-                throw new InvalidOperationException($"A write was refused: {reply.AsString()}");
+                throw new InvalidOperationException($"A write was rejected: {reply.AsString()}");
             }
 
             times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);

@@ -36,13 +36,15 @@ internal static class GroupThroughput
         await using var redis = other is null ? await ServerUnderTest.StartPeerAsync("appendonly yes", "appendfsync always") : null;
         var peer = other is null ? redis!.Endpoint : (await other.LeaderAsync()).Endpoint;
         var etcd = other is null ? await EtcdGroup.StartAsync() : null;
-        Console.WriteLine($"{settings.Rounds} rounds, {Environment.ProcessorCount} processors, {settings.Members} members on one disk; etcd {(etcd is null ? "is left out" : "3 members, this program's own gRPC client")}");
+        Console.WriteLine($"{settings.Rounds} rounds, {Environment.ProcessorCount} processors, {settings.Members} nodes on one disk; "
+            + $"etcd {(etcd is null ? "skipped" : "3 nodes, built-in gRPC client")}");
         if (other is not null)
         {
-            Console.WriteLine($"In place of redis-server: three members of {settings.Against}");
+            Console.WriteLine($"Baseline instead of redis-server: three nodes from {settings.Against}");
         }
 
-        Console.WriteLine("test  -c   -P  group/s   p50    p99 | always/s   p50    p99  ratio   min   max   bar  p50 ratio |  etcd/s   p50    p99  ratio   bar");
+        Console.WriteLine("test  -c   -P  group/s   p50    p99 | always/s   p50    p99  ratio   min   max  goal  p50 ratio |"
+            + "  etcd/s   p50    p99  ratio  goal");
         foreach (var load in Loads.Where(load => settings.Only is null || load.Test == settings.Only))
         {
             await CompareAsync(group, leader, other, peer, etcd, load, settings.Rounds);
@@ -82,7 +84,8 @@ internal static class GroupThroughput
             $"{load.Test,-4}{load.Clients,4}{load.Pipeline,5}{Text(ours)} | {Text(redis)}{Figures.Median(ratios),7:F2}{ratios[0],6:F2}{ratios[^1],6:F2}{Bar(load.Bar),6}"
             + $"{Figures.Median(ours.Zip(redis, (our, their) => our.P50Milliseconds / their.P50Milliseconds)),11:F2} |"
             + $"{(theirs.Count == 0 ? "" : Text(theirs) + $"{Figures.Median(ours.Zip(theirs, (our, other) => our.RequestsPerSecond / other.RequestsPerSecond)),7:F1}{Bar(load.EtcdBar),6}")}"
-            + $"   {microseconds:F1} us of processor time a request, all members{(other is null ? "" : $"; {microsecondsOfOther:F1} us, all of the others")}"));
+            + $"   {microseconds:F1} µs CPU per request, all nodes"
+            + $"{(other is null ? "" : $"; {microsecondsOfOther:F1} µs for the baseline")}"));
     }
 
     /// <summary>Forms a three-node Raft group from the RaftNode build in the specified directory.</summary>

@@ -53,7 +53,7 @@ internal static class LiveMigration
             + $"{result.WritersPause.TotalMilliseconds,4:F0} ms  {result.Slowest.TotalMilliseconds,4:F0} ms");
         if (result.WrongKeys + writes.Lost + writes.Twice > 0)
         {
-            throw new InvalidOperationException("The migration has changed the data.");
+            throw new InvalidOperationException("The migration lost, duplicated or changed data.");
         }
     }
 }

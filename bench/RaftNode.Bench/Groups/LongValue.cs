@@ -23,8 +23,8 @@ internal static class LongValue
     {
         await using var group = await RaftGroupServers.FormAsync(3);
         await using var peer = await ServerUnderTest.StartPeerAsync("appendonly yes", "appendfsync always");
-        Console.WriteLine("A string of 512 MB, and GETs of a short one by another client meanwhile; times in ms, memory in MB");
-        Console.WriteLine("server        round  request  seconds   others     p50     p99     max  elections  memory at most");
+        Console.WriteLine("SET and GET of a 512 MB string while another client sends small GETs; latency in ms, memory in MB");
+        Console.WriteLine("server        round  request  seconds   others     p50     p99     max  elections  peak memory");
         for (var round = 1; round <= settings.Rounds; round++)
         {
             foreach (var (request, run) in new (string, Func<NetworkStream, Task>)[] { ("SET", SetAsync), ("GET", GetAsync) })
@@ -90,7 +90,7 @@ internal static class LongValue
             var count = await stream.ReadAsync(piece.AsMemory(0, Math.Min(left, piece.Length)));
             if (count == 0 || (left == bytes && piece[0] == '-'))
             {
-                throw new InvalidOperationException($"A long string was refused: {Encoding.UTF8.GetString(piece, 0, count)}");
+                throw new InvalidOperationException($"The request for the large string failed: {Encoding.UTF8.GetString(piece, 0, count)}");
             }
 
             left -= count;

@@ -42,8 +42,8 @@ internal static class LocalReads
         {
             var all = reader.SelectMany(threads => threads).ToList();
             Console.WriteLine($"{reader.Key,-24}p50 {Figures.Median(all.Select(thread => thread.Nanoseconds)),6:F0} ns, "
-                + $"{Figures.Median(reader.Select(threads => threads.Sum(thread => thread.PerSecond))) / 1e6,6:F1} million a second, "
-                + $"{all.Average(thread => thread.BytesEach):F2} bytes allocated a read, {all.Sum(thread => thread.Misses)} misses");
+                + $"{Figures.Median(reader.Select(threads => threads.Sum(thread => thread.PerSecond))) / 1e6,6:F1} million reads/s, "
+                + $"{all.Average(thread => thread.BytesEach):F2} bytes allocated per read, {all.Sum(thread => thread.Misses)} misses");
         }
     }
 

@@ -17,7 +17,7 @@ internal static class NearCacheBench
         await using var group = await RaftGroupServers.FormAsync();
         var endpoints = string.Join(',', group.Servers.Select(server => server.Endpoint));
         await using var plain = Connect(endpoints, NearCacheOptions.Off);
-        Console.WriteLine($"{Value.Length}-byte values, a Raft group of three, {rounds} rounds, {Environment.ProcessorCount} processors");
+        Console.WriteLine($"{Value.Length}-byte values, three-node Raft group, {rounds} rounds, {Environment.ProcessorCount} processors");
         await using (var caching = Connect(endpoints, new()))
         {
             await LocalReads.RunAsync(caching, rounds);
@@ -60,7 +60,7 @@ internal static class NearCacheBench
         }
 
         var added = Figures.Median(cached) - Figures.Median(uncached);
-        Console.WriteLine($"a cache adds {added / Figures.Median(reads):F2} reads over the network to a write (aim: at most 1)");
+        Console.WriteLine($"a near cache adds {added / Figures.Median(reads):F2} network round trips to a write (target: at most 1)");
     }
 
     private static async Task MemoryAsync(IRedisConnection plain, IRedisConnection caching, int entries)
@@ -71,7 +71,7 @@ internal static class NearCacheBench
         await Parallel.ForAsync(0, entries, atOnce, async (number, token) => await caching.ReadAsync(KeyOf(number), token));
         var (grown, after) = (GC.GetTotalMemory(forceFullCollection: true) - heap, caching.NearCacheStatistics!);
         var stored = after.Entries - before.Entries;
-        Console.WriteLine($"{stored} entries with keys of {KeyOf(0).Length} characters: {grown / stored} bytes of the heap each, "
+        Console.WriteLine($"{stored} entries with keys of {KeyOf(0).Length} characters: {grown / stored} heap bytes each, "
             + $"counted as {(after.Bytes - before.Bytes) / stored}");
 
         static string KeyOf(int number) => $"entry:{number:D10}";

@@ -26,7 +26,7 @@ internal static class StoppedClient
             for (var stop = 0; stop < rounds * StopsOfRound; stop++)
             {
                 await client.StandardInput.WriteLineAsync("first second");
-                _ = await client.StandardOutput.ReadLineAsync() ?? throw new IOException("The caching client has ended.");
+                _ = await client.StandardOutput.ReadLineAsync() ?? throw new IOException("The caching client exited unexpectedly.");
                 Signals.Send(client.Id, Signals.Stop);
 
                 // Wait briefly for the signal to stop all threads.
@@ -41,8 +41,8 @@ internal static class StoppedClient
             client.Kill();
         }
 
-        Console.WriteLine($"a write behind a stopped client: median {Figures.Median(first):F0} ms, longest {first.Max():F0} ms "
-            + $"(aim: below 500); the next, to another cached key: longest {second.Max():F0} ms");
+        Console.WriteLine($"write blocked by a suspended client: median {Figures.Median(first):F0} ms, max {first.Max():F0} ms "
+            + $"(target: below 500); next write to another cached key: max {second.Max():F0} ms");
     }
 
     /// <summary>Runs the caching client. For each input line, it caches the listed keys and then prints a confirmation.</summary>

@@ -30,10 +30,11 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         await Task.Delay(duration, TimeProvider.System);
         var count = writers.Count;
         var lastTerm = await TermAsync(group);
-        ViolationException.Require(lastTerm == term, "J20", $"there was an election: term {term} has become {lastTerm}");
+        ViolationException.Require(lastTerm == term, "J20", $"unexpected election: the term changed from {term} to {lastTerm}");
         ViolationException.Require(writers.Failed == 0, "J6", writers.Errors);
         await writers.JudgeAsync();
-        return $"{count / duration.TotalSeconds:F0} writes/s of 1,000 bytes, no election, {writers.Errors}, the slowest took {writers.Slowest.TotalMilliseconds:F0} ms";
+        return $"{count / duration.TotalSeconds:F0} writes/s of 1,000 bytes, no election, {writers.Errors}, "
+            + $"max latency {writers.Slowest.TotalMilliseconds:F0} ms";
     }
 
     /// <summary>
@@ -64,8 +65,8 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         await Task.Delay(duration / 4, TimeProvider.System);
         await writers.JudgeAsync();
         await AgreeAsync(group);
-        return $"the leader had {before} MB with all members and {highest} MB at most with one dead, {written * 1000L / 1_000_000} MB were written in all; "
-            + $"the member caught up {caughtUpAfter.TotalSeconds:F1} s after it was started; {writers.Errors}";
+        return $"leader memory: {before} MB with all nodes up, peak {highest} MB with one down; {written * 1000L / 1_000_000} MB written; "
+            + $"the follower caught up {caughtUpAfter.TotalSeconds:F1} s after restarting; {writers.Errors}";
     }
 
     /// <summary>Verifies that a rolling restart of all nodes causes no client errors (scenario B20).</summary>
@@ -89,7 +90,8 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         await writers.JudgeAsync();
         await AgreeAsync(group);
         ViolationException.Require(writers.Failed == 0, "B20", writers.Errors);
-        return $"{rounds} times all {nodes} members, {count} writes, {writers.Errors}, the slowest took {writers.Slowest.TotalMilliseconds:F0} ms";
+        return $"{rounds} restarts of all {nodes} nodes, {count} writes, {writers.Errors}, "
+            + $"max latency {writers.Slowest.TotalMilliseconds:F0} ms";
     }
 
     /// <summary>Waits until all nodes have the same data (invariant I5).</summary>

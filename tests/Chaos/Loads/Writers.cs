@@ -71,7 +71,7 @@ internal sealed class Writers : IAsyncDisposable
                     var name = NameOf(caller, key);
                     var text = (await _connection.ReadAsync(name)).Text;
                     var found = text is null ? 0 : long.Parse(text.AsSpan().TrimEnd('.'), CultureInfo.InvariantCulture);
-                    ViolationException.Require(found >= acknowledged, "I1", $"{name} has {found}, and {acknowledged} was acknowledged");
+                    ViolationException.Require(found >= acknowledged, "I1", $"{name} is {found}, but {acknowledged} was acknowledged");
                 }
             }
         }

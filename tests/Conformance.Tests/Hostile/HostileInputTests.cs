@@ -72,7 +72,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
         }
 
         var names = Notation.Format(await raftNode.AskAsync("COMMAND LIST\r\n"u8.ToArray())).Split('|').Where(line => line.Length > 0 && line[0] is not ('*' or '$')).ToList();
-        Assert.True(names.Count > 150, $"COMMAND LIST names {names.Count} commands only.");
+        Assert.True(names.Count > 150, $"COMMAND LIST returned only {names.Count} commands.");
         var known = (await CommandDefinition.ReadAsync(servers.Redis)).Keys.Select(name => name.Split('|')[0]);
         var differences = new List<string>();
         foreach (var name in names.Intersect(known).Except(WithoutArguments))
@@ -81,7 +81,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
             var (expected, answered) = (Notation.Format(await redis.AskAsync(request)), Notation.Format(await raftNode.AskAsync(request)));
             if (expected != answered)
             {
-                differences.Add($"{name}: expected {expected}, answered {answered}");
+                differences.Add($"{name}: expected {expected}, actual {answered}");
             }
         }
 
@@ -209,14 +209,14 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
             var count = Read(client.Client, buffer);
             if (count == 0)
             {
-                return Notation.Format([.. answer]) + " and the end";
+                return Notation.Format([.. answer]) + " (connection closed)";
             }
 
             answer.AddRange(buffer.AsSpan(0, count));
         }
 
         var text = Notation.Format([.. answer]);
-        return text.Contains("the-end|", StringComparison.Ordinal) ? text : text + " and waits";
+        return text.Contains("the-end|", StringComparison.Ordinal) ? text : text + " (waiting for more input)";
     }
 
     /// <summary>

@@ -79,7 +79,7 @@ public sealed partial class RandomCommandsTests
                 if (expected != answered)
                 {
                     // Build the message only on failure, because it scans the whole history.
-                    Assert.Fail($"seed {seed}, command {history.Count}: {command}\nexpected {expected}\nanswered {answered}\n"
+                    Assert.Fail($"seed {seed}, command {history.Count}: {command}\nexpected {expected}\nactual   {answered}\n"
                         + $"before:\n{Before(history)}");
                 }
             }

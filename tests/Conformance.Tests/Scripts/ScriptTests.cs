@@ -48,7 +48,7 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
             var (expected, answered) = (Comparable(await theirs.AskAsync(request)), Comparable(await ours.AskAsync(request)));
             if (expected != answered)
             {
-                differences.Append("\n\n").Append(script).Append("\nexpected ").Append(expected).Append("\nanswered ").Append(answered);
+                differences.Append("\n\n").Append(script).Append("\nexpected ").Append(expected).Append("\nactual   ").Append(answered);
             }
         }
 

@@ -53,10 +53,12 @@ internal sealed class Terminal : IDisposable
             }
             catch (OperationCanceledException late)
             {
-                throw new TimeoutException($"'{text}' did not come behind {_seen} characters of:\n{Output}", late);
+                throw new TimeoutException($"Timed out waiting for '{text}' after offset {_seen} in:\n{Output}", late);
             }
 
-            _output.Append(count > 0 ? Encoding.UTF8.GetString(_buffer, 0, count) : throw new InvalidOperationException($"It ended without '{text}':\n{Output}"));
+            _output.Append(count > 0
+                ? Encoding.UTF8.GetString(_buffer, 0, count)
+                : throw new InvalidOperationException($"The process exited before printing '{text}':\n{Output}"));
         }
 
         _seen = found + text.Length;

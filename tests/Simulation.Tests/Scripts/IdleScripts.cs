@@ -52,7 +52,7 @@ public sealed class IdleScripts
         full.HasDiskFault = true;
         full.Disk.Room = 0;
         script.Ask(script.Leader, "SET", "a", new string('a', 1000));
-        script.Life.RunUntil(() => full.Core is null, "a member that is away");
+        script.Life.RunUntil(() => full.Core is null, "the node to go offline");
 
         Assert.StartsWith("-ERR cannot take a snapshot", script.Ask(full, "RAFT.SNAPSHOT"), StringComparison.Ordinal);
 
@@ -65,7 +65,7 @@ public sealed class IdleScripts
         Assert.DoesNotContain("The Raft log is writable again", script.Story, StringComparison.Ordinal);
 
         DiskNemesis.Empty(full);
-        script.Life.RunUntil(() => full.Core is not null, "a member that is back");
+        script.Life.RunUntil(() => full.Core is not null, "the node to come back online");
         script.Settle();
         Assert.Contains("The Raft log is writable again", script.Story, StringComparison.Ordinal);
         Assert.Equal("+OK", script.Ask(full, "RAFT.SNAPSHOT"));

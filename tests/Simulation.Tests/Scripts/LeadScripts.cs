@@ -19,7 +19,7 @@ public sealed class LeadScripts
         script.Settle();
 
         Assert.Equal("+OK", script.Ask(script.Leader, "RAFT.TRANSFER_LEADER", $"{old.Id}"));
-        script.Life.RunUntil(() => script.Life.Leader == old, "the old leader again");
+        script.Life.RunUntil(() => script.Life.Leader == old, "the old leader to be reelected");
 
         Assert.Equal("[$a $b $c]", script.Ask(old, "LRANGE", "list", "0", "-1"));
         script.Settle();
@@ -46,7 +46,7 @@ public sealed class LeadScripts
         script.Settle();
         Assert.NotEqual(0, follower.Core!.LogStart.Index);
         Assert.Equal("+OK", script.Ask(script.Leader, "RAFT.TRANSFER_LEADER", $"{follower.Id}"));
-        script.Life.RunUntil(() => script.Life.Leader == follower, "the follower as the leader");
+        script.Life.RunUntil(() => script.Life.Leader == follower, "the follower to become leader");
 
         Assert.Equal("+OK", client(["MULTI"]));
         Assert.Equal("+QUEUED", client(["SET", "lock", "mine"]));
@@ -68,7 +68,7 @@ public sealed class LeadScripts
         script.Life.RunUntil(() => script.Life.Leader is { } leader && leader != old, "another leader");
         script.Ask(script.Leader, "RPUSH", "queue", "a");
         old.Resume();
-        script.Life.RunUntil(() => popped is not null, "an answer to who waits");
+        script.Life.RunUntil(() => popped is not null, "a reply to the blocked client");
 
         Assert.StartsWith("-UNBLOCKED", popped, StringComparison.Ordinal);
         Assert.Equal("[$a]", script.Ask(script.Leader, "LRANGE", "queue", "0", "-1"));

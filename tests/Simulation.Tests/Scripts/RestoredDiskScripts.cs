@@ -66,7 +66,7 @@ public sealed class RestoredDiskScripts
         restored.Restore(copy);
         script.Life.Network.CutOneWay(restored.Id, leader.Id);
         restored.StartAgain();
-        script.Life.RunUntil(() => restored.Core!.IsRepairing, "the loss is noticed");
+        script.Life.RunUntil(() => restored.Core!.IsRepairing, "the node to detect the data loss");
         leader.Crash(losesPower: false);
         script.Run(milliseconds: 3000);
         Assert.Null(script.Life.Leader);

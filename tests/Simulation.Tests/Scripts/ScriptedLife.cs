@@ -28,7 +28,7 @@ internal sealed class ScriptedLife : IDisposable
     {
         string? answer = null;
         Begin(node, words, reply => answer = reply);
-        Life.RunUntil(() => answer is not null, $"an answer to {string.Join(' ', words)}");
+        Life.RunUntil(() => answer is not null, $"a reply to {string.Join(' ', words)}");
         return answer!;
     }
 
@@ -47,7 +47,7 @@ internal sealed class ScriptedLife : IDisposable
         {
             answer = null;
             connection.Send(Operation.Request(words));
-            Life.RunUntil(() => answer is not null, $"an answer to {string.Join(' ', words)}");
+            Life.RunUntil(() => answer is not null, $"a reply to {string.Join(' ', words)}");
             return answer!;
         };
     }
@@ -66,7 +66,7 @@ internal sealed class ScriptedLife : IDisposable
     /// <summary>
     /// Runs the simulation until all nodes have applied the leader's entire log. The simulation also verifies that their data is identical.
     /// </summary>
-    public void Settle() => Life.RunUntil(() => Life.AreEquallyFar, "all members equally far");
+    public void Settle() => Life.RunUntil(() => Life.AreEquallyFar, "all nodes to catch up");
 
     public void Dispose() => Life.Nodes.ForEach(node => node.Crash(losesPower: false));
 }

@@ -16,7 +16,9 @@ internal sealed class EqualStates
         {
             var known = _digests[position];
             ViolationException.Require(
-                known.Digest == digest, "I5", $"at {position} the data of {member} has the digest {digest}, and that of {known.Member} {known.Digest}");
+                known.Digest == digest,
+                "I5",
+                $"at {position}, node {member} has digest {digest}, but node {known.Member} has {known.Digest}");
         }
     }
 

@@ -17,5 +17,5 @@ internal static class HonestErrors
     /// Reports an invariant violation unless the error is one of the expected errors that mean the command wasn't applied.
     /// </summary>
     public static void Judge(string error, Operation operation) => ViolationException.Require(
-        Definite.Any(start => error.StartsWith(start, StringComparison.Ordinal)), "I6", $"{operation} is answered {error}");
+        Definite.Any(start => error.StartsWith(start, StringComparison.Ordinal)), "I6", $"{operation} got an unexpected error: {error}");
 }

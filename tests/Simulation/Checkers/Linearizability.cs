@@ -60,7 +60,10 @@ internal sealed class Linearizability
     public static bool TryJudge(string keys, IReadOnlyList<Operation> operations)
     {
         var decided = new Linearizability(operations).Search();
-        ViolationException.Require(decided != false, "I2", $"what was told of {keys} is not what one server would tell:\n{string.Join('\n', operations.Where(operation => !operation.HasFailed))}");
+        ViolationException.Require(
+            decided != false,
+            "I2",
+            $"the history of {keys} is not linearizable:\n{string.Join('\n', operations.Where(operation => !operation.HasFailed))}");
         return decided is not null;
     }
 

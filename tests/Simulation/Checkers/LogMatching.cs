@@ -24,7 +24,7 @@ internal sealed class LogMatching
             ViolationException.Require(
                 known.Previous == previous && known.Entry.Equals(entry),
                 "I4",
-                $"there is another entry {entry.Position} after {previous} than the one after {known.Previous}");
+                $"entry {entry.Position} after {previous} conflicts with the entry recorded after {known.Previous}");
         }
     }
 
@@ -39,7 +39,7 @@ internal sealed class LogMatching
         if (!_committed.TryAdd(position.Index, (position, term)))
         {
             var known = _committed[position.Index].Position;
-            ViolationException.Require(known == position, "I4", $"{member} commits {position}, but {known} was committed");
+            ViolationException.Require(known == position, "I4", $"node {member} committed {position}, but {known} was already committed");
         }
 
         Committed = Math.Max(Committed, position.Index);
@@ -53,7 +53,9 @@ internal sealed class LogMatching
             if (_committed.TryGetValue(index, out var committed) && committed.Term < leader.Term)
             {
                 ViolationException.Require(
-                    leader.PositionOf(index) == committed.Position, "I4", $"{leader.Id} leads term {leader.Term} without {committed.Position}, which is committed");
+                    leader.PositionOf(index) == committed.Position,
+                    "I4",
+                    $"node {leader.Id}, the leader of term {leader.Term}, is missing committed entry {committed.Position}");
             }
         }
     }

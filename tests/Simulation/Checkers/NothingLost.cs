@@ -34,7 +34,7 @@ internal static class NothingLost
         ViolationException.Require(
             value >= known && value <= increments.Length,
             "I1",
-            $"{key} is {value} in the end, after {known} increments that were acknowledged and {increments.Length - known} of which nobody knows");
+            $"the final value of {key} is {value} after {known} acknowledged and {increments.Length - known} unacknowledged increments");
     }
 
     private static void JudgeList(string key, Operation[] operations)
@@ -48,7 +48,7 @@ internal static class NothingLost
         var items = told.Split(' ', '[', ']', '$').ToHashSet(StringComparer.Ordinal);
         foreach (var pushed in operations.Where(operation => operation.Commands[0][0] == "RPUSH" && operation.Result is not null))
         {
-            ViolationException.Require(items.Contains(pushed.Commands[0][2]), "I1", $"{pushed} is neither in {key} in the end nor taken from it");
+            ViolationException.Require(items.Contains(pushed.Commands[0][2]), "I1", $"{pushed} was never popped but is missing from {key}");
         }
     }
 }

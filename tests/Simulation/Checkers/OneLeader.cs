@@ -12,7 +12,7 @@ internal sealed class OneLeader
     {
         if (!_leaders.TryAdd(term, member) && _leaders[term] != member)
         {
-            throw new ViolationException("I3", $"{_leaders[term]} and {member} both lead term {term}");
+            throw new ViolationException("I3", $"nodes {_leaders[term]} and {member} are both leaders in term {term}");
         }
     }
 }

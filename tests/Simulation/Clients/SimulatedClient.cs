@@ -145,7 +145,7 @@ internal sealed class SimulatedClient
 
         if (_current is not { } operation)
         {
-            throw new ViolationException("I6", $"client {_number} gets {Operation.TextOf(reply)}, and has asked for nothing");
+            throw new ViolationException("I6", $"client {_number} received an unsolicited reply: {Operation.TextOf(reply)}");
         }
 
         if (reply.IsError && HonestErrors.IsUnknown(reply.AsString()))
@@ -213,7 +213,7 @@ internal sealed class SimulatedClient
     private void Refused(Operation operation, string error)
     {
         HonestErrors.Judge(error, operation);
-        _life.Trace($"{operation} refused by {_connection!.Node.Name}: {error}");
+        _life.Trace($"{operation} rejected by {_connection!.Node.Name}: {error}");
         _connection.Close();
         _connection = null;
         if (operation.Number is null)
@@ -232,7 +232,7 @@ internal sealed class SimulatedClient
         _watched = null;
         if (_current is { } operation)
         {
-            _life.Trace($"{operation} is lost");
+            _life.Trace($"{operation} lost its connection");
             if (operation.Number is null)
             {
                 if (operation.IsRead || !wasConnected)

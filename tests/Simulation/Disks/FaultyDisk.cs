@@ -55,7 +55,9 @@ internal sealed class FaultyDisk : IDisk
     {
         lock (_names)
         {
-            return _names.TryGetValue(name, out var file) ? new FaultyFile(this, name, file) : throw new DiskException($"{name} is not there", isFull: false);
+            return _names.TryGetValue(name, out var file)
+                ? new FaultyFile(this, name, file)
+                : throw new DiskException($"{name} does not exist", isFull: false);
         }
     }
 

@@ -57,7 +57,7 @@ internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file)
     {
         if (_life != disk.Life)
         {
-            throw new InvalidOperationException($"{name} is changed by a process that has ended.");
+            throw new InvalidOperationException($"{name} was modified by a process that has already exited.");
         }
 
         disk.Change();

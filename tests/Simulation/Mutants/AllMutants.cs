@@ -38,7 +38,8 @@ internal static class AllMutants
     /// <summary>Returns the factory method for the mutant with the specified name.</summary>
     /// <exception cref="ArgumentException">No mutant has that name.</exception>
     public static Func<Mutant> Find(string name) => List.FirstOrDefault(mutant => mutant.Name == name).Make
-        ?? throw new ArgumentException($"there is no mutant '{name}', but:\n{string.Join('\n', List.Select(mutant => mutant.Name))}", nameof(name));
+        ?? throw new ArgumentException(
+            $"Unknown mutant '{name}'. Available mutants:\n{string.Join('\n', List.Select(mutant => mutant.Name))}", nameof(name));
 
     private static void Confirm(RaftMessage message, PeerInbox inbox)
     {

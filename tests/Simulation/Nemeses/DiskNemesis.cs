@@ -16,7 +16,7 @@ internal sealed class DiskNemesis(Life life)
     {
         node.HasDiskFault = true;
         node.Disk.Room = Random.Next(2000);
-        life.Trace($"{node.Name} has room for {node.Disk.Room} bytes");
+        life.Trace($"{node.Name} has {node.Disk.Room} bytes of free disk space");
     }
 
     /// <summary>Removes the free space limit from a node's disk.</summary>
@@ -27,7 +27,7 @@ internal sealed class DiskNemesis(Life life)
     {
         node.HasDiskFault = true;
         node.Disk.SyncsLeft = Random.Next(4);
-        life.Trace($"{node.Name} fails to sync after {node.Disk.SyncsLeft}");
+        life.Trace($"{node.Name} will fail to sync after {node.Disk.SyncsLeft} more syncs");
     });
 
     /// <summary>Kills a random node and flips one bit on its disk.</summary>
@@ -51,7 +51,7 @@ internal sealed class DiskNemesis(Life life)
             var offset = Random.Next(node.Disk.Read(name).Length);
             node.Disk.Flip(name, offset, Random.Next(8));
             node.Damage();
-            life.Trace($"a bit of {node.Name} changes in {name} at {offset}");
+            life.Trace($"flipped a bit on {node.Name} in {name} at offset {offset}");
         });
     }
 

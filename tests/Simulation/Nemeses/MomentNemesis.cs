@@ -77,7 +77,7 @@ internal sealed class MomentNemesis(Life life)
         _dying.Add(node);
         life.Agenda.In(within * Random.NextDouble(), () =>
         {
-            life.Trace($"{node.Name} dies between two messages");
+            life.Trace($"{node.Name} crashes between two messages");
             node.Crash(losesPower: Random.Next(2) == 0);
             _dying.Remove(node);
         });

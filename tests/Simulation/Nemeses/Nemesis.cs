@@ -85,7 +85,7 @@ internal sealed class Nemesis
     /// <summary>Stops injecting faults and repairs the active ones.</summary>
     public void Rest()
     {
-        _life.Trace("all trouble ends");
+        _life.Trace("fault injection stops");
         _moments.Rest();
         _restores.IsStopped = true;
         _network.Heal();
@@ -162,7 +162,7 @@ internal sealed class Nemesis
     /// <summary>Simulates a power failure on all nodes at once.</summary>
     private void CrashAll()
     {
-        _life.Trace("the power goes everywhere");
+        _life.Trace("all nodes lose power");
         foreach (var node in _life.Nodes)
         {
             node.Crash(losesPower: true);

@@ -58,14 +58,14 @@ internal sealed class NetworkNemesis(Life life)
 
     private void CutOneWay(ulong from, ulong to)
     {
-        life.Trace($"{from} does not reach {to}");
+        life.Trace($"{from} cannot reach {to}");
         life.Network.CutOneWay(from, to);
     }
 
     /// <summary>Heals all network partitions.</summary>
     public void Heal()
     {
-        life.Trace("all reach all");
+        life.Trace("all partitions are healed");
         life.Network.Heal();
         life.Clients.Heal();
     }
@@ -73,7 +73,7 @@ internal sealed class NetworkNemesis(Life life)
     /// <summary>Partitions the specified nodes from the rest. Each client is assigned to one side of the partition.</summary>
     public void Split(ulong[] side)
     {
-        life.Trace($"cut between {string.Join(", ", side)} and the rest");
+        life.Trace($"partition between {string.Join(", ", side)} and the rest");
         foreach (var id in side)
         {
             foreach (var other in Ids.Except(side))
@@ -88,7 +88,7 @@ internal sealed class NetworkNemesis(Life life)
     /// <summary>Cuts most links between the other nodes, leaving only the specified node connected to all of them.</summary>
     private void Bridge(ulong bridge)
     {
-        life.Trace($"only {bridge} reaches all");
+        life.Trace($"only {bridge} can reach all nodes");
         var others = Ids.Where(id => id != bridge).ToArray();
         foreach (var id in others)
         {

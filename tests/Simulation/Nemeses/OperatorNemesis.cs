@@ -139,7 +139,7 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
     {
         life.Clients.Ask(node, Operation.Request(request), replies: 1, reply =>
         {
-            life.Trace($"{node.Name} answers {string.Join(' ', request)}: {(reply is { } value ? Operation.TextOf(value) : "nothing")}");
+            life.Trace($"{node.Name} replies to {string.Join(' ', request)}: {(reply is { } value ? Operation.TextOf(value) : "nothing")}");
             done(reply);
         });
     }

@@ -113,7 +113,7 @@ internal sealed class SimulatedNode
         }
         catch (Exception problem) when (IsExpected(problem))
         {
-            _life.Trace($"{Name} does not start: {problem.Message}");
+            _life.Trace($"{Name} fails to start: {problem.Message}");
             machine.TurnOff(0);
             server?.Abandon();
             Disk.Kill();
@@ -293,9 +293,10 @@ internal sealed class SimulatedNode
     }
 
     public override string ToString() => Core is { } core
-        ? $"{Name}: member {Id}, {core.Role} of {core.Leader} in {core.Term}, last {core.Last}, start {core.LogStart}, commit {core.Commit}, executed {Group!.Node!.Execution.Position}, "
+        ? $"{Name}: ID {Id}, {core.Role} of {core.Leader} in {core.Term}, last {core.Last}, start {core.LogStart}, "
+            + $"commit {core.Commit}, executed {Group!.Node!.Execution.Position}, "
             + $"on disk {core.PersistedIndex}, members {core.Members}{(IsPaused ? ", paused" : "")}{(core.IsRepairing ? ", repairing" : "")}{(IsDamaged ? ", damaged" : "")}{(Group.Node.Execution.IsLoading ? ", loading" : "")}{(core.IsLoading ? ", installing" : "")}{(IsLeader ? ", serving" : "")}"
-        : $"{Name}: member {Id}, {(IsUp ? $"{Group!.Phase}" : "down")}{(IsDamaged ? ", damaged" : "")}";
+        : $"{Name}: ID {Id}, {(IsUp ? $"{Group!.Phase}" : "down")}{(IsDamaged ? ", damaged" : "")}";
 
     private void Admit(SimulatedSocket socket)
     {
@@ -340,11 +341,11 @@ internal sealed class SimulatedNode
         }
 
         _cutShort = server.IsCutShort ? _cutShort + 1 : 0;
-        ViolationException.Require(_cutShort < MaxCutShort, "I7", $"{Name} lets clients go and has them wait again, by turns");
+        ViolationException.Require(_cutShort < MaxCutShort, "I7", $"{Name} is livelocked, repeatedly releasing and blocking clients");
         ViolationException.Require(
             server.MillisecondsToWait == 0 || server.Group.Node is not { } active || active.Core.TakeEffects().IsEmpty,
             "I7",
-            $"{Name} is to send or to write something, and waits for something else to happen first");
+            $"{Name} is going idle with pending messages or log writes");
         Observe(server);
         _life.Machinery.Mutant.AfterRound(server.Context);
         var wait = machine.Poller.HasReady ? 0 : server.MillisecondsToWait;
@@ -384,14 +385,14 @@ internal sealed class SimulatedNode
         if (IsDamaged && core is { IsRepairing: false, Leader: not 0 } && core.Commit >= _wholeAt)
         {
             IsDamaged = false;
-            _life.Trace($"{Name} is whole again");
+            _life.Trace($"{Name} has repaired its data");
         }
     }
 
     /// <summary>Simulates the process exiting because of a disk failure.</summary>
     private void End(Exception problem)
     {
-        _life.Trace($"{Name} ends: {problem.Message}");
+        _life.Trace($"{Name} exits: {problem.Message}");
         var server = _server!;
         _machine!.TurnOff(0);
         Leave(server);

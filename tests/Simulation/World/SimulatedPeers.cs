@@ -38,7 +38,8 @@ internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Ac
         }
     }
 
-    public void Ready(int token, Readiness readiness, TimeSpan now) => throw new NotSupportedException("There are no sockets between members in a simulation.");
+    public void Ready(int token, Readiness readiness, TimeSpan now) =>
+        throw new NotSupportedException("Simulated nodes don't use sockets for Raft messages.");
 
     public void Advance(TimeSpan now)
     {

@@ -50,7 +50,8 @@ internal sealed class SimulatedSockets(SimulatedPoller poller, Func<IPEndPoint, 
 {
     public IPoller CreatePoller() => poller;
 
-    public IListener Accepting(Socket socket, string? path) => throw new NotSupportedException("Nobody listens in a simulation.");
+    public IListener Accepting(Socket socket, string? path) =>
+        throw new NotSupportedException("The simulation doesn't support listening sockets.");
 
     public INetworkSocket Connecting(IPEndPoint endpoint) => connect(endpoint);
 }

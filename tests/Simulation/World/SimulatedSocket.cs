@@ -14,7 +14,7 @@ internal sealed class SimulatedSocket(string name, Action<byte[]?> sent) : INetw
     private bool _isClosed;
     private bool _isRefused;
 
-    public int Descriptor => throw new NotSupportedException("There is none in a simulation.");
+    public int Descriptor => throw new NotSupportedException("A simulated socket has no file descriptor.");
 
     public string RemoteAddress => name;
 

@@ -32,7 +32,8 @@ internal sealed class LeaseLine
         {
             if (reply.IsError)
             {
-                ViolationException.Require(reply.AsString().StartsWith("NOTLEADER ", StringComparison.Ordinal), "I6", $"OPEN gets {reply}");
+                ViolationException.Require(
+                    reply.AsString().StartsWith("NOTLEADER ", StringComparison.Ordinal), "I6", $"OPEN failed: {reply}");
                 lost();
                 return;
             }

@@ -24,7 +24,7 @@ internal static class Locks
         var provider = new RedisDistributedSynchronizationProvider(redis.GetDatabase());
 
         var held = await provider.CreateLock("report").AcquireAsync();
-        Expect(await provider.CreateLock("report").TryAcquireAsync() is null, "a lock that is held was given to another one");
+        Expect(await provider.CreateLock("report").TryAcquireAsync() is null, "a held lock was acquired by a second owner");
         await place.DisturbAsync();
         await Eventually.Is(async () => await provider.CreateLock("report").TryAcquireAsync() is null);
         await held.DisposeAsync();
@@ -33,11 +33,11 @@ internal static class Locks
         var semaphore = provider.CreateSemaphore("places", maxCount: 2);
         await using var first = await semaphore.AcquireAsync();
         await using var second = await semaphore.AcquireAsync();
-        Expect(await semaphore.TryAcquireAsync() is null, "a semaphore for two let three in");
+        Expect(await semaphore.TryAcquireAsync() is null, "a semaphore with two slots was acquired three times");
 
         var shared = provider.CreateReaderWriterLock("document");
         await using var reader = await shared.AcquireReadLockAsync();
-        Expect(await shared.TryAcquireWriteLockAsync() is null, "a writer was let in beside a reader");
+        Expect(await shared.TryAcquireWriteLockAsync() is null, "a write lock was acquired while a read lock was held");
     }
 
     private static async Task RedLockAsync(Place place)
@@ -46,7 +46,7 @@ internal static class Locks
         using var factory = RedLockFactory.Create([new RedLockMultiplexer(redis)]);
 
         var held = await factory.CreateLockAsync("report", Expiry);
-        Expect(held.IsAcquired, "a free lock was not given");
+        Expect(held.IsAcquired, "a free lock could not be acquired");
         await place.DisturbAsync();
         await Eventually.Is(async () =>
         {
@@ -75,7 +75,7 @@ internal static class Locks
         for (var i = 0; i < Limit; i++)
         {
             using var lease = await limiter.AcquireAsync();
-            Expect(lease.IsAcquired, $"request {i + 1} of {Limit} was refused");
+            Expect(lease.IsAcquired, $"request {i + 1} of {Limit} was rejected");
         }
 
         await place.DisturbAsync();

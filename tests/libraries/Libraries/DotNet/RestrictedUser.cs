@@ -28,7 +28,7 @@ internal static class RestrictedUser
         var (kept, error) = (await database.StringGetAsync("app:before"), await ErrorOfAsync(database.StringSetAsync("other", 1)));
         if (kept != "kept" || !error.StartsWith("NOPERM", StringComparison.Ordinal))
         {
-            throw new InvalidOperationException($"the own key has '{kept}', and the error for a foreign key is '{error}'");
+            throw new InvalidOperationException($"the allowed key has the value '{kept}', and writing a forbidden key returned '{error}'");
         }
     }
 

@@ -94,7 +94,7 @@ internal static class Work
     {
         if (found != expected)
         {
-            throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"{expected} was expected, and {found} is there"));
+            throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"expected {expected}, but got {found}"));
         }
     }
 }
