@@ -1,7 +1,7 @@
 // Usage: node check.mjs '{"password":"...","master-replica":["host:port"],"sentinel":["host:port"],"cluster":["host:port"],"raft":["host:port"]}'
-// The first address of master-replica is its master; those of sentinel are sentinels, those of raft all members of the group. Writes and
-// reads 100 keys with each client in each mode, prints one line each, and ends with 1 when any of them fails. A Raft group is used in every
-// way that the clients know, and another member leads it when the keys are read back.
+// The first master-replica address is the master. The sentinel addresses are Sentinels, and the raft addresses are all nodes of the group.
+// Writes and reads 100 keys with each client in each mode, prints one line per check, and exits with code 1 if any check fails. The Raft
+// group is tested in every mode that the clients support. In modes with discovery, leadership is transferred before the keys are read back.
 import Redis from "ioredis";
 import { createClient, createCluster, createSentinel } from "redis";
 
@@ -12,7 +12,7 @@ const addresses = (name) => topologies[name].map((text) => {
   return { host: text.slice(0, colon), port: Number(text.slice(colon + 1)) };
 });
 
-/** The member that leads: a client without a map of the group has to be told. */
+/** Returns the address of the Raft leader, for clients that can't discover it. */
 async function leader() {
   for (const address of addresses("raft")) {
     const client = new Redis({ ...address, password });
@@ -59,10 +59,10 @@ const nodeRedis = {
   }),
 };
 
-/** Those that find the next leader by themselves. */
+/** Returns whether clients in this mode discover a new leader automatically. */
 const follows = (mode) => mode === "raft by sentinels" || mode === "raft as a cluster";
 
-/** What the clients of sentinels are to do too when a master goes: ask again. It is over within a second. */
+/** Retries a call until it succeeds, as Sentinel clients must do during a failover. A failover takes less than a second. */
 async function again(ask) {
   for (const start = Date.now(); ;) {
     try {
@@ -94,7 +94,7 @@ async function check(library, mode, open, close) {
   let client;
   try {
     client = await open();
-    client.on?.("error", () => {}); // A client that cannot serve a call fails that call, which is what counts here.
+    client.on?.("error", () => {}); // Ignore error events. Only a failed call fails the check.
     await writeAndReadBack(client, `${library}:${mode}`, follows(mode) ? async () => {
       await handOver();
       await again(() => client.set(`${library}:${mode}:0`, "0"));
@@ -104,7 +104,7 @@ async function check(library, mode, open, close) {
     failures++;
     console.log(`${library} ${mode} failed: ${error.message}`);
   } finally {
-    try { await close(client); } catch { /* closing what did not open */ }
+    try { await close(client); } catch { /* the client may not have connected */ }
   }
 }
 

@@ -1,4 +1,4 @@
-// A load for bench/Handovers/Loads.cs. The argument names the client: ioredis or redis.
+// A load generator for bench/Handovers/Loads.cs. The argument selects the client: ioredis or redis.
 import { createRequire } from 'node:module'
 
 const require = createRequire(import.meta.url)

@@ -1,11 +1,11 @@
-// A client as a restricted user over TLS. Place.cs has the user's rules.
+// Shared code for testing a client over TLS as a restricted ACL user. The Libraries project defines the user's permissions.
 import { eventually, expect } from './_use.mjs'
 
 export const username = 'app'
 export const password = 'app-secret'
 export const authority = process.env.REDIS_AUTHORITY
 
-/** Checks the user's rights before and after a failover. `send` takes the words of a command, and throws its error. */
+/** Checks the user's permissions before and after a failover. `send` takes a command and its arguments, and throws on an error reply. */
 export async function checkRights(send, disturb) {
   const refusal = (...words) => send(...words).then(() => '', error => error.message)
   const check = async key => {

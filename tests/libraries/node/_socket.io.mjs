@@ -1,4 +1,4 @@
-// Two servers of socket.io that pass messages on to each other's clients.
+// Tests two socket.io servers that relay messages to each other's clients.
 import { createServer } from 'node:http'
 import { Server } from 'socket.io'
 import { io } from 'socket.io-client'

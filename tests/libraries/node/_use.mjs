@@ -1,4 +1,4 @@
-// What the programs have in common: where Redis is, and how a library is used there. See Programs.cs for what they are told and answer.
+// Shared helpers for the Node.js library tests. The Libraries project runs each test and documents the protocol between them.
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 
@@ -9,13 +9,13 @@ export const connection = { host, port, maxRetriesPerRequest: null }
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
 
-/** Returns when the leader has been killed and another one leads. */
+/** Asks the test runner to kill the Raft leader, and waits until a new leader is elected. */
 async function disturb() {
   console.log('disturb')
   await lines.next()
 }
 
-/** Waits until the condition holds. An error counts as no, and is told when time is up. */
+/** Waits until the condition is true. An exception counts as false and is reported if the timeout expires. */
 export async function eventually(what, condition, seconds = 30) {
   const deadline = Date.now() + seconds * 1000
   let last
@@ -35,7 +35,7 @@ export function expect(isSo, otherwise) {
   if (!isSo) throw new Error(`Error: ${otherwise}`)
 }
 
-/** Uses a library, or prints its name and version when that is asked for. */
+/** Runs a library test, or prints the library's name and version when called with --version. */
 export async function use(library, program) {
   if (process.argv[2] === '--version') {
     console.log(library, JSON.parse(readFileSync(new URL(`node_modules/${library}/package.json`, import.meta.url))).version)

@@ -15,7 +15,7 @@ await use('connect-redis', async disturb => {
   const first = await fetch(address)
   const cookie = first.headers.get('set-cookie').split(';')[0]
 
-  // express-session sends the headers at once, and ends the response only after it has saved the session.
+  // express-session sends the headers immediately but ends the response only after saving the session, so read the whole body.
   await first.text()
   await disturb()
   await eventually('the session goes on', async () => Number(await (await fetch(address, { headers: { cookie } })).text()) > 1)

@@ -1,4 +1,4 @@
-"""The client-side cache of redis-py. It needs redis-py 5.1 or later, so check-current-clients.sh runs it."""
+"""Tests client-side caching in redis-py. It requires redis-py 5.1 or later, so it is run by check-current-clients.sh."""
 import os
 import sys
 import time

@@ -1,4 +1,4 @@
-"""A load for bench/Handovers/Loads.cs by redis-py 7 or later: one request at a time, 1,000 a second at most."""
+"""A redis-py 7+ load generator for bench/Handovers/Loads.cs. Sends one request at a time, up to 1,000 per second."""
 import os
 import select
 import sys

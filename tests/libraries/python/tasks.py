@@ -1,4 +1,4 @@
-"""Celery: a worker takes tasks from Redis and leaves their results there."""
+"""Tests Celery with Redis as both the message broker and the result backend."""
 import os
 import subprocess
 import sys
@@ -21,7 +21,7 @@ def main():
 
     worker = subprocess.Popen([sys.executable, "-m", "celery", "-A", "tasks", "worker", "--pool", "solo", "--loglevel", "ERROR"], stdout=subprocess.DEVNULL)
     try:
-        from tasks import add as task  # As the worker knows it.
+        from tasks import add as task  # Use the task name that the worker registered.
 
         results = [task.apply_async((number, 1), countdown=number % 2) for number in range(10)]
         print("disturb", flush=True)

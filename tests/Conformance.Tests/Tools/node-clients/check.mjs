@@ -1,5 +1,5 @@
 // Usage: node check.mjs PORT
-// What applications do most, with each client and protocol: prints a line each, and ends with 1 when any of them fails.
+// Runs common operations with each client and protocol, prints one line per check, and exits with code 1 if any check fails.
 import assert from "node:assert/strict";
 import Redis from "ioredis";
 import { createClient } from "redis";
@@ -62,7 +62,7 @@ async function withNodeRedis(RESP) {
 
   const subscriber = await client.duplicate().connect();
   const message = new Promise((resolve) => subscriber.pSubscribe("chan*", (text, channel) => resolve(`${channel} ${text}`)));
-  while (await client.publish("channel", "news") === 0) { /* not subscribed yet */ }
+  while (await client.publish("channel", "news") === 0) { /* retry until the subscription is active */ }
   assert.equal(await message, "channel news");
   await assert.rejects(client.lPush("string", "a"), /WRONGTYPE/);
   await subscriber.close();
