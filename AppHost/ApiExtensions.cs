@@ -18,9 +18,9 @@ internal static class ApiExtensions
     /// </summary>
     public static IResourceBuilder<ProjectResource> WithTopologies(this IResourceBuilder<ProjectResource> api, TopologyList topologies)
     {
-        foreach (var (name, redis, problem) in topologies.All)
+        foreach (var (name, redis, error) in topologies.All)
         {
-            _ = problem is null ? api.WithReference(redis!).WaitFor(redis!) : api.WithEnvironment($"NotStarted__{name}", problem);
+            _ = error is null ? api.WithReference(redis!).WaitFor(redis!) : api.WithEnvironment($"NotStarted__{name}", error);
         }
 
         return api;

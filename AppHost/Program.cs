@@ -15,7 +15,7 @@ try
     topologies.Add("sentinel", name => builder.AddRedis(name).WithSentinel(topologies.Configure));
     topologies.Add("cluster", name => builder.AddRedis(name).WithCluster(topologies.Configure));
     topologies.Add("raft", name => builder.AddRedis(name).WithRaft(topologies.Configure, spareNodes: 2));
-    if (Settings.RunsRaftNode(builder, unlessSet: topologies.HasStartProblem("sentinel")))
+    if (Settings.ShouldRunRaftNode(builder, defaultValue: topologies.HasStartError("sentinel")))
     {
         topologies.Add(builder.AddRaftNodeServer(TopologyList.SingleServer));
     }
@@ -31,7 +31,7 @@ try
         .WithTopologies(topologies);
 
     builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Settings.ShutdownTimeout);
-    builder.Services.AddHostedService<Announcements>();
+    builder.Services.AddHostedService<StatusReporter>();
 
     // Suppress the host's startup failure log when the user interrupts startup.
     IHostApplicationLifetime? lifetime = null;
@@ -39,7 +39,7 @@ try
         "Microsoft.Extensions.Hosting.Internal.Host",
         level => level >= LogLevel.Information && lifetime?.ApplicationStopping.IsCancellationRequested != true));
     await using var application = builder.Build();
-    using var hangUp = HangUp.Ends(application);
+    using var hangUp = SighupHandler.Register(application);
     lifetime = application.Services.GetRequiredService<IHostApplicationLifetime>();
     try
     {
@@ -50,11 +50,11 @@ try
         // The application was stopped before startup completed.
     }
 
-    Terminal.Say("Stopped");
+    Terminal.WriteLine("Stopped");
     return 0;
 }
-catch (Exception problem) when (StartupProblem.Describe(problem) is { } text)
+catch (Exception exception) when (StartupError.Describe(exception) is { } text)
 {
-    Terminal.Complain(text);
+    Terminal.WriteError(text);
     return 1;
 }

@@ -13,7 +13,7 @@ internal static class Settings
     public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
     private const int DefaultApiPort = 5180;
-    private const int HighestPort = 65_535;
+    private const int MaxPort = 65_535;
 
     /// <summary>Returns the port that the API listens on.</summary>
     /// <exception cref="DistributedApplicationException">The setting is not a valid port, or the port is in use.</exception>
@@ -22,10 +22,10 @@ internal static class Settings
         var text = builder.Configuration[nameof(ApiPort)];
         var port = DefaultApiPort;
         if (!string.IsNullOrEmpty(text)
-            && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && port is > 0 and <= HighestPort))
+            && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && port is > 0 and <= MaxPort))
         {
             throw new DistributedApplicationException(
-                $"{nameof(ApiPort)}: '{text}' is not a valid port. Use a number from 1 to {HighestPort}.");
+                $"{nameof(ApiPort)}: '{text}' is not a valid port. Use a number from 1 to {MaxPort}.");
         }
 
         return builder.ExecutionContext.IsRunMode && IsInUse(port)
@@ -39,10 +39,10 @@ internal static class Settings
     /// Determines whether to run a standalone RaftNode server alongside the topologies, based on the <c>RaftNode</c> setting.
     /// </summary>
     /// <exception cref="DistributedApplicationException">The setting is neither <c>true</c> nor <c>false</c>.</exception>
-    public static bool RunsRaftNode(IDistributedApplicationBuilder builder, bool unlessSet)
+    public static bool ShouldRunRaftNode(IDistributedApplicationBuilder builder, bool defaultValue)
     {
         var text = builder.Configuration["RaftNode"];
-        return string.IsNullOrEmpty(text) ? unlessSet
+        return string.IsNullOrEmpty(text) ? defaultValue
             : bool.TryParse(text, out var runs) ? runs
             : throw new DistributedApplicationException($"RaftNode: '{text}' is not valid. Use true or false.");
     }

@@ -3,9 +3,9 @@ namespace AppHost;
 /// <summary>Writes messages to the console, ignoring errors if the terminal has been closed.</summary>
 internal static class Terminal
 {
-    public static void Say(string line) => Write(Console.Out, line);
+    public static void WriteLine(string line) => Write(Console.Out, line);
 
-    public static void Complain(string line) => Write(Console.Error, line);
+    public static void WriteError(string line) => Write(Console.Error, line);
 
     private static void Write(TextWriter writer, string line)
     {

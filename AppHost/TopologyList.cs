@@ -45,12 +45,12 @@ internal sealed class TopologyList
     /// Gets the mode for API routes that don't specify a topology. This is Sentinel if it is available, or else the mode of the first
     /// available topology.
     /// </summary>
-    public string DefaultMode => _entries.Where(entry => entry.Problem is null).OrderBy(entry => entry.Name != "sentinel")
+    public string DefaultMode => _entries.Where(entry => entry.Error is null).OrderBy(entry => entry.Name != "sentinel")
         .Select(entry => entry.Redis!.AsTopology().Resource.Mode).FirstOrDefault().ToString();
 
     /// <summary>Determines whether a topology is enabled but can't run on this machine.</summary>
-    public bool HasStartProblem(string name) =>
-        _entries.Exists(entry => entry.Name == name && entry is { Redis: not null, Problem: not null });
+    public bool HasStartError(string name) =>
+        _entries.Exists(entry => entry.Name == name && entry is { Redis: not null, Error: not null });
 
     /// <summary>Applies a topology's configuration section and enables the redis-cli REPL.</summary>
     public void Configure<T>(IResourceBuilder<T> topology)
@@ -59,21 +59,21 @@ internal sealed class TopologyList
     /// <summary>Adds a topology to the application, or records that it is disabled.</summary>
     public void Add(string name, Func<string, IResourceBuilder<RedisResource>> add) => _entries.Add(
         _enabled.Length == 0 || _enabled.Contains(name, StringComparer.OrdinalIgnoreCase)
-            ? EntryOf(add(name))
+            ? CreateEntry(add(name))
             : new Entry(name, Redis: null, $"Add it to the AppHost's {_section.Path}:{EnabledKey} setting"));
 
     public void Add(IResourceBuilder<RedisServerResource> server)
     {
         Configure(server);
-        _entries.Add(EntryOf(server.AsRedis()));
+        _entries.Add(CreateEntry(server.AsRedis()));
     }
 
-    private static Entry EntryOf(IResourceBuilder<RedisResource> redis) =>
+    private static Entry CreateEntry(IResourceBuilder<RedisResource> redis) =>
         new(redis.Resource.Name, redis, redis.AsTopology().Resource.StartProblem);
 
     /// <summary>Describes one of the application's topologies.</summary>
     /// <param name="Name">The topology name.</param>
     /// <param name="Redis">The resource, or null if the topology is disabled.</param>
-    /// <param name="Problem">The reason the topology won't start, or null if it will.</param>
-    internal sealed record Entry(string Name, IResourceBuilder<RedisResource>? Redis, string? Problem);
+    /// <param name="Error">The reason the topology won't start, or null if it will.</param>
+    internal sealed record Entry(string Name, IResourceBuilder<RedisResource>? Redis, string? Error);
 }

@@ -17,7 +17,7 @@ using RaftNode.Telemetry.Metrics;
 
 if (args is ["--version" or "-v"])
 {
-    Console.WriteLine(ServerVersion.Line);
+    Console.WriteLine(ServerVersion.VersionLine);
     return 0;
 }
 
@@ -34,8 +34,8 @@ try
 {
     if (args is ["--document-commands"])
     {
-        using var undone = RedisServer.Create(CommandDocument.Setup, TimeProvider.System, NullLogger.Instance);
-        Console.Out.Write(CommandDocument.Of(undone.Commands));
+        using var unopened = RedisServer.Create(CommandDocument.Setup, TimeProvider.System, NullLogger.Instance);
+        Console.Out.Write(CommandDocument.Generate(unopened.Commands));
         return 0;
     }
 
@@ -46,7 +46,7 @@ try
             Console.Out);
     }
 
-    if (RestoreOptions.AreIn(args))
+    if (RestoreOptions.IsSpecified(args))
     {
         Restorer.Run(args, Console.Out, CloudStore.Open);
         return 0;
@@ -54,8 +54,8 @@ try
 
     var setup = ServerSetup.Read(CommandLine.Read(args), CloudStore.Open);
     log = new ServerLogger(setup.Configuration.Logs, TimeProvider.System);
-    log.Start(setup.Configuration.Snapshots.Folder);
-    AppDomain.CurrentDomain.UnhandledException += (_, crash) => log.CrashedBy(crash.ExceptionObject as Exception);
+    log.Start(setup.Configuration.Snapshots.DirectoryPath);
+    AppDomain.CurrentDomain.UnhandledException += (_, crash) => log.LogCrash(crash.ExceptionObject as Exception);
     using var server = RedisServer.Create(setup, TimeProvider.System, log);
     using var http = setup.Configuration.Http.Port == 0
         ? null
@@ -65,7 +65,7 @@ try
             new MetricsPage(server.Metrics, TimeProvider.System, () => log.LostLines),
             TimeProvider.System,
             log);
-    using var export = TelemetryExport.IsWanted ? new TelemetryExport(server.Metrics, log) : null;
+    using var export = TelemetryExport.IsEnabled ? new TelemetryExport(server.Metrics, log) : null;
     server.Open();
     using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
@@ -82,11 +82,11 @@ try
         server.Stop();
     }
 }
-catch (Exception problem) when (problem is ConfigurationException or RdbException or AofException or LogException or EntryException
+catch (Exception exception) when (exception is ConfigurationException or RdbException or AofException or LogException or EntryException
     or IOException or UnauthorizedAccessException or System.Net.Sockets.SocketException)
 {
-    log?.Failed(problem.Message);
-    await Console.Error.WriteLineAsync(problem.Message);
+    log?.Failed(exception.Message);
+    await Console.Error.WriteLineAsync(exception.Message);
     return 1;
 }
 finally

@@ -21,19 +21,19 @@ internal sealed record AutomaticTls(string Authority, IReadOnlyList<RedisEndpoin
     public static AutomaticTls? Find(IConfiguration configuration, string prefix, RedisOptions options)
     {
         if (options.Tls is null
-            || Variable("TLSAUTHORITY") is not { Length: > 0 } authority
-            || Variable("URI")?.StartsWith("redis://", StringComparison.Ordinal) != true)
+            || GetVariable("TLSAUTHORITY") is not { Length: > 0 } authority
+            || GetVariable("URI")?.StartsWith("redis://", StringComparison.Ordinal) != true)
         {
             return null;
         }
 
         var endpoints = Array.ConvertAll(
-            Variable("ENDPOINTS")?.Split(',') ?? [], text => RedisEndpoint.TryParse(text, out var endpoint) ? endpoint : default);
-        return endpoints.Select(one => one.Host).SequenceEqual(options.Endpoints.Select(one => one.Host), StringComparer.Ordinal)
+            GetVariable("ENDPOINTS")?.Split(',') ?? [], text => RedisEndpoint.TryParse(text, out var endpoint) ? endpoint : default);
+        return endpoints.Select(endpoint => endpoint.Host).SequenceEqual(options.Endpoints.Select(endpoint => endpoint.Host), StringComparer.Ordinal)
             ? new(authority, endpoints)
             : null;
 
-        string? Variable(string name) => SettingText.Clean(configuration[$"{prefix}_{name}"]);
+        string? GetVariable(string name) => SettingText.Clean(configuration[$"{prefix}_{name}"]);
     }
 
     /// <summary>Returns options that trust the topology's certificate, or that use the non-TLS ports if the app has disabled TLS.</summary>

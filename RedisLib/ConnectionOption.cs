@@ -6,7 +6,7 @@ namespace RedisLib;
 internal static class ConnectionOption
 {
     /// <summary>The StackExchange.Redis options that this client accepts but ignores.</summary>
-    private static readonly HashSet<string> Ignored = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly HashSet<string> IgnoredOptions = new(StringComparer.OrdinalIgnoreCase)
     {
         "abortConnect", "allowAdmin", "asyncTimeoutCheck", "channelPrefix", "configChannel", "configCheckSeconds", "connectRetry",
         "heartbeatConsistencyChecks", "heartbeatInterval", "highIntegrity", "highPriorityThreads", "keepAlive", "maintMovingEndpointType",
@@ -16,14 +16,14 @@ internal static class ConnectionOption
     };
 
     /// <summary>The placeholder that error messages use for a part of the connection string that might be a password.</summary>
-    public const string Hidden = "A value (hidden because it might be a password)";
+    public const string RedactedText = "A value (hidden because it might be a password)";
 
     private const string Password = "password";
 
     /// <summary>
     /// The maximum length of an option name that is quoted in an error message. A longer name might be a pasted access key.
     /// </summary>
-    private const int LongestName = 32;
+    private const int MaxQuotedNameLength = 32;
 
     /// <summary>Returns whether the named option holds a password.</summary>
     public static bool IsPassword(string name) =>
@@ -46,7 +46,7 @@ internal static class ConnectionOption
             options, (all, option) => Apply(all, option.Parts[0], option.Parts.Length > 1 ? option.Parts[1] : "", setting, option.Shown));
 
     private static RedisOptions Apply(
-        RedisOptions options, string name, string value, string setting, string? shown) => name.ToUpperInvariant() switch
+        RedisOptions options, string name, string value, string setting, string? displayName) => name.ToUpperInvariant() switch
     {
         _ when !IsPassword(name) && value.Contains($"{Password}=", StringComparison.OrdinalIgnoreCase) =>
             throw new RedisConfigurationException(
@@ -59,16 +59,16 @@ internal static class ConnectionOption
 
         // Redis only accepts printable ASCII without spaces in a client name. Strip other characters, as StackExchange.Redis does.
         "NAME" => options with { ClientName = NullWhenEmpty(string.Concat(value.Where(character => character is >= '!' and <= '~'))) },
-        "CONNECTTIMEOUT" => options with { ConnectTimeout = Milliseconds(name, value, setting) },
-        "SYNCTIMEOUT" or "ASYNCTIMEOUT" => options with { OperationTimeout = Milliseconds(name, value, setting) },
-        "SSL" => options with { Tls = Flag(name, value, setting) ? options.Tls ?? new RedisTls() : null },
+        "CONNECTTIMEOUT" => options with { ConnectTimeout = ParseMilliseconds(name, value, setting) },
+        "SYNCTIMEOUT" or "ASYNCTIMEOUT" => options with { OperationTimeout = ParseMilliseconds(name, value, setting) },
+        "SSL" => options with { Tls = ParseBoolean(name, value, setting) ? options.Tls ?? new RedisTls() : null },
         "SSLHOST" when options.Tls is { } tls => options with { Tls = tls with { Host = NullWhenEmpty(value) } },
         "CHECKCERTIFICATEREVOCATION" when options.Tls is { } tls =>
-            options with { Tls = tls with { ChecksRevocation = Flag(name, value, setting) } },
+            options with { Tls = tls with { ChecksRevocation = ParseBoolean(name, value, setting) } },
         "SSLHOST" or "CHECKCERTIFICATEREVOCATION" => options,
-        "DEFAULTDATABASE" when Number(value) != 0 => throw new RedisConfigurationException(
+        "DEFAULTDATABASE" when ParseNumber(value) != 0 => throw new RedisConfigurationException(
             setting, $"This client supports only database 0, as Redis Cluster does. Remove the {name} option."),
-        "PROXY" when Number(value) != 0 && !string.Equals(value, "None", StringComparison.OrdinalIgnoreCase) =>
+        "PROXY" when ParseNumber(value) != 0 && !string.Equals(value, "None", StringComparison.OrdinalIgnoreCase) =>
             throw new RedisConfigurationException(
                 setting, $"This client doesn't support proxies. Remove the {name} option."),
         "TUNNEL" when value.Length > 0 => throw new RedisConfigurationException(
@@ -77,27 +77,27 @@ internal static class ConnectionOption
 
         // "$command=" marks a command as unavailable. Ignore it, because this client already handles missing optional commands.
         ['$', .. var command] when value.Length == 0 || value.Equals(command, StringComparison.OrdinalIgnoreCase) => options,
-        ['$', ..] when shown is null => throw new RedisConfigurationException(
-            setting, $"{Quoted(name)} renames a command, which this client doesn't support. Remove the option."),
-        _ when Ignored.Contains(name) => options,
+        ['$', ..] when displayName is null => throw new RedisConfigurationException(
+            setting, $"{Quote(name)} renames a command, which this client doesn't support. Remove the option."),
+        _ when IgnoredOptions.Contains(name) => options,
         _ => throw new RedisConfigurationException(
             setting,
-            $"{shown ?? Quoted(name)} is not a valid connection string option. Valid options include serviceName, user, password, "
+            $"{displayName ?? Quote(name)} is not a valid connection string option. Valid options include serviceName, user, password, "
             + "sentinelPassword, name, ssl, sslHost, connectTimeout and syncTimeout."),
     };
 
-    private static string Quoted(string name) =>
-        name.Length <= LongestName && name.TrimStart('$').All(char.IsAsciiLetter) ? $"'{name}'" : Hidden;
+    private static string Quote(string name) =>
+        name.Length <= MaxQuotedNameLength && name.TrimStart('$').All(char.IsAsciiLetter) ? $"'{name}'" : RedactedText;
 
     private static string? NullWhenEmpty(string value) => value.Length == 0 ? null : value;
 
-    private static bool Flag(string name, string value, string setting) =>
-        SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"The {name} option must be true or false.");
+    private static bool ParseBoolean(string name, string value, string setting) =>
+        SettingText.ParseBoolean(value) ?? throw new RedisConfigurationException(setting, $"The {name} option must be true or false.");
 
-    private static int? Number(string value) => int.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null;
+    private static int? ParseNumber(string value) => int.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private static TimeSpan Milliseconds(string name, string value, string setting) =>
-        Number(value) is > 0 and var milliseconds
+    private static TimeSpan ParseMilliseconds(string name, string value, string setting) =>
+        ParseNumber(value) is > 0 and var milliseconds
             ? TimeSpan.FromMilliseconds(milliseconds)
             : throw new RedisConfigurationException(
                 setting, $"The {name} option must be a whole number of milliseconds, greater than 0 and less than one day.");

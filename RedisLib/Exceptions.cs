@@ -72,7 +72,7 @@ public sealed class RedisUnavailableException(
     public bool MayHaveBeenApplied { get; } = mayHaveBeenApplied;
 
     /// <summary>Gets or sets whether the call was aborted because a migration retired the servers.</summary>
-    internal bool IsHandedBack { get; set; }
+    internal bool IsAbortedByMigration { get; set; }
 }
 
 /// <summary>

@@ -16,13 +16,13 @@ public sealed record NearCacheOptions
     /// <summary>Gets the maximum size of the cache in bytes, including keys, values, and overhead. The default is 64 MB.</summary>
     public long MaxBytes { get; init; } = 64 * 1024 * 1024;
 
-    internal bool IsOn => MaxEntries > 0 && MaxBytes > 0;
+    internal bool IsEnabled => MaxEntries > 0 && MaxBytes > 0;
 
     /// <summary>Parses an entry count (<c>10000</c>), a size (<c>64MB</c>), or a Boolean value.</summary>
     /// <exception cref="RedisConfigurationException">The text is not in one of these formats.</exception>
     internal static NearCacheOptions Parse(string text, string setting)
     {
-        if (SettingText.Flag(text) is { } isOn)
+        if (SettingText.ParseBoolean(text) is { } isOn)
         {
             return isOn ? new() : Off;
         }
@@ -34,7 +34,7 @@ public sealed record NearCacheOptions
             return new() { MaxEntries = (int)number, MaxBytes = long.MaxValue };
         }
 
-        var unit = BytesOf(text[digits..].TrimStart());
+        var unit = GetUnitBytes(text[digits..].TrimStart());
         return isNumber && unit is not null && number <= long.MaxValue / unit
             ? new() { MaxBytes = number * unit.Value }
             : throw new RedisConfigurationException(setting, digits > 0 && (digits == text.Length || unit is not null)
@@ -46,7 +46,7 @@ public sealed record NearCacheOptions
     /// Returns the number of bytes in a size unit, or null if the unit is unknown. A bare K or M is not accepted because <c>10k</c> could
     /// mean either entries or bytes.
     /// </summary>
-    private static long? BytesOf(string unit) => unit.ToUpperInvariant() switch
+    private static long? GetUnitBytes(string unit) => unit.ToUpperInvariant() switch
     {
         "B" => 1,
         "KB" or "KI" or "KIB" => 1L << 10,

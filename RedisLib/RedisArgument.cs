@@ -27,7 +27,7 @@ public readonly struct RedisArgument
     private enum Kind : byte
     {
         Bytes,
-        BytesInParts,
+        Sequence,
         Text,
         Integer,
         Double,
@@ -52,7 +52,7 @@ public readonly struct RedisArgument
 
     /// <summary>Converts a byte sequence with one or more segments to a binary argument.</summary>
     public static implicit operator RedisArgument(ReadOnlySequence<byte> bytes) =>
-        bytes.IsSingleSegment ? new(Kind.Bytes, 0, bytes: bytes.First) : new(Kind.BytesInParts, 0, bytes);
+        bytes.IsSingleSegment ? new(Kind.Bytes, 0, bytes: bytes.First) : new(Kind.Sequence, 0, bytes);
 
     /// <summary>Converts a 32-bit integer to an argument that is sent as decimal text.</summary>
     public static implicit operator RedisArgument(int number) => new(Kind.Integer, number);
@@ -70,7 +70,7 @@ public readonly struct RedisArgument
     internal int ByteCount => _kind switch
     {
         Kind.Bytes => _bytes.Length,
-        Kind.BytesInParts => (int)Math.Min(int.MaxValue, Parts.Length),
+        Kind.Sequence => (int)Math.Min(int.MaxValue, Segments.Length),
         Kind.Text => Encoding.UTF8.GetByteCount(Text),
         Kind.Integer => RespNumbers.CountDigits(_number),
         _ => RespNumbers.Format(Double, stackalloc byte[RespNumbers.MaxLength]),
@@ -78,7 +78,7 @@ public readonly struct RedisArgument
 
     private string Text => (string)_content!;
 
-    private ReadOnlySequence<byte> Parts => (ReadOnlySequence<byte>)_content!;
+    private ReadOnlySequence<byte> Segments => (ReadOnlySequence<byte>)_content!;
 
     private double Double => BitConverter.Int64BitsToDouble(_number);
 
@@ -90,8 +90,8 @@ public readonly struct RedisArgument
             case Kind.Bytes:
                 _bytes.Span.CopyTo(target);
                 break;
-            case Kind.BytesInParts:
-                Parts.CopyTo(target);
+            case Kind.Sequence:
+                Segments.CopyTo(target);
                 break;
             case Kind.Text:
                 _ = Encoding.UTF8.GetBytes(Text, target);

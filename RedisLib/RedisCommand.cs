@@ -47,8 +47,8 @@ public sealed class RedisCommand
     /// <exception cref="ArgumentOutOfRangeException">The encoded command exceeds the maximum array size (2 GB).</exception>
     public static RedisCommand Create(string name, params ReadOnlySpan<RedisArgument> arguments)
     {
-        var upperName = CheckedName(name);
-        var wire = new byte[EncodedSize(upperName.Length, arguments)];
+        var upperName = NormalizeName(name);
+        var wire = new byte[GetEncodedSize(upperName.Length, arguments)];
         var at = RespHeader.Write(wire, (byte)'*', arguments.Length + 1);
         at += RespHeader.Write(wire.AsSpan(at), (byte)'$', upperName.Length);
         at += Encoding.ASCII.GetBytes(upperName, wire.AsSpan(at));
@@ -72,7 +72,7 @@ public sealed class RedisCommand
     /// </summary>
     /// <param name="outer">The name of the outer command.</param>
     /// <param name="arguments">The arguments to insert between the outer command's name and this command.</param>
-    internal RedisCommand Within(string outer, params ReadOnlySpan<RedisArgument> arguments)
+    internal RedisCommand WrapIn(string outer, params ReadOnlySpan<RedisArgument> arguments)
     {
         var prefix = Create(outer, arguments);
         var ownHeader = RespHeader.Size(ArgumentCount + 1);
@@ -100,7 +100,7 @@ public sealed class RedisCommand
     /// <summary>Returns the command name and argument count. Argument values are omitted because they may contain secrets.</summary>
     public override string ToString() => $"{Name} ({ArgumentCount} arguments)";
 
-    private static string CheckedName(string name)
+    private static string NormalizeName(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, MaxNameLength);
@@ -110,7 +110,7 @@ public sealed class RedisCommand
             : name.ToUpperInvariant();
     }
 
-    private static int EncodedSize(int nameLength, ReadOnlySpan<RedisArgument> arguments)
+    private static int GetEncodedSize(int nameLength, ReadOnlySpan<RedisArgument> arguments)
     {
         long size = RespHeader.Size(arguments.Length + 1) + RespHeader.Size(nameLength) + nameLength + RespHeader.LineEndLength;
         foreach (ref readonly var argument in arguments)

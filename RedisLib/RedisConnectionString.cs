@@ -37,10 +37,10 @@ public static class RedisConnectionString
         var parts = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var secret = Array.FindIndex(parts, IsPassword);
         var endpoints = Endpoints(defaultPort);
-        RefuseCommaInPassword(parts, setting);
+        ThrowIfCommaInPassword(parts, setting);
         var options = ConnectionOption.ApplyAll(
             new RedisOptions { Mode = mode, Endpoints = endpoints, Tls = AzureHosts.ExpectTls(endpoints) ? new RedisTls() : null },
-            parts.Index().Where(part => IsOption(part.Item)).Select(part => (part.Item, Shown(part.Index))),
+            parts.Index().Where(part => IsOption(part.Item)).Select(part => (part.Item, GetDisplayName(part.Index))),
             setting);
         if (options.Tls is null || isTlsOff)
         {
@@ -48,21 +48,21 @@ public static class RedisConnectionString
         }
 
         var encrypted = Endpoints(TopologyModes.Get(mode).DefaultTlsPort);
-        var portAdvice = encrypted.SequenceEqual(endpoints)
+        var portHint = encrypted.SequenceEqual(endpoints)
             ? null
             : $" With TLS, the default port is 6380. To use 6379, specify the port in {setting}.";
-        var hostAdvice = AzureHosts.ExpectTls(endpoints) ? $" TLS is enabled for this host unless {setting} includes ssl=false." : null;
-        return options with { Endpoints = encrypted, ImpliedTlsAdvice = portAdvice ?? hostAdvice };
+        var hostHint = AzureHosts.ExpectTls(endpoints) ? $" TLS is enabled for this host unless {setting} includes ssl=false." : null;
+        return options with { Endpoints = encrypted, ImpliedTlsHint = portHint ?? hostHint };
 
         RedisEndpoint[] Endpoints(int port) =>
             [
                 .. parts.Index()
                     .Where(part => !IsOption(part.Item))
-                    .Select(part => ParseEndpoint(part.Item, port, setting, Shown(part.Index))),
+                    .Select(part => ParseEndpoint(part.Item, port, setting, GetDisplayName(part.Index))),
             ];
 
         // Don't quote anything after a password in error messages. It could be the rest of a password that contains a comma.
-        string? Shown(int index) =>
+        string? GetDisplayName(int index) =>
             secret < 0 || index <= secret
                 ? null
                 : $"Part {(index + 1).ToString(CultureInfo.InvariantCulture)} (hidden because it follows the password)";
@@ -72,8 +72,8 @@ public static class RedisConnectionString
     /// <param name="text">The text to parse.</param>
     /// <param name="defaultPort">The port to use if the text has none.</param>
     /// <param name="setting">The configuration key to report in error messages.</param>
-    /// <param name="shown">A description of the endpoint for error messages, or null to quote the text.</param>
-    internal static RedisEndpoint ParseEndpoint(string text, int defaultPort, string setting, string? shown = null)
+    /// <param name="displayName">A description of the endpoint for error messages, or null to quote the text.</param>
+    internal static RedisEndpoint ParseEndpoint(string text, int defaultPort, string setting, string? displayName = null)
     {
         if (new RedisEndpoint(text, 0) is { SocketPath: not null } socket)
         {
@@ -96,19 +96,19 @@ public static class RedisConnectionString
             ? endpoint
             : throw new RedisConfigurationException(
                 setting,
-                $"{shown ?? Quoted(text)} is not a valid endpoint. {RedisEndpoint.AdviceFor(complete)}, such as localhost:{defaultPort}.");
+                $"{displayName ?? Quote(text)} is not a valid endpoint. {RedisEndpoint.GetParseHint(complete)}, such as localhost:{defaultPort}.");
     }
 
     /// <summary>
     /// Quotes the text for an error message if it looks like a mistyped endpoint, such as <c>localhost:99999</c>. Any other text is
     /// replaced with a placeholder because it could be a misplaced password.
     /// </summary>
-    private static string Quoted(string text) =>
+    private static string Quote(string text) =>
         text.Split(':') is [var host, var port]
             && port.All(char.IsAsciiDigit)
             && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-')
             ? $"'{text}'"
-            : ConnectionOption.Hidden;
+            : ConnectionOption.RedactedText;
 
     /// <summary>
     /// Throws if the password appears to contain a comma. The text after the comma would be parsed as a host name and leak into connection
@@ -117,7 +117,7 @@ public static class RedisConnectionString
     /// <remarks>
     /// Endpoints normally come before the options, so an additional endpoint that follows the password must include a port.
     /// </remarks>
-    private static void RefuseCommaInPassword(string[] parts, string setting)
+    private static void ThrowIfCommaInPassword(string[] parts, string setting)
     {
         for (var index = 1; index < parts.Length; index++)
         {

@@ -21,7 +21,7 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// <summary>
     /// Gets the validation error, or null if the endpoint is valid. The text is phrased to follow the endpoint in an error message.
     /// </summary>
-    internal string? Problem => this switch
+    internal string? ValidationError => this switch
     {
         _ when string.IsNullOrWhiteSpace(Host) => "has an empty host. Use the format host:port.",
         { Port: >= 1 and <= 65535 } or { SocketPath: not null } => null,
@@ -35,7 +35,7 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// Creates an endpoint from an address reported by a server. The result is never a Unix socket, so a server can't redirect the client
     /// to a local socket.
     /// </summary>
-    internal static RedisEndpoint Announced(string host, int port) => new(host.TrimStart('!'), port);
+    internal static RedisEndpoint FromAnnounced(string host, int port) => new(host.TrimStart('!'), port);
 
     /// <summary>
     /// Parses an endpoint in <c>host:port</c> format. An IPv6 address must be enclosed in brackets, as in <c>[::1]:6379</c>.
@@ -43,10 +43,10 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// <exception cref="FormatException">The format is invalid, the host is empty, or the port is not between 1 and 65,535.</exception>
     public static RedisEndpoint Parse(string text) => TryParse(text, out var endpoint)
         ? endpoint
-        : throw new FormatException($"'{text}' is not a valid endpoint. {AdviceFor(text)}, such as localhost:6379.");
+        : throw new FormatException($"'{text}' is not a valid endpoint. {GetParseHint(text)}, such as localhost:6379.");
 
     /// <summary>Returns a hint on how to fix text that <see cref="TryParse"/> rejected. The hint doesn't include the text itself.</summary>
-    internal static string AdviceFor(string? text) => text?.LastIndexOf(':') is > 0 and var colon && TryParse($"host{text[colon..]}", out _)
+    internal static string GetParseHint(string? text) => text?.LastIndexOf(':') is > 0 and var colon && TryParse($"host{text[colon..]}", out _)
         ? "The host must be a name without spaces or URL punctuation, an IPv4 address, or an IPv6 address in brackets"
         : "Use the format host:port with a port from 1 to 65535";
 
@@ -80,11 +80,11 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// <summary>
     /// The characters that are invalid in a host name. Text that contains them could be a password and must not appear in error messages.
     /// </summary>
-    private const string Foreign = "[]@=/?#,;\"'";
+    private const string InvalidHostChars = "[]@=/?#,;\"'";
 
     private static bool IsHost(string text) =>
         text.Length is > 0 and <= MaxHostLength
-            && !text.Any(character => char.IsWhiteSpace(character) || Foreign.Contains(character, StringComparison.Ordinal));
+            && !text.Any(character => char.IsWhiteSpace(character) || InvalidHostChars.Contains(character, StringComparison.Ordinal));
 
     /// <summary>Returns the endpoint in <c>host:port</c> format, or as <c>!path</c> for a Unix socket.</summary>
     public override string ToString() =>

@@ -41,9 +41,9 @@ public static class RedisHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(services => new RedisDistributedCache(
-            services.Observed(connectionName, "The distributed cache", static (_, error) => RedisDistributedCache.LacksOptions(error)),
+            services.GetObservedConnection(connectionName, "The distributed cache", static (_, error) => RedisDistributedCache.IsUnsupportedOptionError(error)),
             instanceName,
-            services.Clock()));
+            services.GetTimeProvider()));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
@@ -70,7 +70,7 @@ public static class RedisHostApplicationBuilderExtensions
             builder.Services.TryAddKeyedSingleton(connectionKey, (services, _) =>
             {
                 // Copy the shared connection's options. The app may have set a password or TLS in code instead of in configuration.
-                var shared = services.Connection(connectionName);
+                var shared = services.GetConnection(connectionName);
                 var actual = (shared as TopologyConnection)?.Options ?? (shared as MigratingConnection)?.Options ?? options;
                 return actual.NearCache is null
                     ? RedisConnection.Create(actual with { NearCache = new() }, services.GetService<ILoggerFactory>())
@@ -79,14 +79,14 @@ public static class RedisHostApplicationBuilderExtensions
         }
 
         builder.Services.TryAddSingleton(
-            services => new HeldEntries(services.GetRequiredService<IOptions<MemoryCacheOptions>>().Value.Clock));
+            services => new LocalEntryTracker(services.GetRequiredService<IOptions<MemoryCacheOptions>>().Value.Clock));
         builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(services => ContextOverload.CreateCache(
-            new ObservedConnection(services.Connection(connectionKey), nameof(HybridCache), services.Rejected(connectionName)),
+            new ObservedConnection(services.GetConnection(connectionKey), nameof(HybridCache), services.GetRejectedCommands(connectionName)),
             instanceName,
-            services.Clock(),
+            services.GetTimeProvider(),
             services)));
         builder.Services.AddKeyedSingleton(connectionName, (services, _) =>
-            new CommandProbe(services.Observed(connectionName, nameof(HybridCache)), EntryStore.ScriptProbe(instanceName)));
+            new CommandProbe(services.GetObservedConnection(connectionName, nameof(HybridCache)), EntryStore.ScriptProbe(instanceName)));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
@@ -100,9 +100,9 @@ public static class RedisHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddOutputCache().AddSingleton<IOutputCacheStore>(services => new RedisOutputCacheStore(
-            services.Observed(connectionName, "The output cache", static (command, _) => command == ServerClock.Time),
+            services.GetObservedConnection(connectionName, "The output cache", static (command, _) => command == ServerClock.Time),
             instanceName,
-            services.Clock()));
+            services.GetTimeProvider()));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
@@ -123,7 +123,7 @@ public static class RedisHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton(services => new RedisLocks(
-            services.Observed(connectionName, nameof(RedisLocks), static (_, error) => LockClaim.IsKeyDenied(error)), services.Clock())
+            services.GetObservedConnection(connectionName, nameof(RedisLocks), static (_, error) => LockClaim.IsKeyDenied(error)), services.GetTimeProvider())
         {
             InstanceName = instanceName,
             Logger = services.GetService<ILogger<RedisLocks>>(),
@@ -132,18 +132,18 @@ public static class RedisHostApplicationBuilderExtensions
         return builder;
     }
 
-    private static IRedisConnection Connection(this IServiceProvider services, object key) =>
+    private static IRedisConnection GetConnection(this IServiceProvider services, object key) =>
         services.GetRequiredKeyedService<IRedisConnection>(key);
 
-    private static RejectedCommands Rejected(this IServiceProvider services, string name) =>
+    private static RejectedCommands GetRejectedCommands(this IServiceProvider services, string name) =>
         services.GetRequiredKeyedService<RejectedCommands>(name);
 
     /// <summary>Wraps the shared connection so that a feature's rejected commands are logged and reported by the health check.</summary>
-    private static ObservedConnection Observed(
+    private static ObservedConnection GetObservedConnection(
         this IServiceProvider services, string name, string feature, Func<RedisCommand, RedisServerException, bool>? isExpected = null) =>
-        new(services.Connection(name), feature, services.Rejected(name), isExpected);
+        new(services.GetConnection(name), feature, services.GetRejectedCommands(name), isExpected);
 
-    private static TimeProvider Clock(this IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
+    private static TimeProvider GetTimeProvider(this IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 
     /// <summary>Registers the shared connection with the given name, unless it is already registered.</summary>
     private static IServiceCollection AddConnection(this IHostApplicationBuilder builder, string name)
@@ -162,7 +162,7 @@ public static class RedisHostApplicationBuilderExtensions
             ? own
             : RedisConnection.Create(options, provider.GetService<ILoggerFactory>()));
         services.AddKeyedSingleton(name, (provider, _) => new RejectedCommands(
-            name, provider.Clock(), provider.GetService<ILogger<RejectedCommands>>() ?? NullLogger<RejectedCommands>.Instance));
+            name, provider.GetTimeProvider(), provider.GetService<ILogger<RejectedCommands>>() ?? NullLogger<RejectedCommands>.Instance));
         services.AddHealthChecks().AddRedisConnection(name, $"RedisLib_{name}");
         return services;
     }

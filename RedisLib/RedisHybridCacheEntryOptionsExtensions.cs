@@ -7,7 +7,7 @@ namespace RedisLib;
 /// <summary>Adds sliding expiration to <see cref="HybridCacheEntryOptions"/> for use with <c>AddRedisHybridCache</c>.</summary>
 public static class RedisHybridCacheEntryOptionsExtensions
 {
-    private static readonly ConditionalWeakTable<HybridCacheEntryOptions, StrongBox<TimeSpan>> SlidingTimes = [];
+    private static readonly ConditionalWeakTable<HybridCacheEntryOptions, StrongBox<TimeSpan>> SlidingExpirations = [];
 
     /// <summary>
     /// Returns a copy of the options with a sliding expiration. An entry expires when no app instance has read it for the specified time.
@@ -23,11 +23,11 @@ public static class RedisHybridCacheEntryOptionsExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(slidingExpiration, TimeSpan.Zero);
-        var copy = Version11.CreateOptions(options.Expiration, options.LocalCacheExpiration, options.Flags, Version11.LocalSizeOf(options));
-        SlidingTimes.Add(copy, new(slidingExpiration));
+        var copy = HybridCacheCompat.CreateOptions(options.Expiration, options.LocalCacheExpiration, options.Flags, HybridCacheCompat.ReadLocalSize(options));
+        SlidingExpirations.Add(copy, new(slidingExpiration));
         return copy;
     }
 
-    internal static TimeSpan? SlidingExpiration(this HybridCacheEntryOptions? options) =>
-        options is not null && SlidingTimes.TryGetValue(options, out var time) ? time.Value : null;
+    internal static TimeSpan? GetSlidingExpiration(this HybridCacheEntryOptions? options) =>
+        options is not null && SlidingExpirations.TryGetValue(options, out var time) ? time.Value : null;
 }

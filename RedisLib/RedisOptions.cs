@@ -64,8 +64,8 @@ public sealed record RedisOptions
     /// </remarks>
     public TimeSpan OperationTimeout
     {
-        get => GivenOperationTimeout ?? TimeSpan.FromSeconds(15);
-        init => GivenOperationTimeout = value;
+        get => ExplicitOperationTimeout ?? TimeSpan.FromSeconds(15);
+        init => ExplicitOperationTimeout = value;
     }
 
     /// <summary>
@@ -76,15 +76,15 @@ public sealed record RedisOptions
     /// The value is 1 second so that requests don't pile up. If <see cref="OperationTimeout"/> is set explicitly, that value is used
     /// instead.
     /// </remarks>
-    public TimeSpan OutageTimeout => GivenOperationTimeout ?? TimeSpan.FromSeconds(1);
+    public TimeSpan OutageTimeout => ExplicitOperationTimeout ?? TimeSpan.FromSeconds(1);
 
     /// <summary>Gets the explicitly configured <see cref="OperationTimeout"/>, or null if the default applies.</summary>
-    internal TimeSpan? GivenOperationTimeout { get; init; }
+    internal TimeSpan? ExplicitOperationTimeout { get; init; }
 
     /// <summary>
     /// Gets a hint to append to connection errors when TLS or the TLS port was inferred rather than specified, or null otherwise.
     /// </summary>
-    internal string? ImpliedTlsAdvice { get; init; }
+    internal string? ImpliedTlsHint { get; init; }
 
     /// <summary>
     /// Gets the read preference. If <see langword="null"/>, reads go to the leader in <see cref="RedisMode.Raft"/> mode and to a replica in
@@ -114,10 +114,10 @@ public sealed record RedisOptions
     internal RedisOptions Validated()
     {
         var mode = TopologyModes.Get(Mode);
-        ThrowUnless(Endpoints is { Count: > 0 }, "Redis:ConnectionString", mode.MissingEndpoints);
+        ThrowUnless(Endpoints is { Count: > 0 }, "Redis:ConnectionString", mode.MissingEndpointsError);
         foreach (var endpoint in Endpoints!)
         {
-            ThrowUnless(endpoint.Problem is null, "Redis:ConnectionString", $"The endpoint '{endpoint}' {endpoint.Problem}");
+            ThrowUnless(endpoint.ValidationError is null, "Redis:ConnectionString", $"The endpoint '{endpoint}' {endpoint.ValidationError}");
         }
 
         mode.Validate(this);
@@ -135,7 +135,7 @@ public sealed record RedisOptions
         RequirePositive(ConnectTimeout, "Redis:ConnectTimeout");
         RequirePositive(CommandTimeout, "Redis:CommandTimeout");
         RequirePositive(OperationTimeout, "Redis:OperationTimeout");
-        ThrowUnless(MigrationTarget is null || mode.MigrationObstacle is null, "Redis:MigrationTarget", mode.MigrationObstacle!);
+        ThrowUnless(MigrationTarget is null || mode.MigrationError is null, "Redis:MigrationTarget", mode.MigrationError!);
         return this with
         {
             Name = Name.Length > 0 ? Name : mode.Name,
@@ -146,8 +146,8 @@ public sealed record RedisOptions
     }
 
     /// <summary>Validates the options and also checks that the mode supports migration.</summary>
-    internal RedisOptions ValidatedForMigration(string setting) => TopologyModes.Get(Mode).MigrationObstacle is { } obstacle
-        ? throw new RedisConfigurationException(setting, obstacle)
+    internal RedisOptions ValidatedForMigration(string setting) => TopologyModes.Get(Mode).MigrationError is { } error
+        ? throw new RedisConfigurationException(setting, error)
         : Validated();
 
     /// <summary>Returns the name, mode, and endpoints. Passwords are not included.</summary>

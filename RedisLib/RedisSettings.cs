@@ -33,7 +33,7 @@ public static class RedisSettings
         var name = SettingText.Clean(configuration["Redis:ConnectionName"]) ?? ModeNames.Of(mode);
         var (text, setting) = SettingText.Clean(configuration["Redis:ConnectionString"]) is { Length: > 0 } given
             ? (given, "Redis:ConnectionString")
-            : ConnectionString(configuration, name);
+            : ReadConnectionString(configuration, name);
         return WithMigrationTarget(configuration, Merge(configuration, mode, name, text, setting, configuration.GetSection(Section)));
     }
 
@@ -64,20 +64,20 @@ public static class RedisSettings
         ArgumentNullException.ThrowIfNull(configuration);
         var others = configuration.GetSection("ConnectionStrings").GetChildren()
             .Select(connection => connection.Key)
-            .Where(name => NamedMode(name) is null && ModeSettingOf(configuration, name) is not null);
+            .Where(name => NamedMode(name) is null && GetModeSetting(configuration, name) is not null);
         return
         [
             .. ModeNames.All.Concat(others)
                 .Where(name => !string.IsNullOrWhiteSpace(configuration.GetConnectionString(name)))
-                .DistinctBy(name => (VariableName(name), configuration.GetConnectionString(name))),
+                .DistinctBy(name => (GetVariableName(name), configuration.GetConnectionString(name))),
         ];
     }
 
     private static RedisOptions ReadNamed(IConfiguration configuration, string name)
     {
         var own = configuration.GetSection(Section).GetSection(name);
-        var (text, setting) = ConnectionString(configuration, name);
-        var mode = ParseMode(ModeSettingOf(configuration, name) ?? NamedMode(name), $"Redis:{name}:Mode");
+        var (text, setting) = ReadConnectionString(configuration, name);
+        var mode = ParseMode(GetModeSetting(configuration, name) ?? NamedMode(name), $"Redis:{name}:Mode");
         return Merge(configuration, mode, name, text, setting, own, configuration.GetSection(Section));
     }
 
@@ -106,13 +106,13 @@ public static class RedisSettings
         };
     }
 
-    private static string? ModeSettingOf(IConfiguration configuration, string name) =>
-        configuration[$"{Section}:{name}:Mode"] ?? configuration[$"{VariableName(name)}_MODE"];
+    private static string? GetModeSetting(IConfiguration configuration, string name) =>
+        configuration[$"{Section}:{name}:Mode"] ?? configuration[$"{GetVariableName(name)}_MODE"];
 
     private static string? NamedMode(string name) => ModeNames.TryParse(name, out _) ? name : null;
 
     /// <summary>Converts a resource name to the form that Aspire uses in environment variable names.</summary>
-    private static string VariableName(string name)
+    private static string GetVariableName(string name)
     {
         var variable = string.Concat(name.ToUpperInvariant().Select(character => char.IsAsciiLetterOrDigit(character) ? character : '_'));
         return char.IsAsciiDigit(variable[0]) ? $"_{variable}" : variable;
@@ -124,7 +124,7 @@ public static class RedisSettings
             ? $"The setting is missing. Specify one of {string.Join(", ", ModeNames.All)}."
             : $"'{text}' is not a valid mode. Specify one of {string.Join(", ", ModeNames.All)}.");
 
-    private static (string Text, string Setting) ConnectionString(IConfiguration configuration, string name)
+    private static (string Text, string Setting) ReadConnectionString(IConfiguration configuration, string name)
     {
         var setting = $"ConnectionStrings:{name}";
         return SettingText.Clean(configuration.GetConnectionString(name)) is { Length: > 0 } text
@@ -138,79 +138,79 @@ public static class RedisSettings
     private static RedisOptions Merge(
         IConfiguration configuration, RedisMode mode, string name, string text, string setting, params IConfigurationSection[] sections)
     {
-        var usesTls = Flag(sections, "Tls");
+        var usesTls = ReadBoolean(sections, "Tls");
         var options = RedisConnectionString.Read(mode, text, setting, isTlsOff: usesTls == false);
 
         // Look up the resource reference by value, because the app may have copied its connection string into another setting.
         var automatic = configuration.GetSection("ConnectionStrings").GetChildren()
             .Where(connection => connection.Key.Length > 0 && SettingText.Clean(connection.Value) == text)
-            .Select(connection => AutomaticTls.Find(configuration, VariableName(connection.Key), options))
+            .Select(connection => AutomaticTls.Find(configuration, GetVariableName(connection.Key), options))
             .FirstOrDefault(found => found is not null);
 
         // The AppHost supplies a CA certificate with each referenced connection string. Don't use it for any other connection string.
-        var authority = setting == $"ConnectionStrings:{name}" ? configuration[$"{VariableName(name)}_TLSAUTHORITY"] : null;
+        var authority = setting == $"ConnectionStrings:{name}" ? configuration[$"{GetVariableName(name)}_TLSAUTHORITY"] : null;
         options = automatic?.ApplyTo(options, usesTls ?? true) ?? options with
         {
-            Tls = usesTls ?? options.Tls is not null ? Tls(sections, options.Tls ?? new RedisTls(), SettingText.Clean(authority)) : null,
+            Tls = usesTls ?? options.Tls is not null ? ReadTls(sections, options.Tls ?? new RedisTls(), SettingText.Clean(authority)) : null,
         };
         return (options with
         {
             Name = name,
             ServiceName = Find(sections, "ServiceName").Value ?? options.ServiceName,
-            User = Text(sections, "User") ?? options.User,
-            Password = Secret(sections, "Password") ?? options.Password,
-            SentinelUser = Text(sections, "SentinelUser") ?? options.SentinelUser,
-            SentinelPassword = Secret(sections, "SentinelPassword") ?? options.SentinelPassword,
+            User = ReadText(sections, "User") ?? options.User,
+            Password = ReadSecret(sections, "Password") ?? options.Password,
+            SentinelUser = ReadText(sections, "SentinelUser") ?? options.SentinelUser,
+            SentinelPassword = ReadSecret(sections, "SentinelPassword") ?? options.SentinelPassword,
             ClientName = Find(sections, "ClientName").Value ?? options.ClientName,
-            ConnectTimeout = Time(sections, "ConnectTimeout") ?? options.ConnectTimeout,
-            CommandTimeout = Time(sections, "CommandTimeout") ?? options.CommandTimeout,
-            GivenOperationTimeout = Time(sections, "OperationTimeout") ?? options.GivenOperationTimeout,
+            ConnectTimeout = ReadTimeout(sections, "ConnectTimeout") ?? options.ConnectTimeout,
+            CommandTimeout = ReadTimeout(sections, "CommandTimeout") ?? options.CommandTimeout,
+            ExplicitOperationTimeout = ReadTimeout(sections, "OperationTimeout") ?? options.ExplicitOperationTimeout,
             ReadFrom = ReadFrom(sections) ?? options.ReadFrom,
-            NearCache = NearCache(sections),
+            NearCache = ReadNearCache(sections),
         }).Validated();
     }
 
     private static (string? Value, string Setting) Find(IConfigurationSection[] sections, string key)
     {
-        var section = SectionOf(sections, key);
+        var section = FindSection(sections, key);
         return (SettingText.Clean(section[key]), $"{section.Path}:{key}");
     }
 
     /// <summary>
     /// Returns a setting's value, or null if it is missing or empty. Deployments often define variables with empty values.
     /// </summary>
-    private static string? Text(IConfigurationSection[] sections, string key) =>
+    private static string? ReadText(IConfigurationSection[] sections, string key) =>
         Find(sections, key).Value is { Length: > 0 } value ? value : null;
 
-    private static string? Secret(IConfigurationSection[] sections, string key) => SectionOf(sections, key)[key]?.TrimEnd('\r', '\n');
+    private static string? ReadSecret(IConfigurationSection[] sections, string key) => FindSection(sections, key)[key]?.TrimEnd('\r', '\n');
 
-    private static IConfigurationSection SectionOf(IConfigurationSection[] sections, string key) =>
+    private static IConfigurationSection FindSection(IConfigurationSection[] sections, string key) =>
         Array.Find(sections, section => section[key] is not null) ?? sections[0];
 
-    private static bool? Flag(IConfigurationSection[] sections, string key)
+    private static bool? ReadBoolean(IConfigurationSection[] sections, string key)
     {
         var (value, setting) = Find(sections, key);
         return string.IsNullOrEmpty(value)
             ? null
-            : SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is not valid. Specify true or false.");
+            : SettingText.ParseBoolean(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is not valid. Specify true or false.");
     }
 
-    private static RedisTls Tls(IConfigurationSection[] sections, RedisTls tls, string? authority)
+    private static RedisTls ReadTls(IConfigurationSection[] sections, RedisTls tls, string? authority)
     {
         // A CA file normally takes precedence over an inline CA, but a shared file must not override this connection's inline CA.
-        var trusted = Text(sections[..1], "TlsAuthority") is null ? sections : sections[..1];
+        var trusted = ReadText(sections[..1], "TlsAuthority") is null ? sections : sections[..1];
         return tls with
         {
-            Host = Text(sections, "TlsHost") ?? tls.Host,
-            AuthorityFile = Text(trusted, "TlsAuthorityFile"),
-            Authority = Text(sections, "TlsAuthority") ?? (authority is "" ? null : authority),
-            CertificateFile = Text(sections, "TlsCertificateFile"),
-            KeyFile = Text(sections, "TlsKeyFile"),
-            KeyPassword = Secret(sections, "TlsKeyPassword"),
+            Host = ReadText(sections, "TlsHost") ?? tls.Host,
+            AuthorityFile = ReadText(trusted, "TlsAuthorityFile"),
+            Authority = ReadText(sections, "TlsAuthority") ?? (authority is "" ? null : authority),
+            CertificateFile = ReadText(sections, "TlsCertificateFile"),
+            KeyFile = ReadText(sections, "TlsKeyFile"),
+            KeyPassword = ReadSecret(sections, "TlsKeyPassword"),
         };
     }
 
-    private static TimeSpan? Time(IConfigurationSection[] sections, string key)
+    private static TimeSpan? ReadTimeout(IConfigurationSection[] sections, string key)
     {
         var (value, setting) = Find(sections, key);
         if (value is null)
@@ -229,7 +229,7 @@ public static class RedisSettings
         return TimeSpan.FromMilliseconds(milliseconds);
     }
 
-    private static NearCacheOptions? NearCache(IConfigurationSection[] sections)
+    private static NearCacheOptions? ReadNearCache(IConfigurationSection[] sections)
     {
         var (value, setting) = Find(sections, "NearCache");
         if (!string.IsNullOrEmpty(value))

@@ -69,7 +69,7 @@ public sealed record RedisTls
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = ChecksRevocation ? X509RevocationMode.Online : X509RevocationMode.NoCheck,
         };
-        policy.CustomTrustStore.AddRange(Authorities());
+        policy.CustomTrustStore.AddRange(LoadCaCertificates());
         return policy;
     }
 
@@ -122,7 +122,7 @@ public sealed record RedisTls
         }
         catch (TlsFileException exception)
         {
-            throw new RedisConfigurationException(exception.Setting, $"{exception.Problem.TrimEnd('.')}.");
+            throw new RedisConfigurationException(exception.Setting, $"{exception.Reason.TrimEnd('.')}.");
         }
         catch (CryptographicException exception)
         {
@@ -130,7 +130,7 @@ public sealed record RedisTls
         }
     }
 
-    private X509Certificate2[] Authorities()
+    private X509Certificate2[] LoadCaCertificates()
     {
         var file = AuthorityFile is null
             ? TlsFile.FromValue("Redis:TlsAuthority", Authority!)
@@ -138,7 +138,7 @@ public sealed record RedisTls
         var trusted = CertificateReader.Read(file, skipsDamaged: true).FindAll(entry => entry.TrustsServers);
         return trusted.Count > 0
             ? [.. trusted.Select(entry => entry.Certificate)]
-            : throw file.Problem("contains only certificates that are not trusted for TLS server authentication");
+            : throw file.CreateException("contains only certificates that are not trusted for TLS server authentication");
     }
 
     private static bool IsAddress(string host) => System.Net.IPAddress.TryParse(host, out _);

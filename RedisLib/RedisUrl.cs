@@ -12,8 +12,8 @@ namespace RedisLib;
 internal sealed partial record RedisUrl(
     bool IsEncrypted, string? User, string? Password, string[] Hosts, string Database, string[] Options, string Setting)
 {
-    private static readonly string[] Plain = ["redis", "valkey"];
-    private static readonly string[] Encrypted = ["rediss", "valkeys"];
+    private static readonly string[] PlaintextSchemes = ["redis", "valkey"];
+    private static readonly string[] TlsSchemes = ["rediss", "valkeys"];
 
     /// <summary>Splits a URL into its components.</summary>
     /// <param name="text">The text to parse.</param>
@@ -30,8 +30,8 @@ internal sealed partial record RedisUrl(
         }
 
         var scheme = text[..end];
-        var isEncrypted = Encrypted.Contains(scheme, StringComparer.OrdinalIgnoreCase);
-        if (!isEncrypted && !Plain.Contains(scheme, StringComparer.OrdinalIgnoreCase))
+        var isEncrypted = TlsSchemes.Contains(scheme, StringComparer.OrdinalIgnoreCase);
+        if (!isEncrypted && !PlaintextSchemes.Contains(scheme, StringComparer.OrdinalIgnoreCase))
         {
             throw new RedisConfigurationException(
                 setting, $"'{scheme}://' is not a supported URL scheme. Use redis://, rediss:// for TLS, or host:port.");
@@ -40,9 +40,9 @@ internal sealed partial record RedisUrl(
         var rest = text[(end + 3)..];
         var start = OptionsStart.Match(rest) is { Success: true } match ? match.Index : rest.Length;
         var at = rest[..start].LastIndexOf('@');
-        var who = at < 0 ? "" : rest[..at];
+        var userInfo = at < 0 ? "" : rest[..at];
         var (hosts, database) = Split(rest[(at + 1)..start].TrimEnd('?'), '/');
-        var (user, password) = Split(who, ':');
+        var (user, password) = Split(userInfo, ':');
         return new RedisUrl(
             isEncrypted,
             Decode(user),

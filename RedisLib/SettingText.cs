@@ -14,7 +14,7 @@ public static class SettingText
     };
 
     /// <summary>Parses a Boolean setting (true/false, yes/no, on/off, or 1/0). Returns null if the value is not recognized.</summary>
-    internal static bool? Flag(string? value) => value?.ToUpperInvariant() switch
+    internal static bool? ParseBoolean(string? value) => value?.ToUpperInvariant() switch
     {
         "TRUE" or "YES" or "ON" or "1" => true,
         "FALSE" or "NO" or "OFF" or "0" => false,

@@ -10,15 +10,15 @@ internal static class InlineArgument
     /// <summary>Reads the next argument, removing its quotes and decoding its escape sequences in place.</summary>
     /// <param name="line">The line to parse. Its contents are modified.</param>
     /// <param name="at">The current position. It is set to the end of the line when there are no more arguments.</param>
-    /// <param name="piece">The location of the decoded argument in <paramref name="line"/>.</param>
+    /// <param name="segment">The location of the decoded argument in <paramref name="line"/>.</param>
     /// <returns>
     /// <see langword="false"/> if there are no more arguments or the quotes are unbalanced. In the latter case, <paramref name="at"/> is
     /// before the end of the line.
     /// </returns>
-    public static bool TryRead(Span<byte> line, ref int at, out RespRequest.Piece piece)
+    public static bool TryRead(Span<byte> line, ref int at, out RespRequest.Segment segment)
     {
-        piece = default;
-        while (at < line.Length && IsBlank(line[at]))
+        segment = default;
+        while (at < line.Length && IsWhitespace(line[at]))
         {
             at++;
         }
@@ -31,26 +31,26 @@ internal static class InlineArgument
         var first = at;
         var start = at;
         var write = at;
-        while (at < line.Length && !IsBlank(line[at]))
+        while (at < line.Length && !IsWhitespace(line[at]))
         {
-            var isWhole = line[at] switch
+            var isValid = line[at] switch
             {
-                (byte)'"' => TryReadQuoted(line, ref at, ref write),
-                (byte)'\'' => TryReadPlainQuoted(line, ref at, ref write),
+                (byte)'"' => TryReadDoubleQuoted(line, ref at, ref write),
+                (byte)'\'' => TryReadSingleQuoted(line, ref at, ref write),
                 _ => Copy(line, ref at, ref write),
             };
-            if (!isWhole)
+            if (!isValid)
             {
                 at = first;
                 return false;
             }
         }
 
-        piece = new RespRequest.Piece(start, write - start);
+        segment = new RespRequest.Segment(start, write - start);
         return true;
     }
 
-    private static bool IsBlank(byte character) => character is (byte)' ' or (>= (byte)'\t' and <= (byte)'\r');
+    private static bool IsWhitespace(byte character) => character is (byte)' ' or (>= (byte)'\t' and <= (byte)'\r');
 
     private static bool Copy(Span<byte> line, ref int at, ref int write)
     {
@@ -62,7 +62,7 @@ internal static class InlineArgument
     /// Reads a double-quoted string. Supports the escape sequences <c>\n</c>, <c>\r</c>, <c>\t</c>, <c>\b</c>, <c>\a</c> and <c>\xHH</c>.
     /// Any other escaped character is taken literally.
     /// </summary>
-    private static bool TryReadQuoted(Span<byte> line, ref int at, ref int write)
+    private static bool TryReadDoubleQuoted(Span<byte> line, ref int at, ref int write)
     {
         at++;
         while (at < line.Length && line[at] != (byte)'"')
@@ -84,11 +84,11 @@ internal static class InlineArgument
             }
         }
 
-        return IsClosed(line, ref at);
+        return TryReadClosingQuote(line, ref at);
     }
 
     /// <summary>Reads a single-quoted string. The only supported escape sequence is <c>\'</c>.</summary>
-    private static bool TryReadPlainQuoted(Span<byte> line, ref int at, ref int write)
+    private static bool TryReadSingleQuoted(Span<byte> line, ref int at, ref int write)
     {
         at++;
         while (at < line.Length && line[at] != (byte)'\'')
@@ -97,11 +97,11 @@ internal static class InlineArgument
             line[write++] = line[at++];
         }
 
-        return IsClosed(line, ref at);
+        return TryReadClosingQuote(line, ref at);
     }
 
     /// <summary>Consumes the closing quote and checks that it is followed by whitespace or the end of the line.</summary>
-    private static bool IsClosed(Span<byte> line, ref int at) => at < line.Length && (++at == line.Length || IsBlank(line[at]));
+    private static bool TryReadClosingQuote(Span<byte> line, ref int at) => at < line.Length && (++at == line.Length || IsWhitespace(line[at]));
 
     private static byte Unescape(byte character) => character switch
     {

@@ -17,9 +17,9 @@ public static class InlineWords
         var text = line.ToArray().AsSpan();
         var found = new List<byte[]>();
         var at = 0;
-        while (InlineArgument.TryRead(text, ref at, out var piece))
+        while (InlineArgument.TryRead(text, ref at, out var segment))
         {
-            found.Add(text.Slice(piece.Start, piece.Length).ToArray());
+            found.Add(text.Slice(segment.Start, segment.Length).ToArray());
         }
 
         words = at == text.Length ? found : null;

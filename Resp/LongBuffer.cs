@@ -13,31 +13,31 @@ public static partial class LongBuffer
     /// <summary>
     /// The minimum buffer size, in bytes, for which huge pages are requested. A smaller buffer might not contain an aligned huge page.
     /// </summary>
-    private const int LeastBytes = 4 << 20;
+    private const int MinHugePageBytes = 4 << 20;
 
     /// <summary>The value of the Linux <c>MADV_HUGEPAGE</c> constant.</summary>
-    private const int PreferLargePages = 14;
+    private const int MadvHugePage = 14;
 
     /// <summary>Allocates an uninitialized buffer of the specified size.</summary>
     public static byte[] Allocate(int bytes)
     {
         var buffer = GC.AllocateUninitializedArray<byte>(bytes);
-        if (bytes >= LeastBytes && OperatingSystem.IsLinux())
+        if (bytes >= MinHugePageBytes && OperatingSystem.IsLinux())
         {
-            AskForLargePages(buffer);
+            RequestHugePages(buffer);
         }
 
         return buffer;
     }
 
     [SupportedOSPlatform("linux")]
-    private static unsafe void AskForLargePages(Span<byte> memory)
+    private static unsafe void RequestHugePages(Span<byte> memory)
     {
         fixed (byte* first = memory)
         {
             // Ignore the result. If huge pages aren't supported, madvise fails and regular pages are used.
             var start = ((nint)first + Environment.SystemPageSize - 1) & -Environment.SystemPageSize;
-            _ = Advise(start, (nuint)Math.Max(0, (nint)first + memory.Length - start), PreferLargePages);
+            _ = Advise(start, (nuint)Math.Max(0, (nint)first + memory.Length - start), MadvHugePage);
         }
     }
 

@@ -9,7 +9,7 @@ public sealed class RespLogReader
     /// <summary>The maximum length of a header or comment line, in bytes.</summary>
     private const int MaxLineBytes = 1024;
 
-    private RespRequest.Piece[] _pieces = new RespRequest.Piece[8];
+    private RespRequest.Segment[] _segments = new RespRequest.Segment[8];
 
     /// <summary>Reads the next request from a log.</summary>
     /// <param name="log">The buffer that contains part of the log.</param>
@@ -58,7 +58,7 @@ public sealed class RespLogReader
             }
         }
 
-        request = new RespRequest(log, _pieces, count);
+        request = new RespRequest(log, _segments, count);
         next = at;
         return true;
     }
@@ -76,12 +76,12 @@ public sealed class RespLogReader
             return false;
         }
 
-        if (index == _pieces.Length)
+        if (index == _segments.Length)
         {
-            Array.Resize(ref _pieces, index * 2);
+            Array.Resize(ref _segments, index * 2);
         }
 
-        _pieces[index] = new RespRequest.Piece(at, length);
+        _segments[index] = new RespRequest.Segment(at, length);
         at += length + RespHeader.LineEndLength;
         return true;
     }

@@ -13,9 +13,9 @@ namespace RedisLib.Resp;
 public sealed class RespReader(RespLimits? limits = null)
 {
     private readonly RespLimits _limits = limits ?? RespLimits.Default;
-    private readonly OpenLine _line = new();
-    private readonly OpenBulk _bulk = new();
-    private OpenAggregate[] _open = new OpenAggregate[4];
+    private readonly PartialLine _line = new();
+    private readonly PartialBulkString _bulk = new();
+    private PartialAggregate[] _open = new PartialAggregate[4];
     private int _depth;
     private ArrayBufferWriter<byte>? _streamedString;
     private long _offset;
@@ -116,12 +116,12 @@ public sealed class RespReader(RespLimits? limits = null)
             case (byte)'.' when text.IsEmpty:
                 return EndStreamedAggregate(out value);
             default:
-                value = Scalar(type, text);
+                value = ParseScalar(type, text);
                 return Step.Value;
         }
     }
 
-    private RespValue Scalar(byte type, ReadOnlySpan<byte> text) => type switch
+    private RespValue ParseScalar(byte type, ReadOnlySpan<byte> text) => type switch
     {
         (byte)'+' => RespValue.FromBytes(RespType.SimpleString, text.ToArray()),
         (byte)'-' => RespValue.FromBytes(RespType.Error, text.ToArray()),
@@ -156,7 +156,7 @@ public sealed class RespReader(RespLimits? limits = null)
             }
         }
 
-        var length = Length(text, _limits.MaxBulkBytes);
+        var length = ParseLength(text, _limits.MaxBulkBytes);
         CheckValueBytes(length);
         _bulk.Open(type, length);
         return ReadBulk(ref unread, out value);
@@ -165,7 +165,7 @@ public sealed class RespReader(RespLimits? limits = null)
     private Step BeginChunk(ReadOnlySpan<byte> text, ref ReadOnlySpan<byte> unread, out RespValue value)
     {
         var streamed = _streamedString ?? throw Malformed("Unexpected chunk outside a streamed string");
-        var length = Length(text, _limits.MaxBulkBytes - streamed.WrittenCount);
+        var length = ParseLength(text, _limits.MaxBulkBytes - streamed.WrittenCount);
         CheckValueBytes(length);
         if (length > 0)
         {
@@ -181,9 +181,9 @@ public sealed class RespReader(RespLimits? limits = null)
     private Step ReadBulk(ref ReadOnlySpan<byte> unread, out RespValue value)
     {
         value = default;
-        if (!_bulk.TryFill(ref unread, out var content, out var isEndedWell))
+        if (!_bulk.TryFill(ref unread, out var content, out var isTerminatorValid))
         {
-            return isEndedWell ? Step.Incomplete : throw Malformed(@"Expected \r\n after the declared length of a bulk string");
+            return isTerminatorValid ? Step.Incomplete : throw Malformed(@"Expected \r\n after the declared length of a bulk string");
         }
 
         if (_streamedString is not null)
@@ -214,7 +214,7 @@ public sealed class RespReader(RespLimits? limits = null)
         }
 
         var isStreamed = text is [(byte)'?'];
-        var count = isStreamed ? OpenAggregate.Streamed : Length(text, _limits.MaxAggregateItems / valuesPerItem) * valuesPerItem;
+        var count = isStreamed ? PartialAggregate.Streamed : ParseLength(text, _limits.MaxAggregateItems / valuesPerItem) * valuesPerItem;
         if (count == 0)
         {
             value = type == RespType.Null ? default : RespValue.Aggregate(type);
@@ -243,7 +243,7 @@ public sealed class RespReader(RespLimits? limits = null)
         }
 
         ref var aggregate = ref _open[--_depth];
-        if (!aggregate.HasWholePairs)
+        if (!aggregate.HasCompletePairs)
         {
             throw Malformed("A map ends with a key that has no value");
         }
@@ -283,7 +283,7 @@ public sealed class RespReader(RespLimits? limits = null)
         return true;
     }
 
-    private int Length(ReadOnlySpan<byte> text, int limit)
+    private int ParseLength(ReadOnlySpan<byte> text, int limit)
     {
         if (!RespNumbers.TryParse(text, out long length) || length < 0 || text[0] == (byte)'+')
         {
@@ -301,5 +301,5 @@ public sealed class RespReader(RespLimits? limits = null)
         }
     }
 
-    private RespProtocolException Malformed(string problem) => new(problem, _elementStart);
+    private RespProtocolException Malformed(string message) => new(message, _elementStart);
 }

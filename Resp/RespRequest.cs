@@ -7,12 +7,12 @@ namespace RedisLib.Resp;
 public readonly struct RespRequest
 {
     private readonly byte[] _bytes;
-    private readonly Piece[] _pieces;
+    private readonly Segment[] _segments;
 
-    internal RespRequest(byte[] bytes, Piece[] pieces, int count)
+    internal RespRequest(byte[] bytes, Segment[] segments, int count)
     {
         _bytes = bytes;
-        _pieces = pieces;
+        _segments = segments;
         Count = count;
     }
 
@@ -29,8 +29,8 @@ public readonly struct RespRequest
         get
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count, nameof(index));
-            var piece = _pieces[index];
-            return _bytes.AsSpan(piece.Start, piece.Length);
+            var segment = _segments[index];
+            return _bytes.AsSpan(segment.Start, segment.Length);
         }
     }
 
@@ -41,7 +41,7 @@ public readonly struct RespRequest
     public ReadOnlyMemory<byte> MemoryOf(int index)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count, nameof(index));
-        return _bytes.AsMemory(_pieces[index].Start, _pieces[index].Length);
+        return _bytes.AsMemory(_segments[index].Start, _segments[index].Length);
     }
 
     /// <summary>Gets the total length of the command name and all arguments, in bytes.</summary>
@@ -52,7 +52,7 @@ public readonly struct RespRequest
             var bytes = 0L;
             for (var i = 0; i < Count; i++)
             {
-                bytes += _pieces[i].Length;
+                bytes += _segments[i].Length;
             }
 
             return bytes;
@@ -63,24 +63,24 @@ public readonly struct RespRequest
     /// Returns a request that consists of the arguments from the specified index onward. It shares this request's buffer and lifetime.
     /// </summary>
     /// <param name="first">The index of the argument that becomes the command name.</param>
-    public RespRequest From(int first) => new(_bytes, _pieces[first..Count], Count - first);
+    public RespRequest From(int first) => new(_bytes, _segments[first..Count], Count - first);
 
     /// <summary>Creates a copy of the request that has its own buffer and remains valid after the next read.</summary>
     public RespRequest Copy()
     {
         var bytes = GC.AllocateUninitializedArray<byte>(checked((int)Bytes));
-        var pieces = new Piece[Count];
+        var segments = new Segment[Count];
         var at = 0;
         for (var i = 0; i < Count; i++)
         {
             this[i].CopyTo(bytes.AsSpan(at));
-            pieces[i] = new Piece(at, _pieces[i].Length);
-            at += _pieces[i].Length;
+            segments[i] = new Segment(at, _segments[i].Length);
+            at += _segments[i].Length;
         }
 
-        return new RespRequest(bytes, pieces, Count);
+        return new RespRequest(bytes, segments, Count);
     }
 
     /// <summary>The offset and length of an argument in the request buffer.</summary>
-    internal readonly record struct Piece(int Start, int Length);
+    internal readonly record struct Segment(int Start, int Length);
 }

@@ -3,27 +3,27 @@ namespace RedisLib.Resp;
 /// <summary>Builds requests one argument at a time, reusing the same buffer for each request.</summary>
 public sealed class RespRequestBuilder
 {
-    private const int FirstBytes = 1024;
-    private const int FirstStrings = 16;
+    private const int InitialBufferSize = 1024;
+    private const int InitialArguments = 16;
 
     /// <summary>The maximum size, in bytes, of a buffer that is retained for the next request.</summary>
-    private const int MaxKeptBytes = 1 << 20;
+    private const int MaxRetainedBytes = 1 << 20;
 
-    private byte[] _bytes = new byte[FirstBytes];
-    private RespRequest.Piece[] _pieces = new RespRequest.Piece[FirstStrings];
+    private byte[] _bytes = new byte[InitialBufferSize];
+    private RespRequest.Segment[] _segments = new RespRequest.Segment[InitialArguments];
     private int _end;
     private int _count;
 
     /// <summary>Gets a request that contains the arguments added so far. It is valid until the next call to <see cref="Clear"/>.</summary>
-    public RespRequest Request => new(_bytes, _pieces, _count);
+    public RespRequest Request => new(_bytes, _segments, _count);
 
     /// <summary>Removes all arguments so that a new request can be built.</summary>
     public void Clear()
     {
         _end = _count = 0;
-        if (_bytes.Length > MaxKeptBytes)
+        if (_bytes.Length > MaxRetainedBytes)
         {
-            _bytes = new byte[FirstBytes];
+            _bytes = new byte[InitialBufferSize];
         }
     }
 
@@ -36,13 +36,13 @@ public sealed class RespRequestBuilder
             Array.Resize(ref _bytes, (int)Math.Min(Array.MaxLength, Math.Max(end, 2L * _bytes.Length)));
         }
 
-        if (_count == _pieces.Length)
+        if (_count == _segments.Length)
         {
-            Array.Resize(ref _pieces, 2 * _count);
+            Array.Resize(ref _segments, 2 * _count);
         }
 
         text.CopyTo(_bytes.AsSpan(_end));
-        _pieces[_count++] = new RespRequest.Piece(_end, text.Length);
+        _segments[_count++] = new RespRequest.Segment(_end, text.Length);
         _end = end;
     }
 }

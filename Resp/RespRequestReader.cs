@@ -25,7 +25,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     /// The size of a pooled buffer, in bytes. It holds a batch of pipelined requests and still fits in the CPU cache. Larger buffers are
     /// allocated for large requests and aren't pooled.
     /// </summary>
-    private const int SharedBytes = 64 * 1024;
+    private const int PooledBufferBytes = 64 * 1024;
 
     /// <summary>
     /// The maximum number of unread bytes that are copied out so that a pooled buffer can be released. If more bytes are unread, the reader
@@ -34,19 +34,19 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     private const int MaxCopiedBytes = MinReceiveBytes;
 
     /// <summary>The initial capacity of the argument array, which is enough for most requests.</summary>
-    private const int FewPieces = 8;
+    private const int InitialSegments = 8;
 
     /// <summary>The maximum capacity of the argument array that is retained after a large request.</summary>
-    private const int MaxKeptPieces = 64;
+    private const int MaxRetainedSegments = 64;
 
     /// <summary>
     /// The buffer grows to an argument's full declared length only after 1/16 of that length has been received. Until then it doubles, so a
     /// client can't reserve memory just by declaring a large length.
     /// </summary>
-    private const int TrustedPart = 16;
+    private const int PreallocationDivisor = 16;
 
     /// <summary>
-    /// The maximum header length, in bytes, that <see cref="TryReadWhole"/> handles. It allows five digits, enough for any argument that
+    /// The maximum header length, in bytes, that <see cref="TryReadFast"/> handles. It allows five digits, enough for any argument that
     /// fits in a pooled buffer.
     /// </summary>
     private const int MaxShortHeaderBytes = sizeof(ulong);
@@ -56,7 +56,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
 
     private const int NoLength = -1;
 
-    private RespRequest.Piece[] _pieces = new RespRequest.Piece[FewPieces];
+    private RespRequest.Segment[] _segments = new RespRequest.Segment[InitialSegments];
     private byte[] _buffer = [];
     private int _start;
     private int _at;
@@ -67,7 +67,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     private int _searched;
     private int _lineStart;
     private long _offset;
-    private (int Start, int Count) _given;
+    private (int Start, int Count) _lastRequest;
 
     /// <summary>Gets or sets the input limits. A change applies to subsequent reads.</summary>
     public RespLimits Limits { get; set; } = limits ?? RespLimits.Default;
@@ -95,13 +95,13 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     /// </summary>
     public Memory<byte> GetBuffer()
     {
-        DropRead();
+        Compact();
         var announced = _length == NoLength ? 0 : (long)_at + _length + RespHeader.LineEndLength;
-        var wanted = (int)Math.Clamp(announced - _end, MinReceiveBytes, SharedBytes);
+        var wanted = (int)Math.Clamp(announced - _end, MinReceiveBytes, PooledBufferBytes);
         if (_buffer.Length - _end < wanted)
         {
             Replace(
-                (long)_end + wanted <= SharedBytes ? ArrayPool<byte>.Shared.Rent(SharedBytes) : Allocate((long)_end + wanted, announced));
+                (long)_end + wanted <= PooledBufferBytes ? ArrayPool<byte>.Shared.Rent(PooledBufferBytes) : Allocate((long)_end + wanted, announced));
         }
 
         return _buffer.AsMemory(_end);
@@ -124,7 +124,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     public bool TryRead(out RespRequest request)
     {
         request = default;
-        if (_expected == NoLength && (_at == _end || (!TryReadWhole() && !TryBegin())))
+        if (_expected == NoLength && (_at == _end || (!TryReadFast() && !TryBegin())))
         {
             return false;
         }
@@ -137,8 +137,8 @@ public sealed class RespRequestReader(RespLimits? limits = null)
             }
         }
 
-        request = new RespRequest(_buffer, _pieces, _count);
-        _given = (_start, _count);
+        request = new RespRequest(_buffer, _segments, _count);
+        _lastRequest = (_start, _count);
         _start = _at;
         _count = 0;
         _expected = NoLength;
@@ -151,7 +151,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     /// </summary>
     public void Unread()
     {
-        (_start, _count) = _given;
+        (_start, _count) = _lastRequest;
         _expected = _count;
     }
 
@@ -160,15 +160,15 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     /// </summary>
     public void Release()
     {
-        DropRead();
-        if (_end == 0 || (_buffer.Length >= SharedBytes && _end <= MaxCopiedBytes))
+        Compact();
+        if (_end == 0 || (_buffer.Length >= PooledBufferBytes && _end <= MaxCopiedBytes))
         {
             Replace(_end == 0 ? [] : new byte[_end]);
         }
 
-        if (_pieces.Length > MaxKeptPieces && _count <= FewPieces)
+        if (_segments.Length > MaxRetainedSegments && _count <= InitialSegments)
         {
-            Array.Resize(ref _pieces, FewPieces);
+            Array.Resize(ref _segments, InitialSegments);
         }
     }
 
@@ -185,14 +185,14 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         var count = ReadShortHeader(bytes, ref at, (byte)'*');
         for (var i = 0; i < count; i++)
         {
-            if (!TryReadShortString(bytes, ref at, out var piece))
+            if (!TryReadShortString(bytes, ref at, out var segment))
             {
                 return false;
             }
 
             if (i == 1)
             {
-                argument = bytes.Slice(piece.Start, piece.Length);
+                argument = bytes.Slice(segment.Start, segment.Length);
             }
         }
 
@@ -204,24 +204,24 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     /// The fast path, which parses a short, complete, well-formed request in a single pass. Returns <see langword="false"/> to fall back to
     /// the incremental parser.
     /// </summary>
-    private bool TryReadWhole()
+    private bool TryReadFast()
     {
-        var (pieces, limits, at) = (_pieces, Limits, _at);
+        var (segments, limits, at) = (_segments, Limits, _at);
         var bytes = new ReadOnlySpan<byte>(_buffer, 0, _end);
         var count = ReadShortHeader(bytes, ref at, (byte)'*');
-        if ((uint)count > pieces.Length || count > limits.MaxAggregateItems || limits.MaxLineBytes < MaxShortHeaderBytes)
+        if ((uint)count > segments.Length || count > limits.MaxAggregateItems || limits.MaxLineBytes < MaxShortHeaderBytes)
         {
             return false;
         }
 
         for (var i = 0; i < count; i++)
         {
-            if (!TryReadShortString(bytes, ref at, out var piece) || piece.Length > limits.MaxBulkBytes)
+            if (!TryReadShortString(bytes, ref at, out var segment) || segment.Length > limits.MaxBulkBytes)
             {
                 return false;
             }
 
-            pieces[i] = piece;
+            segments[i] = segment;
         }
 
         (_at, _count, _expected, _searched) = (at, count, count, 0);
@@ -230,10 +230,10 @@ public sealed class RespRequestReader(RespLimits? limits = null)
 
     /// <summary>Reads a short bulk string, such as <c>$3\r\nkey\r\n</c>, if it has been fully received.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static bool TryReadShortString(ReadOnlySpan<byte> bytes, ref int at, out RespRequest.Piece piece)
+    private static bool TryReadShortString(ReadOnlySpan<byte> bytes, ref int at, out RespRequest.Segment segment)
     {
         var length = ReadShortHeader(bytes, ref at, (byte)'$');
-        piece = new RespRequest.Piece(at, length);
+        segment = new RespRequest.Segment(at, length);
         if (length < 0 || length + RespHeader.LineEndLength > bytes.Length - at)
         {
             return false;
@@ -289,7 +289,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         }
 
         // Treat a negative count as an empty request, as redis-server does.
-        _expected = Math.Max(0, Number(line[1..], Limits.MaxAggregateItems, "multibulk"));
+        _expected = Math.Max(0, ParseLength(line[1..], Limits.MaxAggregateItems, "multibulk"));
         return true;
     }
 
@@ -308,7 +308,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
                 throw Malformed($"expected '$', got '{(line.IsEmpty ? ' ' : (char)line[0])}'");
             }
 
-            _length = Number(line[1..], Limits.MaxBulkBytes, "bulk");
+            _length = ParseLength(line[1..], Limits.MaxBulkBytes, "bulk");
             if (_length < 0)
             {
                 _length = NoLength;
@@ -326,7 +326,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
             throw Malformed("expected CRLF after bulk string");
         }
 
-        AddPiece(_at, _length);
+        AddSegment(_at, _length);
         _at += _length + RespHeader.LineEndLength;
         _searched = 0;
         _length = NoLength;
@@ -369,9 +369,9 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     {
         var text = _buffer.AsSpan(_lineStart, line.Length);
         var at = 0;
-        while (InlineArgument.TryRead(text, ref at, out var piece))
+        while (InlineArgument.TryRead(text, ref at, out var segment))
         {
-            AddPiece(_lineStart + piece.Start, piece.Length);
+            AddSegment(_lineStart + segment.Start, segment.Length);
         }
 
         if (at < text.Length)
@@ -380,23 +380,23 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         }
     }
 
-    private void AddPiece(int start, int length)
+    private void AddSegment(int start, int length)
     {
-        if (_count == _pieces.Length)
+        if (_count == _segments.Length)
         {
-            Array.Resize(ref _pieces, _count * 2);
+            Array.Resize(ref _segments, _count * 2);
         }
 
-        _pieces[_count++] = new RespRequest.Piece(start, length);
+        _segments[_count++] = new RespRequest.Segment(start, length);
     }
 
-    private int Number(ReadOnlySpan<byte> text, int limit, string what) =>
+    private int ParseLength(ReadOnlySpan<byte> text, int limit, string kind) =>
         !RespNumbers.TryParseLength(text, out long number) || number > int.MaxValue
-            ? throw Malformed($"invalid {what} length")
-            : number <= limit ? (int)Math.Max(number, NoLength) : throw Malformed($"{Limits.ExcessName} {what} length");
+            ? throw Malformed($"invalid {kind} length")
+            : number <= limit ? (int)Math.Max(number, NoLength) : throw Malformed($"{Limits.ExcessName} {kind} length");
 
     /// <summary>Moves the unread bytes to the front of the buffer.</summary>
-    private void DropRead()
+    private void Compact()
     {
         if (_start == 0)
         {
@@ -407,7 +407,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         _buffer.AsSpan(_start, unread).CopyTo(_buffer);
         for (var i = 0; i < _count; i++)
         {
-            _pieces[i] = new RespRequest.Piece(_pieces[i].Start - _start, _pieces[i].Length);
+            _segments[i] = new RespRequest.Segment(_segments[i].Start - _start, _segments[i].Length);
         }
 
         _offset += _start;
@@ -417,10 +417,10 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     }
 
     /// <summary>Allocates a larger buffer for a request that doesn't fit in a pooled buffer.</summary>
-    private byte[] Allocate(long least, long announced)
+    private byte[] Allocate(long minSize, long announced)
     {
-        var doubled = Math.Max(least, _buffer.Length * 2L);
-        var bytes = announced > doubled && _end >= announced / TrustedPart ? announced + MinReceiveBytes : doubled;
+        var doubled = Math.Max(minSize, _buffer.Length * 2L);
+        var bytes = announced > doubled && _end >= announced / PreallocationDivisor ? announced + MinReceiveBytes : doubled;
         return LongBuffer.Allocate((int)Math.Min(Array.MaxLength, bytes));
     }
 
@@ -428,7 +428,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     private void Replace(byte[] buffer)
     {
         _buffer.AsSpan(0, _end).CopyTo(buffer);
-        if (_buffer.Length == SharedBytes)
+        if (_buffer.Length == PooledBufferBytes)
         {
             ArrayPool<byte>.Shared.Return(_buffer);
         }
@@ -436,5 +436,5 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         _buffer = buffer;
     }
 
-    private RespProtocolException Malformed(string problem) => new($"Protocol error: {problem}", _offset + _start);
+    private RespProtocolException Malformed(string message) => new($"Protocol error: {message}", _offset + _start);
 }

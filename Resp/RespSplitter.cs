@@ -15,7 +15,7 @@ public sealed class RespSplitter
     /// </summary>
     private const long MaxLength = int.MaxValue;
 
-    private readonly OpenLine _line = new();
+    private readonly PartialLine _line = new();
 
     /// <summary>The number of nested values that remain before the top-level value is complete.</summary>
     private long _valuesLeft;
@@ -90,18 +90,18 @@ public sealed class RespSplitter
                 _valuesLeft = others;
                 break;
             case (byte)'$' or (byte)'!' or (byte)'=':
-                _bytesLeft = Length(text) is >= 0 and var length ? length + RespHeader.LineEndLength : 0;
+                _bytesLeft = ParseLength(text) is >= 0 and var length ? length + RespHeader.LineEndLength : 0;
                 _valuesLeft = others;
                 break;
             case (byte)'*' or (byte)'~' or (byte)'>':
-                _valuesLeft = others + Math.Max(0, Length(text));
+                _valuesLeft = others + Math.Max(0, ParseLength(text));
                 break;
             case (byte)'%':
-                _valuesLeft = others + (2 * Math.Max(0, Length(text)));
+                _valuesLeft = others + (2 * Math.Max(0, ParseLength(text)));
                 break;
             case (byte)'|':
                 // Add one for the value that follows the attribute.
-                _valuesLeft = others + (2 * Math.Max(0, Length(text))) + 1;
+                _valuesLeft = others + (2 * Math.Max(0, ParseLength(text))) + 1;
                 break;
             default:
                 throw new RespProtocolException($"Unknown type byte 0x{type:x2}", _offset);
@@ -109,7 +109,7 @@ public sealed class RespSplitter
     }
 
     /// <summary>Parses the length in a header. A length of -1 represents a RESP2 null.</summary>
-    private long Length(ReadOnlySpan<byte> text) => RespNumbers.TryParse(text, out long length) && length is >= -1 and <= MaxLength
+    private long ParseLength(ReadOnlySpan<byte> text) => RespNumbers.TryParse(text, out long length) && length is >= -1 and <= MaxLength
         ? length
         : throw new RespProtocolException("A length is not a number or is out of range", _offset);
 }

@@ -194,9 +194,9 @@ public readonly struct RespValue
     internal const int VerbatimPrefixLength = 4;
 
     [SuppressMessage("Usage", "CA2201:Do not raise reserved exception types", Justification = "Reports a failed type conversion.")]
-    private InvalidCastException WrongType(string wanted)
+    private InvalidCastException WrongType(string expected)
     {
-        var shown = IsError ? $"the error '{Encoding.UTF8.GetString(Content)}'" : $"of type {Type}";
-        return new InvalidCastException($"The reply is {shown}, not {wanted}.");
+        var actual = IsError ? $"the error '{Encoding.UTF8.GetString(Content)}'" : $"of type {Type}";
+        return new InvalidCastException($"The reply is {actual}, not {expected}.");
     }
 }

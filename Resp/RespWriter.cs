@@ -14,7 +14,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     /// The maximum buffer size, in bytes, that <see cref="Clear"/> retains. Larger buffers are released so that one large reply doesn't
     /// hold memory indefinitely.
     /// </summary>
-    private const int MaxKeptBytes = 1024 * 1024;
+    private const int MaxRetainedBytes = 1024 * 1024;
 
     /// <summary>
     /// The largest buffer size, in bytes, that is cheap to allocate. Larger buffers cause page faults and full garbage collections, so they
@@ -26,21 +26,21 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     /// The maximum size, in bytes, of a released buffer that can be reused. Reusing a larger one would let much smaller replies keep it
     /// alive.
     /// </summary>
-    private const int MaxReusedBytes = 8 * MaxKeptBytes;
+    private const int MaxReusedBytes = 8 * MaxRetainedBytes;
 
-    private const int FirstBytes = 1024;
+    private const int InitialBufferSize = 1024;
 
     /// <summary>The maximum length of a single value, in bytes, such that it fits in an array together with its header and CRLF.</summary>
     private static readonly int MaxItemBytes = Array.MaxLength - RespHeader.MaxLength - RespHeader.LineEndLength;
 
-    private byte[] _buffer = new byte[FirstBytes];
+    private byte[] _buffer = new byte[InitialBufferSize];
     private int _count;
 
     /// <summary>
     /// A weak reference to the buffer that <see cref="Clear"/> last released. The next large reply reuses the buffer if it hasn't been
     /// garbage collected.
     /// </summary>
-    private WeakReference<byte[]>? _givenBack;
+    private WeakReference<byte[]>? _releasedBuffer;
 
     /// <summary>Gets or sets the protocol version that the peer uses, as negotiated by <c>HELLO</c>.</summary>
     public RespVersion Version { get; set; } = version;
@@ -66,10 +66,10 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     {
         _count = 0;
         IsOverflowed = false;
-        if (_buffer.Length > MaxKeptBytes)
+        if (_buffer.Length > MaxRetainedBytes)
         {
-            _givenBack = _buffer.Length <= MaxReusedBytes ? new(_buffer) : null;
-            _buffer = new byte[FirstBytes];
+            _releasedBuffer = _buffer.Length <= MaxReusedBytes ? new(_buffer) : null;
+            _buffer = new byte[InitialBufferSize];
         }
     }
 
@@ -407,9 +407,9 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         if (_buffer.Length - _count < bytes)
         {
             // Add extra capacity after a large string so that the next write doesn't have to copy it to a new buffer.
-            var wanted = (long)_count + bytes + (bytes > MaxKeptBytes ? MaxKeptBytes : 0);
-            var larger = wanted > MaxCheapBytes && _givenBack?.TryGetTarget(out var former) == true && former.Length >= wanted
-                ? former
+            var wanted = (long)_count + bytes + (bytes > MaxRetainedBytes ? MaxRetainedBytes : 0);
+            var larger = wanted > MaxCheapBytes && _releasedBuffer?.TryGetTarget(out var previous) == true && previous.Length >= wanted
+                ? previous
                 : LongBuffer.Allocate((int)Math.Min(Array.MaxLength, Math.Max(wanted, 2L * _buffer.Length)));
             _buffer.AsSpan(0, _count).CopyTo(larger);
             _buffer = larger;

@@ -9,10 +9,10 @@ namespace RedisTopologies.Shared;
 /// </summary>
 internal sealed partial class LeaseClock(TimeProvider time)
 {
-    private const int BootTimeOfLinux = 7;
-    private const int MonotonicRawOfMacOS = 4;
+    private const int LinuxClockBootTime = 7;
+    private const int MacOSClockMonotonicRaw = 4;
 
-    private static readonly int ClockId = OperatingSystem.IsLinux() ? BootTimeOfLinux : MonotonicRawOfMacOS;
+    private static readonly int ClockId = OperatingSystem.IsLinux() ? LinuxClockBootTime : MacOSClockMonotonicRaw;
 
     [SupportedOSPlatformGuard("linux")]
     [SupportedOSPlatformGuard("macos")]

@@ -6,7 +6,7 @@ namespace RedisTopologies.Testing;
 /// <summary>Formats a diagnostic report that lists the state of each resource, followed by the most recent log lines.</summary>
 internal static class ApplicationReport
 {
-    public static string Write(DistributedApplicationModel model, ResourceNotificationService notifications, RecentLines lines)
+    public static string Write(DistributedApplicationModel model, ResourceNotificationService notifications, RecentLogs lines)
     {
         var report = new StringBuilder("Resources:\n");
         foreach (var resource in model.Resources.OfType<IResourceWithWaitSupport>())

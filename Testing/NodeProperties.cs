@@ -10,7 +10,7 @@ internal static class NodeProperties
     public const string Partitioned = Prefix + "partitioned";
 
     /// <summary>The values of the role property that indicate that a node is currently unavailable.</summary>
-    public static readonly IReadOnlyList<string> AbsentRoles = ["not answering", "paused", "partitioned"];
+    public static readonly IReadOnlyList<string> UnavailableRoles = ["not answering", "paused", "partitioned"];
 
     /// <summary>The values of the role property that indicate that a node accepts writes.</summary>
     public static readonly IReadOnlyList<string> MasterRoles = ["master", "leader"];

@@ -26,7 +26,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
     /// The default time to wait for a successful call. Clients can take several seconds to detect a broken connection and several more to
     /// reconnect.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// Measures an outage by sending HTTP requests repeatedly during a fault, until a request succeeds after the fault has completed.
@@ -59,14 +59,14 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
     /// so that initial connection time is excluded.
     /// </param>
     /// <exception cref="TimeoutException">No call succeeded for 30 seconds. The message includes the errors.</exception>
-    public static Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call) => MeasureAsync(fault, call, Patience);
+    public static Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call) => MeasureAsync(fault, call, DefaultTimeout);
 
     /// <summary>Measures an outage, using the specified timeout instead of the default.</summary>
-    internal static async Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call, TimeSpan patience)
+    internal static async Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(fault);
         ArgumentNullException.ThrowIfNull(call);
-        await SucceedOnceAsync(call, patience).ConfigureAwait(false);
+        await SucceedOnceAsync(call, timeout).ConfigureAwait(false);
 
         var (succeeded, failed, longest) = (0, 0, TimeSpan.Zero);
         var errors = new HashSet<string>(StringComparer.Ordinal);
@@ -78,7 +78,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
             var isLast = settled.IsCompleted;
             try
             {
-                await call().WaitAsync(patience).ConfigureAwait(false);
+                await call().WaitAsync(timeout).ConfigureAwait(false);
                 succeeded++;
                 isOver = isLast;
                 var gap = TimeProvider.System.GetElapsedTime(last);
@@ -93,10 +93,10 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
                     errors.Add(failure.Message);
                 }
 
-                if (isLast && TimeProvider.System.GetElapsedTime(last) > patience)
+                if (isLast && TimeProvider.System.GetElapsedTime(last) > timeout)
                 {
                     throw new TimeoutException(
-                        $"No call has succeeded for {patience.TotalSeconds} s, although the fault is over: {string.Join("; ", errors)}",
+                        $"No call has succeeded for {timeout.TotalSeconds} s, although the fault is over: {string.Join("; ", errors)}",
                         failure);
                 }
 
@@ -116,21 +116,21 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
         $"{Succeeded} calls succeeded and {Failed} failed, {LongestGap.TotalSeconds:0.00} s without a success: "
         + $"{string.Join("; ", Errors.DefaultIfEmpty("no error"))}");
 
-    private static async Task SucceedOnceAsync(Func<Task> call, TimeSpan patience)
+    private static async Task SucceedOnceAsync(Func<Task> call, TimeSpan timeout)
     {
         for (var start = TimeProvider.System.GetTimestamp(); ; await Task.Delay(RetryInterval).ConfigureAwait(false))
         {
             try
             {
-                await call().WaitAsync(patience).ConfigureAwait(false);
+                await call().WaitAsync(timeout).ConfigureAwait(false);
                 return;
             }
             catch (Exception failure)
             {
-                if (TimeProvider.System.GetElapsedTime(start) > patience)
+                if (TimeProvider.System.GetElapsedTime(start) > timeout)
                 {
                     throw new TimeoutException(
-                        $"No call has succeeded for {patience.TotalSeconds} s, before any fault was injected: {failure.Message}", failure);
+                        $"No call has succeeded for {timeout.TotalSeconds} s, before any fault was injected: {failure.Message}", failure);
                 }
             }
         }

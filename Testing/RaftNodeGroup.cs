@@ -59,7 +59,7 @@ public sealed class RaftNodeGroup : IAsyncDisposable
     public async Task<RaftNodeServer> LeaderAsync(CancellationToken cancellationToken = default)
     {
         RaftNodeServer? leader = null;
-        await Patience.UntilAsync(
+        await ServerWait.UntilAsync(
             async () => (leader = await FindLeaderAsync().ConfigureAwait(false)) is not null,
             $"the group has no leader. It needs {(_members.Count / 2) + 1} nodes that are neither stopped nor paused.",
             cancellationToken).ConfigureAwait(false);
@@ -69,11 +69,11 @@ public sealed class RaftNodeGroup : IAsyncDisposable
     /// <summary>Stops and disposes all nodes in the group.</summary>
     public ValueTask DisposeAsync() => new(Task.WhenAll(_members.Select(member => member.DisposeAsync().AsTask())));
 
-    private static async Task<bool> LeadsAsync(RaftNodeServer member)
+    private static async Task<bool> IsLeaderAsync(RaftNodeServer member)
     {
         try
         {
-            return member.Run is { IsPaused: false, Ended.IsCompleted: false }
+            return member.Run is { IsPaused: false, Stopped.IsCompleted: false }
                 && (await member.AskAsync("ROLE").ConfigureAwait(false)).AsArray()[0].AsString() == "master";
         }
         catch (RedisException)
@@ -86,8 +86,8 @@ public sealed class RaftNodeGroup : IAsyncDisposable
     private async Task<RaftNodeServer?> FindLeaderAsync()
     {
         // Require exactly one leader. A resumed leader still reports itself as leader until it learns of the new one.
-        var leads = await Task.WhenAll(_members.Select(LeadsAsync)).ConfigureAwait(false);
-        return _members.Where((_, i) => leads[i]).ToArray() is [var only] ? only : null;
+        var isLeader = await Task.WhenAll(_members.Select(IsLeaderAsync)).ConfigureAwait(false);
+        return _members.Where((_, i) => isLeader[i]).ToArray() is [var only] ? only : null;
     }
 
     private async Task FormAsync(RaftNodeOptions options, int count)
@@ -95,7 +95,7 @@ public sealed class RaftNodeGroup : IAsyncDisposable
         string[] common = ["raft.enabled yes", $"raft.secret {Guid.NewGuid():N}", $"raft.election-timeout {ElectionMilliseconds}"];
         for (var i = 0; i < count; i++)
         {
-            var member = await RaftNodeServer.StartAsync(options, place => [.. common, $"raft.port {place.ReservePort()}"])
+            var member = await RaftNodeServer.StartAsync(options, resources => [.. common, $"raft.port {resources.ReservePort()}"])
                 .ConfigureAwait(false);
             _members.Add(member);
             await member.AskAsync("RAFT.CLUSTER", i == 0 ? ["INIT"] : ["JOIN", $"{_members[0].Endpoint}"]).ConfigureAwait(false);

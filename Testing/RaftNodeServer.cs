@@ -18,7 +18,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     private const string BlockedField = "blocked_clients:";
 
     private readonly RaftNodeOptions _options;
-    private readonly ServerPlace _place = new();
+    private readonly ServerResources _resources = new();
     private CommandLine _settings = CommandLine.Empty;
     private ServerConfiguration _configuration = null!;
     private bool _isDisposed;
@@ -40,7 +40,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     /// <summary>Gets the RedisLib options for connecting to the server.</summary>
     public RedisOptions Options => new()
     {
-        Mode = _configuration.Group.IsOn ? RedisMode.Raft : RedisMode.MasterReplica,
+        Mode = _configuration.Raft.IsEnabled ? RedisMode.Raft : RedisMode.MasterReplica,
         Endpoints = [Endpoint],
         Password = Password,
     };
@@ -49,13 +49,13 @@ public sealed class RaftNodeServer : IAsyncDisposable
     /// Gets the server's data directory. The directory is deleted when the server is disposed, unless it was specified with the <c>dir</c>
     /// setting.
     /// </summary>
-    public string Folder => _configuration.Snapshots.Folder;
+    public string Folder => _configuration.Snapshots.DirectoryPath;
 
     /// <summary>
     /// Gets a value indicating whether the server is running, even if it is paused. The SHUTDOWN command stops only this server, not the
     /// test process.
     /// </summary>
-    public bool IsRunning => Run is { Ended.IsCompleted: false };
+    public bool IsRunning => Run is { Stopped.IsCompleted: false };
 
     /// <summary>
     /// Gets the most recently started server instance, or <see langword="null"/> if it failed and the failure has been reported.
@@ -82,7 +82,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     {
         if (!IsRunning)
         {
-            await EndAsync().ConfigureAwait(false);
+            await WaitForExitAsync().ConfigureAwait(false);
             throw new InvalidOperationException($"The server at {Endpoint} is not running. Call {nameof(RestartAsync)} first.");
         }
 
@@ -90,8 +90,8 @@ public sealed class RaftNodeServer : IAsyncDisposable
         {
             Endpoint = Endpoint,
             Password = Password,
-            ConnectTimeout = Patience.Limit,
-            CommandTimeout = Patience.Limit,
+            ConnectTimeout = ServerWait.Timeout,
+            CommandTimeout = ServerWait.Timeout,
         });
         await using (connection.ConfigureAwait(false))
         {
@@ -105,7 +105,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     /// because a command's timeout starts when the server receives it.
     /// </summary>
     /// <exception cref="TimeoutException">Too few clients are blocked after 30 seconds.</exception>
-    public Task WaitUntilBlockedAsync(int clients = 1, CancellationToken cancellationToken = default) => Patience.UntilAsync(
+    public Task WaitUntilBlockedAsync(int clients = 1, CancellationToken cancellationToken = default) => ServerWait.UntilAsync(
         async () =>
         {
             var info = await AskAsync("INFO", "clients").ConfigureAwait(false);
@@ -123,7 +123,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     public Task StopAsync()
     {
         Run?.Stop();
-        return EndAsync();
+        return WaitForExitAsync();
     }
 
     /// <summary>
@@ -134,7 +134,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     public Task KillAsync()
     {
         _ = Run?.KillAsync();
-        return EndAsync();
+        return WaitForExitAsync();
     }
 
     /// <summary>
@@ -161,9 +161,9 @@ public sealed class RaftNodeServer : IAsyncDisposable
             await run.Opened.ConfigureAwait(false);
             Run = run;
         }
-        catch (Exception problem)
+        catch (Exception exception)
         {
-            throw new InvalidOperationException($"The server failed to start: {problem.Message}", problem);
+            throw new InvalidOperationException($"The server failed to start: {exception.Message}", exception);
         }
     }
 
@@ -172,13 +172,13 @@ public sealed class RaftNodeServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _isDisposed = true;
-        using (_place)
+        using (_resources)
         {
             await KillAsync().ConfigureAwait(false);
         }
     }
 
-    internal static async Task<RaftNodeServer> StartAsync(RaftNodeOptions options, Func<ServerPlace, string[]> moreDefaults)
+    internal static async Task<RaftNodeServer> StartAsync(RaftNodeOptions options, Func<ServerResources, string[]> moreDefaults)
     {
         if (options.Clock?.GetUtcNow() < DateTimeOffset.UnixEpoch)
         {
@@ -188,7 +188,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
         var server = new RaftNodeServer(options);
         try
         {
-            var defaults = server.Defaults().Concat(moreDefaults(server._place)).Select(line => (line, "default"));
+            var defaults = server.Defaults().Concat(moreDefaults(server._resources)).Select(line => (line, "default"));
             server._settings = new CommandLine(null, [.. defaults, .. options.Settings.Select((line, i) => (line, $"Settings[{i}]"))]);
             await server.RestartAsync().ConfigureAwait(false);
             return server;
@@ -203,9 +203,9 @@ public sealed class RaftNodeServer : IAsyncDisposable
     private string[] Defaults() =>
     [
         "bind 127.0.0.1",
-        $"port {(_options.HasPort ? _place.ReservePort() : 0)}",
-        $"unixsocket {ConfigurationLine.Quoted(_options.HasPort ? "" : _place.ReserveSocketPath())}",
-        $"dir {ConfigurationLine.Quoted(_place.Folder)}",
+        $"port {(_options.HasPort ? _resources.ReservePort() : 0)}",
+        $"unixsocket {ConfigurationLine.Quote(_options.HasPort ? "" : _resources.ReserveSocketPath())}",
+        $"dir {ConfigurationLine.Quote(_resources.DirectoryPath)}",
         "save \"\"",
         "enable-debug-command local",
 
@@ -213,10 +213,10 @@ public sealed class RaftNodeServer : IAsyncDisposable
         "busy-wait-microseconds 0",
     ];
 
-    private async Task EndAsync()
+    private async Task WaitForExitAsync()
     {
-        const string Late = "the server didn't stop. It may be unable to save or be running a script. Set RaftNodeOptions.Log for details.";
-        if (Run is { } run && await Patience.ForAsync(run.Ended, Late).ConfigureAwait(false) is { } failure)
+        const string TimeoutMessage = "the server didn't stop. It may be unable to save or be running a script. Set RaftNodeOptions.Log for details.";
+        if (Run is { } run && await ServerWait.ForAsync(run.Stopped, TimeoutMessage).ConfigureAwait(false) is { } failure)
         {
             Run = null;
             throw new InvalidOperationException($"The server at {Endpoint} has failed: {failure.Message}", failure);

@@ -17,25 +17,25 @@ public sealed class TestApplication : IAsyncDisposable
     /// <summary>
     /// The startup timeout. A topology starts within ten seconds even on a busy machine, but container images may have to be pulled first.
     /// </summary>
-    private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>
     /// The default timeout for a state change. A failover takes several seconds, as does starting and synchronizing a replica.
     /// </summary>
-    private static readonly TimeSpan ChangePatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The shutdown timeout. The orchestrator waits ten seconds before it kills an unresponsive process, and a busy machine needs extra
     /// time.
     /// </summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly RecentLines _lines;
+    private readonly RecentLogs _lines;
     private readonly Action<string>? _output;
     private IReadOnlyList<TestTopology> _topologies = [];
     private bool _isDisposed;
 
-    private TestApplication(DistributedApplication application, RecentLines lines, Action<string>? output)
+    private TestApplication(DistributedApplication application, RecentLogs lines, Action<string>? output)
     {
         Application = application;
         _lines = lines;
@@ -73,7 +73,7 @@ public sealed class TestApplication : IAsyncDisposable
         "RS0026:Do not add multiple overloads with optional parameters",
         Justification = "The overloads differ in their first, required parameter.")]
     public static Task<TestApplication> StartAsync(Action<IDistributedApplicationBuilder> add, Action<string>? output = null) =>
-        StartAsync(Describe(add), output);
+        StartAsync(CreateBuilder(add), output);
 
     /// <summary>Starts an existing AppHost, and waits until all resources are healthy and listening.</summary>
     /// <param name="builder">
@@ -99,9 +99,9 @@ public sealed class TestApplication : IAsyncDisposable
             {
                 await application.StopAsync().ConfigureAwait(false);
             }
-            catch (TimeoutException late)
+            catch (TimeoutException exception)
             {
-                throw new AggregateException(failure, late);
+                throw new AggregateException(failure, exception);
             }
 
             throw;
@@ -113,7 +113,7 @@ public sealed class TestApplication : IAsyncDisposable
     /// Aspire locates the orchestrator by inspecting the assemblies on the call stack, so callers must not await before calling this
     /// method.
     /// </remarks>
-    internal static IDistributedApplicationTestingBuilder Describe(Action<IDistributedApplicationBuilder> add)
+    internal static IDistributedApplicationTestingBuilder CreateBuilder(Action<IDistributedApplicationBuilder> add)
     {
         ArgumentNullException.ThrowIfNull(add);
         var builder = DistributedApplicationTestingBuilder.Create();
@@ -129,9 +129,9 @@ public sealed class TestApplication : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(builder);
         LoopbackBypassProxy.Install();
-        var lines = new RecentLines();
-        builder.Services.AddLogging(logging => logging.AddProvider(lines).AddFilter<RecentLines>(category: null, LogLevel.Information));
-        AbsentDashboard.KeepProgramsFromLookingForIt(builder);
+        var lines = new RecentLogs();
+        builder.Services.AddLogging(logging => logging.AddProvider(lines).AddFilter<RecentLogs>(category: null, LogLevel.Information));
+        DashboardTelemetry.DisableIfNoDashboard(builder);
         return new TestApplication(await builder.BuildAsync().ConfigureAwait(false), lines, output);
     }
 
@@ -166,26 +166,26 @@ public sealed class TestApplication : IAsyncDisposable
 
     /// <summary>Waits until a condition is true, checking it whenever a resource changes.</summary>
     /// <exception cref="TimeoutException">The condition wasn't met in time. The message includes the <see cref="Report"/>.</exception>
-    internal async Task WaitUntilAsync(string what, Func<bool> isSo, TimeSpan? within = null)
+    internal async Task WaitUntilAsync(string description, Func<bool> condition, TimeSpan? within = null)
     {
-        var time = within ?? ChangePatience;
-        using var patience = new CancellationTokenSource(time);
+        var time = within ?? ChangeTimeout;
+        using var timeout = new CancellationTokenSource(time);
         try
         {
-            await foreach (var _ in Notifications.WatchAsync(patience.Token).ConfigureAwait(false))
+            await foreach (var _ in Notifications.WatchAsync(timeout.Token).ConfigureAwait(false))
             {
-                if (isSo())
+                if (condition())
                 {
                     return;
                 }
             }
         }
-        catch (OperationCanceledException) when (patience.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
             // Fall through to throw a TimeoutException that includes the report.
         }
 
-        throw new TimeoutException($"The condition was not met within {time.TotalSeconds} s: {what}\n{Report}");
+        throw new TimeoutException($"The condition was not met within {time.TotalSeconds} s: {description}\n{Report}");
     }
 
     /// <summary>Determines whether a resource has a command with the specified name.</summary>
@@ -205,16 +205,16 @@ public sealed class TestApplication : IAsyncDisposable
         }
     }
 
-    internal CustomResourceSnapshot? StateOf(IResource resource) =>
+    internal CustomResourceSnapshot? GetState(IResource resource) =>
         Notifications.TryGetCurrentState(resource.Name, out var state) ? state.Snapshot : null;
 
     private async Task StartAsync()
     {
-        using var patience = new CancellationTokenSource(StartPatience);
+        using var timeout = new CancellationTokenSource(StartTimeout);
         try
         {
-            await Application.StartAsync(patience.Token).ConfigureAwait(false);
-            await foreach (var ready in Task.WhenEach(ProgramReadiness.WaitForAll(Model, Notifications, patience.Token))
+            await Application.StartAsync(timeout.Token).ConfigureAwait(false);
+            await foreach (var ready in Task.WhenEach(ResourceReadiness.WaitForAll(Model, Notifications, timeout.Token))
                 .ConfigureAwait(false))
             {
                 await ready.ConfigureAwait(false);
@@ -222,13 +222,13 @@ public sealed class TestApplication : IAsyncDisposable
 
             _topologies = await Task.WhenAll(Model.Resources.OfType<RedisTopologyResource>().Select(async topology =>
                 new TestTopology(
-                    this, topology, (await topology.ConnectionStringExpression.GetValueAsync(patience.Token).ConfigureAwait(false))!)))
+                    this, topology, (await topology.ConnectionStringExpression.GetValueAsync(timeout.Token).ConfigureAwait(false))!)))
                 .ConfigureAwait(false);
         }
-        catch (OperationCanceledException late) when (patience.IsCancellationRequested)
+        catch (OperationCanceledException exception) when (timeout.IsCancellationRequested)
         {
             throw new TimeoutException(
-                $"The application did not become healthy within {StartPatience.TotalMinutes} minutes.\n{Report}", late);
+                $"The application did not become healthy within {StartTimeout.TotalMinutes} minutes.\n{Report}", exception);
         }
         catch (DistributedApplicationException failure)
         {
@@ -237,20 +237,20 @@ public sealed class TestApplication : IAsyncDisposable
         finally
         {
             // Cancel any readiness checks that are still running.
-            await patience.CancelAsync().ConfigureAwait(false);
+            await timeout.CancelAsync().ConfigureAwait(false);
         }
     }
 
     private async Task StopAsync()
     {
-        using var patience = new CancellationTokenSource(StopPatience);
+        using var timeout = new CancellationTokenSource(StopTimeout);
         try
         {
-            await Application.StopAsync(patience.Token).ConfigureAwait(false);
+            await Application.StopAsync(timeout.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException late) when (patience.IsCancellationRequested)
+        catch (OperationCanceledException exception) when (timeout.IsCancellationRequested)
         {
-            throw new TimeoutException($"The application did not stop within {StopPatience.TotalMinutes} minutes.\n{Report}", late);
+            throw new TimeoutException($"The application did not stop within {StopTimeout.TotalMinutes} minutes.\n{Report}", exception);
         }
         finally
         {

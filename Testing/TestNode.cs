@@ -37,37 +37,37 @@ public sealed class TestNode
     /// <summary>
     /// Gets a value indicating whether the node accepts writes, either as a running master or as the leader of a Raft group.
     /// </summary>
-    public bool IsMaster => !HasEnded && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.MasterRoles.Contains(role);
+    public bool IsMaster => !HasExited && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.MasterRoles.Contains(role);
 
     /// <summary>Gets the number of hash slots that this master serves. Outside a cluster, a master serves all slots.</summary>
     internal int Slots => Property(NodeProperties.Slots) is { } slots ? SlotRanges(slots).Sum(range => range.Count) : HashSlot.Count;
 
     /// <summary>Gets a value indicating whether the node had an active role when the topology was last polled.</summary>
-    private bool HasRole => Role is { } role && !NodeProperties.AbsentRoles.Contains(role);
+    private bool HasRole => Role is { } role && !NodeProperties.UnavailableRoles.Contains(role);
 
-    private bool HasEnded => KnownResourceStates.TerminalStates.Contains(State?.State?.Text);
+    private bool HasExited => KnownResourceStates.TerminalStates.Contains(State?.State?.Text);
 
     private bool IsPaused => Property(NodeProperties.Paused) is not null;
 
     private bool IsPartitioned => Property(NodeProperties.Partitioned) is not null;
 
-    private CustomResourceSnapshot? State => _application.StateOf(Resource);
+    private CustomResourceSnapshot? State => _application.GetState(Resource);
 
     /// <summary>Kills the server process to simulate a crash.</summary>
-    public Task KillAsync() => BreakAsync("kill", () => HasEnded);
+    public Task KillAsync() => InjectFaultAsync("kill", () => HasExited);
 
     /// <summary>Shuts down the server gracefully, as during an upgrade.</summary>
-    public Task StopAsync() => BreakAsync(KnownResourceCommands.StopCommand, () => HasEnded);
+    public Task StopAsync() => InjectFaultAsync(KnownResourceCommands.StopCommand, () => HasExited);
 
     /// <summary>
     /// Pauses the server to simulate a hung machine or a network outage. Connections stay open, but the server doesn't respond.
     /// </summary>
-    public Task PauseAsync() => BreakAsync("pause", () => IsPaused);
+    public Task PauseAsync() => InjectFaultAsync("pause", () => IsPaused);
 
     /// <summary>Isolates a Raft node from the other nodes to simulate a network partition. Clients can still reach the node.</summary>
     /// <exception cref="NotSupportedException">The topology is not a Raft group.</exception>
     public Task CutOffAsync() => TestApplication.HasCommand(Resource, "partition")
-        ? BreakAsync("partition", () => IsPartitioned)
+        ? InjectFaultAsync("partition", () => IsPartitioned)
         : throw new NotSupportedException(
             $"{Name} can't be partitioned from the other nodes because it isn't part of a Raft group. "
             + $"Use {nameof(PauseAsync)} to make it unreachable to both nodes and clients.");
@@ -87,7 +87,7 @@ public sealed class TestNode
             await _application.ExecuteAsync(Resource, "heal").ConfigureAwait(false);
         }
 
-        if (HasEnded)
+        if (HasExited)
         {
             await _application.ExecuteAsync(Resource, KnownResourceCommands.StartCommand).ConfigureAwait(false);
         }
@@ -134,12 +134,12 @@ public sealed class TestNode
     /// <summary>
     /// Executes a fault injection command, and waits until both the node's role and the topology's health reflect the fault.
     /// </summary>
-    private async Task BreakAsync(string command, Func<bool> isBroken)
+    private async Task InjectFaultAsync(string command, Func<bool> isFaulted)
     {
         await _application.ExecuteAsync(Resource, command).ConfigureAwait(false);
         await _application.WaitUntilAsync(
             $"{_topology.Name} has detected that {Name} is unavailable",
-            () => isBroken() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
+            () => isFaulted() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
     }
 
     private string? Property(string name) => State?.Properties.FirstOrDefault(property => property.Name == name)?.Value as string;

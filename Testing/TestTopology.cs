@@ -49,7 +49,7 @@ public sealed class TestTopology
     public IReadOnlyList<TestNode> Masters => [.. Nodes.Where(node => node.IsMaster)];
 
     /// <summary>Gets a value indicating whether every node is running and has its expected role.</summary>
-    public bool IsHealthy => _application.StateOf(Resource)?.HealthStatus == HealthStatus.Healthy;
+    public bool IsHealthy => _application.GetState(Resource)?.HealthStatus == HealthStatus.Healthy;
 
     /// <summary>Gets a value indicating whether every hash slot has an available master.</summary>
     public bool IsServing => Masters.Sum(master => master.Slots) >= HashSlot.Count;
@@ -75,7 +75,7 @@ public sealed class TestTopology
 
     /// <summary>Kills the master that owns the specified key and waits until another node has taken over.</summary>
     /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
-    public Task KillMasterAsync(string key) => LoseMasterAsync(key, master => master.KillAsync());
+    public Task KillMasterAsync(string key) => FailMasterAsync(key, master => master.KillAsync());
 
     /// <summary>Pauses the master and waits until another node has taken over.</summary>
     /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
@@ -83,7 +83,7 @@ public sealed class TestTopology
 
     /// <summary>Pauses the master that owns the specified key and waits until another node has taken over.</summary>
     /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
-    public Task PauseMasterAsync(string key) => LoseMasterAsync(key, master => master.PauseAsync());
+    public Task PauseMasterAsync(string key) => FailMasterAsync(key, master => master.PauseAsync());
 
     /// <summary>Performs a manual failover, as for planned maintenance, and waits until every node has its new role.</summary>
     /// <exception cref="NotSupportedException">The topology has only one server.</exception>
@@ -124,7 +124,7 @@ public sealed class TestTopology
         return _application.WaitUntilAsync($"{Name}: {text}", () => condition(this), within);
     }
 
-    private async Task LoseMasterAsync(string key, Func<TestNode, Task> lose)
+    private async Task FailMasterAsync(string key, Func<TestNode, Task> fault)
     {
         // Don't promote a replica automatically. That would hide an outage that lasts until an operator intervenes in production.
         if (Resource.Mode == RedisMode.MasterReplica)
@@ -134,7 +134,7 @@ public sealed class TestTopology
                 + $"then call {nameof(FailOverAsync)} to promote a replica.");
         }
 
-        await lose(await MasterAsync(key).ConfigureAwait(false)).ConfigureAwait(false);
+        await fault(await MasterAsync(key).ConfigureAwait(false)).ConfigureAwait(false);
         await WaitUntilAsync(topology => topology.IsServing).ConfigureAwait(false);
     }
 }

@@ -18,78 +18,78 @@ internal static class CacheEndpoints
 {
     private const string ModeDescription = "The topology to use: master-replica, sentinel, cluster or raft.";
 
-    public static void AddCache(this WebApplicationBuilder builder) => builder.Services.AddSingleton(_ => BodyMemory.OfThisProcess());
+    public static void AddCache(this WebApplicationBuilder builder) => builder.Services.AddSingleton(_ => BodyMemoryBudget.CreateDefault());
 
     public static void MapCache(this IEndpointRouteBuilder routes)
     {
         var cache = routes.MapGroup("").WithTags("cache").ProducesProblem(StatusCodes.Status503ServiceUnavailable);
-        cache.MapGet("/cache", FromDefault(OwnRead))
-            .DescribesRead("Reads a key from a replica, or from the master if no replica is available.");
-        cache.MapGet("/{mode}/cache", FromMode(OwnRead)).DescribesRead("Reads a key from the specified topology.");
+        cache.MapGet("/cache", FromDefault(DefaultRead))
+            .WithReadMetadata("Reads a key from a replica, or from the master if no replica is available.");
+        cache.MapGet("/{mode}/cache", FromMode(DefaultRead)).WithReadMetadata("Reads a key from the specified topology.");
         cache.MapGet("/cache/random", FromDefault(RandomRead))
-            .DescribesRead("Reads a key from a random node that can serve it.");
+            .WithReadMetadata("Reads a key from a random node that can serve it.");
         cache.MapGet("/{mode}/cache/random", FromMode(RandomRead))
-            .DescribesRead("Reads a key from a random node in the specified topology.");
-        cache.MapPost("/cache", WriteToDefault).DescribesWrite("Sets a key on the master.");
-        cache.MapPost("/{mode}/cache", WriteToMode).DescribesWrite("Sets a key on the master of the specified topology.");
+            .WithReadMetadata("Reads a key from a random node in the specified topology.");
+        cache.MapPost("/cache", WriteToDefault).WithWriteMetadata("Sets a key on the master.");
+        cache.MapPost("/{mode}/cache", WriteToMode).WithWriteMetadata("Sets a key on the master of the specified topology.");
     }
 
-    private static ValueTask<ReadResult> OwnRead(IRedisConnection redis, string key, CancellationToken cancellationToken) =>
+    private static ValueTask<ReadResult> DefaultRead(IRedisConnection redis, string key, CancellationToken cancellationToken) =>
         redis.ReadAsync(key, cancellationToken);
 
     private static ValueTask<ReadResult> RandomRead(IRedisConnection redis, string key, CancellationToken cancellationToken) =>
         redis.ReadRandomAsync(key, cancellationToken);
 
-    private static void DescribesRead(this RouteHandlerBuilder route, string summary) => route
+    private static void WithReadMetadata(this RouteHandlerBuilder route, string summary) => route
         .WithSummary(summary)
         .ProducesProblem(StatusCodes.Status404NotFound)
         .ProducesProblem(StatusCodes.Status409Conflict);
 
-    private static void DescribesWrite(this RouteHandlerBuilder route, string summary) => route
+    private static void WithWriteMetadata(this RouteHandlerBuilder route, string summary) => route
         .WithSummary(summary)
-        .WithMetadata(new NoServerLimit(), new WritesData())
+        .WithMetadata(new NoRequestSizeLimit(), new WritesData())
         .Accepts<CacheEntry>("application/json")
         .ProducesProblem(StatusCodes.Status415UnsupportedMediaType);
 
-    private static Delegate FromDefault(Reading reading) =>
-        ([Description(CacheLimits.Key)] string? key, ConfiguredTopologies topologies, CancellationToken cancellationToken) =>
-            ReadAsync(topologies.Default, reading, key, cancellationToken);
+    private static Delegate FromDefault(ReadStrategy strategy) =>
+        ([Description(CacheLimits.KeyDescription)] string? key, ConfiguredTopologies topologies, CancellationToken cancellationToken) =>
+            ReadAsync(topologies.Default, strategy, key, cancellationToken);
 
-    private static Delegate FromMode(Reading reading) => (
+    private static Delegate FromMode(ReadStrategy strategy) => (
         [Description(ModeDescription)] string mode,
-        [Description(CacheLimits.Key)] string? key,
+        [Description(CacheLimits.KeyDescription)] string? key,
         ConfiguredTopologies topologies,
         CancellationToken cancellationToken) =>
         topologies.TryGet(mode, out var redis)
-            ? ReadAsync(redis, reading, key, cancellationToken)
-            : Task.FromResult<ReadAnswer>(ProblemFactory.Invalid("mode", topologies.WhyMissing(mode)));
+            ? ReadAsync(redis, strategy, key, cancellationToken)
+            : Task.FromResult<ReadAnswer>(ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(mode)));
 
     private static Task<WriteAnswer> WriteToDefault(
-        HttpRequest request, ConfiguredTopologies topologies, BodyMemory memory, CancellationToken cancellationToken) =>
+        HttpRequest request, ConfiguredTopologies topologies, BodyMemoryBudget memory, CancellationToken cancellationToken) =>
         WriteAsync(topologies.Default, request, memory, cancellationToken);
 
     private static Task<WriteAnswer> WriteToMode(
         [Description(ModeDescription)] string mode,
         HttpRequest request,
         ConfiguredTopologies topologies,
-        BodyMemory memory,
+        BodyMemoryBudget memory,
         CancellationToken cancellationToken) =>
         topologies.TryGet(mode, out var redis)
             ? WriteAsync(redis, request, memory, cancellationToken)
-            : Task.FromResult<WriteAnswer>(ProblemFactory.Invalid("mode", topologies.WhyMissing(mode)));
+            : Task.FromResult<WriteAnswer>(ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(mode)));
 
     private static async Task<ReadAnswer> ReadAsync(
-        IRedisConnection redis, Reading reading, string? key, CancellationToken cancellationToken) =>
-        CacheLimits.KeyProblem(key) is { } problem
-            ? ProblemFactory.Invalid("key", problem)
-            : Found(redis, key!, await reading(redis, key!, cancellationToken));
+        IRedisConnection redis, ReadStrategy strategy, string? key, CancellationToken cancellationToken) =>
+        CacheLimits.ValidateKey(key) is { } error
+            ? ProblemFactory.Invalid("key", error)
+            : ToResponse(redis, key!, await strategy(redis, key!, cancellationToken));
 
-    private static ReadAnswer Found(IRedisConnection redis, string key, in ReadResult read) => read.Value is null
+    private static ReadAnswer ToResponse(IRedisConnection redis, string key, in ReadResult read) => read.Value is null
         ? ProblemFactory.NoSuchKey(redis, key, read)
         : new CacheResult(CacheAnswer.From(redis, key, read));
 
     private static async Task<WriteAnswer> WriteAsync(
-        IRedisConnection redis, HttpRequest request, BodyMemory memory, CancellationToken cancellationToken)
+        IRedisConnection redis, HttpRequest request, BodyMemoryBudget memory, CancellationToken cancellationToken)
     {
         using var body = new RequestBody(memory);
         if (await body.ReadAsync(request, CacheLimits.MaxBodyBytes, cancellationToken) is not { } bytes)
@@ -97,9 +97,9 @@ internal static class CacheEndpoints
             return ProblemFactory.Invalid("value", CacheLimits.ValueTooLong);
         }
 
-        if (CacheEntryParser.Parse(bytes, out var problems) is not { } entry)
+        if (CacheEntryParser.Parse(bytes, out var errors) is not { } entry)
         {
-            return ProblemFactory.Invalid(problems);
+            return ProblemFactory.Invalid(errors);
         }
 
         var write = await redis.WriteAsync(entry.Key, entry.Value, cancellationToken);
@@ -107,13 +107,13 @@ internal static class CacheEndpoints
     }
 
     /// <summary>Represents a strategy for reading a key, such as reading from a random node.</summary>
-    private delegate ValueTask<ReadResult> Reading(IRedisConnection redis, string key, CancellationToken cancellationToken);
+    private delegate ValueTask<ReadResult> ReadStrategy(IRedisConnection redis, string key, CancellationToken cancellationToken);
 
     /// <summary>
     /// Disables Kestrel's default 30 MB request size limit. <see cref="RequestBody"/> enforces the API's own limit so that the error
     /// response can identify the field that is too long.
     /// </summary>
-    private sealed class NoServerLimit : IRequestSizeLimitMetadata
+    private sealed class NoRequestSizeLimit : IRequestSizeLimitMetadata
     {
         public long? MaxRequestBodySize => null;
     }

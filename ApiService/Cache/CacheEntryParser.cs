@@ -18,14 +18,14 @@ internal static class CacheEntryParser
     /// <summary>
     /// The maximum length of a known property name in bytes, reached when every letter of <c>value</c> is escaped (<c>\u0076</c>).
     /// </summary>
-    private const int LongestName = 6 * 5;
+    private const int MaxNameLength = 6 * 5;
 
     private const string Expected = """Send {"key":"...","value":"..."}.""";
 
     /// <summary>
     /// Parses and validates a request body. Returns <see langword="null"/> and reports the validation errors if the body is invalid.
     /// </summary>
-    public static CacheEntry? Parse(ReadOnlyMemory<byte> body, out IReadOnlyList<FieldProblem> problems)
+    public static CacheEntry? Parse(ReadOnlyMemory<byte> body, out IReadOnlyList<FieldError> errors)
     {
         if (body.Span.StartsWith(Encoding.UTF8.Preamble))
         {
@@ -34,52 +34,52 @@ internal static class CacheEntryParser
 
         if (body.IsEmpty)
         {
-            problems = [new FieldProblem("body", $"The body is missing. {Expected}")];
+            errors = [new FieldError("body", $"The body is missing. {Expected}")];
             return null;
         }
 
-        var found = new List<FieldProblem>();
-        problems = found;
+        var found = new List<FieldError>();
+        errors = found;
         try
         {
             var fields = ReadFields(body, found);
-            Require(fields, found);
+            Validate(fields, found);
             return found.Count == 0 ? new CacheEntry(fields.Key!, fields.Value.GetValueOrDefault()) : null;
         }
         catch (JsonException malformed)
         {
-            problems =
+            errors =
             [
-                new FieldProblem(
+                new FieldError(
                     "body", $"The body is not valid JSON (line {malformed.LineNumber + 1}, byte {malformed.BytePositionInLine + 1})."),
             ];
             return null;
         }
     }
 
-    private static void Require(Fields fields, List<FieldProblem> problems)
+    private static void Validate(Fields fields, List<FieldError> errors)
     {
-        if (problems.Count > 0)
+        if (errors.Count > 0)
         {
             return;
         }
 
-        if (CacheLimits.KeyProblem(fields.Key) is { } keyProblem)
+        if (CacheLimits.ValidateKey(fields.Key) is { } keyError)
         {
-            problems.Add(new FieldProblem("key", keyProblem));
+            errors.Add(new FieldError("key", keyError));
         }
 
         if (fields.Value is null)
         {
-            problems.Add(new FieldProblem("value", "The value is missing."));
+            errors.Add(new FieldError("value", "The value is missing."));
         }
         else if (fields.Value.Value.Length > CacheLimits.MaxValueBytes)
         {
-            problems.Add(new FieldProblem("value", CacheLimits.ValueTooLong));
+            errors.Add(new FieldError("value", CacheLimits.ValueTooLong));
         }
     }
 
-    private static Fields ReadFields(ReadOnlyMemory<byte> body, List<FieldProblem> problems)
+    private static Fields ReadFields(ReadOnlyMemory<byte> body, List<FieldError> errors)
     {
         var fields = new Fields();
         var reader = new Utf8JsonReader(body.Span);
@@ -88,7 +88,7 @@ internal static class CacheEntryParser
         {
             reader.Skip();
             EnsureEnd(ref reader);
-            problems.Add(new FieldProblem("body", $"The body is not a JSON object. {Expected}"));
+            errors.Add(new FieldError("body", $"The body is not a JSON object. {Expected}"));
             return fields;
         }
 
@@ -97,11 +97,11 @@ internal static class CacheEntryParser
             var isKey = IsNamed(ref reader, "key");
             var isValue = !isKey && IsNamed(ref reader, "value");
             reader.Read();
-            if (isKey && TryReadText(ref reader, body, "key", problems, out var key))
+            if (isKey && TryReadText(ref reader, body, "key", errors, out var key))
             {
                 fields.Key = Encoding.UTF8.GetString(key.Value.Span);
             }
-            else if (isValue && TryReadText(ref reader, body, "value", problems, out var value))
+            else if (isValue && TryReadText(ref reader, body, "value", errors, out var value))
             {
                 fields.Value = value;
             }
@@ -114,7 +114,7 @@ internal static class CacheEntryParser
     }
 
     private static bool IsNamed(ref Utf8JsonReader reader, string name) => reader.ValueTextEquals(name)
-        || (reader.ValueSpan.Length <= LongestName && name.Equals(reader.GetString(), StringComparison.OrdinalIgnoreCase));
+        || (reader.ValueSpan.Length <= MaxNameLength && name.Equals(reader.GetString(), StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
     /// Verifies that the JSON document has ended. The reader throws if anything other than whitespace follows the last token.
@@ -125,13 +125,13 @@ internal static class CacheEntryParser
         ref Utf8JsonReader reader,
         ReadOnlyMemory<byte> body,
         string field,
-        List<FieldProblem> problems,
+        List<FieldError> errors,
         [NotNullWhen(true)] out ReadOnlyMemory<byte>? text)
     {
         text = null;
         if (reader.TokenType != JsonTokenType.String)
         {
-            problems.Add(new FieldProblem(field, $"The {field} is not a string."));
+            errors.Add(new FieldError(field, $"The {field} is not a string."));
             return false;
         }
 
@@ -139,13 +139,13 @@ internal static class CacheEntryParser
         var raw = body.Slice((int)reader.TokenStartIndex + 1, reader.ValueSpan.Length);
         if (!Utf8.IsValid(raw.Span))
         {
-            problems.Add(new FieldProblem(field, NotUtf8));
+            errors.Add(new FieldError(field, NotUtf8));
             return false;
         }
 
         if (reader.ValueIsEscaped && !TryUnescape(ref reader, out raw))
         {
-            problems.Add(new FieldProblem(field, NotUtf8));
+            errors.Add(new FieldError(field, NotUtf8));
             return false;
         }
 

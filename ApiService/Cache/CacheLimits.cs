@@ -6,7 +6,7 @@ namespace ApiService.Cache;
 internal static class CacheLimits
 {
     /// <summary>The description of the key length limit shown in the OpenAPI document.</summary>
-    public const string Key = "1 to 1,024 bytes of UTF-8.";
+    public const string KeyDescription = "1 to 1,024 bytes of UTF-8.";
 
     /// <summary>
     /// The maximum key length, in bytes. A key of this length fits in Kestrel's 8 KB request line even when fully percent-encoded, so any
@@ -30,7 +30,7 @@ internal static class CacheLimits
     public const string ValueTooLong = "The value is longer than 512 MB, the maximum size of a Redis string.";
 
     /// <summary>Validates a key and returns an error message, or <see langword="null"/> if the key is valid.</summary>
-    public static string? KeyProblem(string? key) => key switch
+    public static string? ValidateKey(string? key) => key switch
     {
         null => "The key is missing.",
         "" => "The key is empty.",

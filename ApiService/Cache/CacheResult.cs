@@ -15,7 +15,7 @@ internal sealed class CacheResult(CacheAnswer answer) : IResult, IEndpointMetada
     private const string ContentType = "application/json; charset=utf-8";
 
     /// <summary>The number of bytes of the value to write between flushes of the response.</summary>
-    private const int PieceBytes = 64 * 1024;
+    private const int ChunkBytes = 64 * 1024;
 
     /// <summary>The JSON writer options. Responses are never embedded in HTML, so non-ASCII characters don't need to be escaped.</summary>
     private static readonly JsonWriterOptions Options =
@@ -34,9 +34,9 @@ internal sealed class CacheResult(CacheAnswer answer) : IResult, IEndpointMetada
         json.WriteString("key"u8, answer.Key);
         json.WritePropertyName("value"u8);
         var rest = answer.Value;
-        for (; rest.Length > PieceBytes; rest = rest[PieceBytes..])
+        for (; rest.Length > ChunkBytes; rest = rest[ChunkBytes..])
         {
-            json.WriteStringValueSegment(rest.Span[..PieceBytes], isFinalSegment: false);
+            json.WriteStringValueSegment(rest.Span[..ChunkBytes], isFinalSegment: false);
             await json.FlushAsync(httpContext.RequestAborted);
             await response.BodyWriter.FlushAsync(httpContext.RequestAborted);
         }

@@ -1,7 +1,7 @@
 namespace ApiService.Cache;
 
 /// <summary>Reads an entire request body into one contiguous buffer. The memory reservation is released on disposal.</summary>
-internal sealed class RequestBody(BodyMemory memory) : IDisposable
+internal sealed class RequestBody(BodyMemoryBudget memory) : IDisposable
 {
     /// <summary>
     /// The maximum initial buffer size, in bytes. For larger bodies the buffer grows as data arrives, because the <c>Content-Length</c>
@@ -10,25 +10,25 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
     private const int MaxInitialBytes = 1024 * 1024;
 
     /// <summary>The initial buffer size, in bytes, for a request without a <c>Content-Length</c> header.</summary>
-    private const int UsualBytes = 4096;
+    private const int DefaultInitialBytes = 4096;
 
     private byte[] _buffer = [];
-    private int _taken;
+    private int _reserved;
 
     /// <summary>Reads the request body, or returns <see langword="null"/> if it is longer than <paramref name="maxBytes"/>.</summary>
     /// <exception cref="Problems.BusyException">The memory budget for request bodies is exhausted.</exception>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(HttpRequest request, int maxBytes, CancellationToken cancellationToken)
     {
-        var claimed = request.ContentLength ?? UsualBytes;
-        if (claimed > maxBytes)
+        var declared = request.ContentLength ?? DefaultInitialBytes;
+        if (declared > maxBytes)
         {
             return null;
         }
 
-        var text = BodyText.Utf8Of(request);
+        var text = BodyEncoding.GetUtf8Stream(request);
 
         // Allocate one extra byte so that the final read, which detects the end of the stream, doesn't force the buffer to grow.
-        Grow((int)Math.Min(claimed + 1, MaxInitialBytes));
+        Grow((int)Math.Min(declared + 1, MaxInitialBytes));
         var length = 0;
         while (true)
         {
@@ -46,7 +46,7 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
 
             if (length == _buffer.Length)
             {
-                Grow(NextLength((int)claimed + 1, maxBytes + 1));
+                Grow(NextLength((int)declared + 1, maxBytes + 1));
             }
         }
     }
@@ -66,8 +66,8 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
 
     public void Dispose()
     {
-        memory.GiveBack(_taken);
-        _taken = 0;
+        memory.Release(_reserved);
+        _reserved = 0;
         _buffer = [];
     }
 
@@ -75,21 +75,21 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
     /// Returns the next buffer size. The size doubles, but is capped by the limit and by the declared content length, unless the body has
     /// already exceeded that length.
     /// </summary>
-    private int NextLength(int claimed, int allowed)
+    private int NextLength(int declared, int allowed)
     {
-        var wanted = Math.Min(2L * _buffer.Length, claimed > _buffer.Length ? claimed : allowed);
+        var wanted = Math.Min(2L * _buffer.Length, declared > _buffer.Length ? declared : allowed);
         return (int)Math.Min(wanted, allowed);
     }
 
     private void Grow(int length)
     {
         // Record the reservation before allocating, so that it is still released if the allocation fails.
-        memory.Take(length);
-        _taken += length;
+        memory.Reserve(length);
+        _reserved += length;
         var grown = GC.AllocateUninitializedArray<byte>(length);
         _buffer.CopyTo(grown, 0);
-        memory.GiveBack(_buffer.Length);
-        _taken -= _buffer.Length;
+        memory.Release(_buffer.Length);
+        _reserved -= _buffer.Length;
         _buffer = grown;
     }
 }

@@ -7,7 +7,7 @@ using StackExchange.Redis;
 namespace ApiService.Clients;
 
 /// <summary>A connection to a Redis Cluster that uses StackExchange.Redis.</summary>
-internal sealed class StackExchangeClusterConnection(RedisOptions options, StackExchangeCalls calls, IRedisConnection observer)
+internal sealed class StackExchangeClusterConnection(RedisOptions options, StackExchangeExecutor calls, IRedisConnection observer)
     : StackExchangeConnection(options, calls, observer), IRedisClusterConnection
 {
     /// <summary>
@@ -38,7 +38,7 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
 
     public async ValueTask<IReadOnlyDictionary<string, string>> ClusterInfoAsync(CancellationToken cancellationToken = default)
     {
-        var (info, _) = await AskAsync("INFO", cancellationToken);
+        var (info, _) = await QueryClusterAsync("INFO", cancellationToken);
 
         // Each line has the form name:value, such as cluster_state:ok.
         return new OrderedDictionary<string, string>(info
@@ -50,11 +50,11 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
     public async ValueTask<IReadOnlyList<RedisLib.Administration.ClusterNode>> ClusterNodesAsync(
         CancellationToken cancellationToken = default)
     {
-        var (nodes, asked) = await AskAsync("NODES", cancellationToken);
-        return ClusterNodesReply.Parse(nodes, asked);
+        var (nodes, queried) = await QueryClusterAsync("NODES", cancellationToken);
+        return ClusterNodesReply.Parse(nodes, queried);
     }
 
-    protected override (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) RolesOf(string? key)
+    protected override (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) GetRoles(string? key)
     {
         // Skip disconnected servers, because their cached cluster configuration may be stale.
         var map = Calls.Servers.Where(server => server.IsConnected)
@@ -63,8 +63,8 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
         var master = key is null ? map?.GetBySlot(0) : map?.GetBySlot((RedisKey)key);
         var replicas = master?.Children ?? [];
         return (
-            StackExchangeCalls.ToEndpoint(master?.EndPoint),
-            replicas is [var first, ..] ? StackExchangeCalls.ToEndpoint(first.EndPoint) : null,
+            StackExchangeExecutor.ToEndpoint(master?.EndPoint),
+            replicas is [var first, ..] ? StackExchangeExecutor.ToEndpoint(first.EndPoint) : null,
             replicas.Count);
     }
 
@@ -72,12 +72,12 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
     /// Returns <see langword="true"/> if the node is not the key's master. During slot migration, only the master can redirect a read for a
     /// key that has already moved.
     /// </summary>
-    protected override bool MayLack(string key, RedisEndpoint node) => RolesOf(key).Master != node;
+    protected override bool MayBeMissingKey(string key, RedisEndpoint node) => GetRoles(key).Master != node;
 
-    private async Task<(string Text, RedisEndpoint Node)> AskAsync(string what, CancellationToken cancellationToken)
+    private async Task<(string Text, RedisEndpoint Node)> QueryClusterAsync(string subcommand, CancellationToken cancellationToken)
     {
         var (reply, node) =
-            await Calls.RunAsync("CLUSTER", isWrite: false, redis => redis.ExecuteAsync("CLUSTER", what), cancellationToken);
+            await Calls.RunAsync("CLUSTER", isWrite: false, redis => redis.ExecuteAsync("CLUSTER", subcommand), cancellationToken);
         return ((string)reply!, node);
     }
 }

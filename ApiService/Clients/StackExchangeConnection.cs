@@ -9,17 +9,17 @@ namespace ApiService.Clients;
 /// <param name="options">The connection options.</param>
 /// <param name="calls">The executor that sends commands to the nodes.</param>
 /// <param name="observer">A RedisLib connection used to describe the topology, which StackExchange.Redis can't do.</param>
-internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls calls, IRedisConnection observer) : IRedisConnection
+internal class StackExchangeConnection(RedisOptions options, StackExchangeExecutor calls, IRedisConnection observer) : IRedisConnection
 {
     public string Name => options.Name;
 
     public RedisMode Mode => options.Mode;
 
-    public RedisEndpoint? MasterEndpoint => RolesOf(key: null).Master;
+    public RedisEndpoint? MasterEndpoint => GetRoles(key: null).Master;
 
-    public RedisEndpoint? ReplicaEndpoint => RolesOf(key: null).Replica;
+    public RedisEndpoint? ReplicaEndpoint => GetRoles(key: null).Replica;
 
-    protected StackExchangeCalls Calls => calls;
+    protected StackExchangeExecutor Calls => calls;
 
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
         ReadAsync(
@@ -28,14 +28,14 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
     public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default)
     {
         // StackExchange.Redis selects replicas round-robin, so only the choice between the master and a replica is random.
-        var isMastersTurn = Random.Shared.Next(1 + RolesOf(key).ReplicaCount) == 0;
-        return ReadAsync(key, isMastersTurn ? CommandFlags.PreferMaster : CommandFlags.PreferReplica, cancellationToken);
+        var useMaster = Random.Shared.Next(1 + GetRoles(key).ReplicaCount) == 0;
+        return ReadAsync(key, useMaster ? CommandFlags.PreferMaster : CommandFlags.PreferReplica, cancellationToken);
     }
 
     public async ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
     {
         var (_, node) = await calls.RunAsync("SET", isWrite: true, redis => redis.StringSetAsync(key, value), cancellationToken);
-        return new WriteResult(node, node, RolesOf(key).Replica);
+        return new WriteResult(node, node, GetRoles(key).Replica);
     }
 
     /// <summary>
@@ -73,26 +73,26 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
     /// Returns the master, one replica, and the replica count for a key, based on the client's current view of the topology. The key is
     /// <see langword="null"/> if any key will do.
     /// </summary>
-    protected virtual (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) RolesOf(string? key)
+    protected virtual (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) GetRoles(string? key)
     {
         var connected = calls.Servers.Where(server => server.IsConnected)
-            .ToLookup(server => server.IsReplica, server => StackExchangeCalls.ToEndpoint(server.EndPoint));
+            .ToLookup(server => server.IsReplica, server => StackExchangeExecutor.ToEndpoint(server.EndPoint));
         return (connected[false].FirstOrDefault(), connected[true].FirstOrDefault(), connected[true].Count());
     }
 
     /// <summary>Determines whether a node might report a key as missing even though it exists on another node.</summary>
-    protected virtual bool MayLack(string key, RedisEndpoint node) => false;
+    protected virtual bool MayBeMissingKey(string key, RedisEndpoint node) => false;
 
     private async ValueTask<ReadResult> ReadAsync(string key, CommandFlags from, CancellationToken cancellationToken)
     {
         var (value, node) = await calls.RunAsync("GET", isWrite: false, redis => redis.StringGetAsync(key, from), cancellationToken);
-        if (value.IsNull && MayLack(key, node))
+        if (value.IsNull && MayBeMissingKey(key, node))
         {
             (value, node) = await calls.RunAsync(
                 "GET", isWrite: false, redis => redis.StringGetAsync(key, CommandFlags.PreferMaster), cancellationToken);
         }
 
-        var (master, replica, _) = RolesOf(key);
+        var (master, replica, _) = GetRoles(key);
         return new ReadResult(value, node, master, replica);
     }
 }

@@ -17,7 +17,7 @@ internal static class StackExchangeExtensions
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The delay between reconnection attempts. The default is several seconds, which is longer than a typical failover.</summary>
-    private static readonly TimeSpan ReconnectPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
     /// The interval, in seconds, at which each server's role is checked. With the default of one minute, a promoted replica could go
@@ -73,10 +73,10 @@ internal static class StackExchangeExtensions
 
     private static IRedisConnection Create(IServiceProvider services, RedisOptions options)
     {
-        var calls = new StackExchangeCalls(
+        var calls = new StackExchangeExecutor(
             options,
             () => services.GetRequiredKeyedService<IConnectionMultiplexer>(options.Name),
-            services.GetRequiredService<ILogger<StackExchangeCalls>>());
+            services.GetRequiredService<ILogger<StackExchangeExecutor>>());
         var observer = RedisConnection.Create(options, services.GetService<ILoggerFactory>());
         return observer is IRedisClusterConnection
             ? new StackExchangeClusterConnection(options, calls, observer)
@@ -99,21 +99,21 @@ internal static class StackExchangeExtensions
         client.AsyncTimeout = (int)options.OperationTimeout.TotalMilliseconds;
         client.HeartbeatInterval = HeartbeatInterval;
         client.ConfigCheckSeconds = RoleCheckSeconds;
-        client.ReconnectRetryPolicy = new LinearRetry((int)ReconnectPause.TotalMilliseconds);
+        client.ReconnectRetryPolicy = new LinearRetry((int)ReconnectDelay.TotalMilliseconds);
         client.ServiceName = options.ServiceName;
         client.User = options.User;
         client.Password = options.Password;
         client.ClientName = options.ClientName;
         if (options.Tls is { } tls)
         {
-            Encrypt(client, tls);
+            ConfigureTls(client, tls);
         }
 
         // Exception messages are returned in API responses, so they must not contain key names.
         client.IncludeDetailInExceptions = false;
     }
 
-    private static void Encrypt(ConfigurationOptions client, RedisTls tls)
+    private static void ConfigureTls(ConfigurationOptions client, RedisTls tls)
     {
         client.SslHost = tls.Host;
         client.CheckCertificateRevocation = tls.ChecksRevocation;
@@ -143,7 +143,7 @@ internal static class StackExchangeExtensions
 
     private static bool IsTrusted(RedisTls tls, X509Certificate? certificate, X509Chain? sent)
     {
-        if (certificate is not X509Certificate2 shown || sent is null)
+        if (certificate is not X509Certificate2 presented || sent is null)
         {
             return false;
         }
@@ -155,6 +155,6 @@ internal static class StackExchangeExtensions
             chain.ChainPolicy.ApplicationPolicy.Add(purpose);
         }
 
-        return chain.Build(shown);
+        return chain.Build(presented);
     }
 }

@@ -29,13 +29,13 @@ internal static class StackExchangeFailures
         var call = $"{topology}: {command}";
         return failure switch
         {
-            Refusal refusal => ReplyVerdicts.Of(command, refusal.Message) switch
+            Refusal serverError => ReplyVerdicts.Of(command, serverError.Message) switch
             {
-                ReplyVerdict.Final => new RedisLib.RedisServerException(refusal.Message.Split(' ')[0], refusal.Message, node),
-                var verdict => Unavailable(refusal, call, isWrite && verdict == ReplyVerdict.OutcomeUnknown, node),
+                ReplyVerdict.Final => new RedisLib.RedisServerException(serverError.Message.Split(' ')[0], serverError.Message, node),
+                var outcome => Unavailable(serverError, call, isWrite && outcome == ReplyVerdict.OutcomeUnknown, node),
             },
-            BrokenConnection broken => Unavailable(broken, call, isWrite && MayHaveBeenSent(broken), node),
-            RedisTimeoutException late => Unavailable(late, call, isWrite && MayHaveBeenSent(late.Commandstatus), node),
+            BrokenConnection connectionError => Unavailable(connectionError, call, isWrite && MayHaveBeenSent(connectionError), node),
+            RedisTimeoutException timeout => Unavailable(timeout, call, isWrite && MayHaveBeenSent(timeout.Commandstatus), node),
             TimeoutException or OperationCanceledException => Unavailable(new TimeoutException(NoConnection), call, isWrite, node),
 
             // When the client disconnects from an unresponsive server, pending commands fail with whatever exception the read loop threw.
@@ -47,9 +47,9 @@ internal static class StackExchangeFailures
     /// Determines whether a command may have been sent before the connection failed. A command that was in flight has an unknown status,
     /// and one that failed to get a connection was never sent.
     /// </summary>
-    private static bool MayHaveBeenSent(BrokenConnection broken) =>
-        broken.FailureType is not (ConnectionFailureType.UnableToConnect or ConnectionFailureType.UnableToResolvePhysicalConnection)
-        && MayHaveBeenSent(broken.CommandStatus);
+    private static bool MayHaveBeenSent(BrokenConnection connectionError) =>
+        connectionError.FailureType is not (ConnectionFailureType.UnableToConnect or ConnectionFailureType.UnableToResolvePhysicalConnection)
+        && MayHaveBeenSent(connectionError.CommandStatus);
 
     private static bool MayHaveBeenSent(CommandStatus status) =>
         status is not (CommandStatus.WaitingToBeSent or CommandStatus.WaitingInBacklog);
@@ -59,12 +59,12 @@ internal static class StackExchangeFailures
         var advice = mayHaveBeenApplied
             ? "The command may have been applied. Read the key before retrying the write."
             : "Try again in a second. If the error persists, check that the node is running and reachable.";
-        var cause = new RedisLib.RedisConnectionException(Reason(failure), node, mayHaveBeenApplied, failure);
+        var cause = new RedisLib.RedisConnectionException(GetReason(failure), node, mayHaveBeenApplied, failure);
         return new($"{call} did not complete: {node}: {cause.Message}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
     }
 
     /// <summary>Returns a short description of an exception and its root cause, such as a rejected password.</summary>
-    public static string Reason(Exception failure) => failure.GetBaseException() is var cause && cause == failure
+    public static string GetReason(Exception failure) => failure.GetBaseException() is var cause && cause == failure
         ? FirstClause(failure)
         : $"{FirstClause(failure)} ({FirstClause(cause)})";
 

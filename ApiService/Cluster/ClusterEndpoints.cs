@@ -27,7 +27,7 @@ internal static class ClusterEndpoints
     {
         if (topologies.Cluster is not { } cluster)
         {
-            return ProblemFactory.Invalid("mode", topologies.WhyMissing(Mode));
+            return ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(Mode));
         }
 
         var info = await cluster.ClusterInfoAsync(cancellationToken);
@@ -40,7 +40,7 @@ internal static class ClusterEndpoints
     {
         if (topologies.Cluster is not { } cluster)
         {
-            return ProblemFactory.Invalid("mode", topologies.WhyMissing(Mode));
+            return ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(Mode));
         }
 
         var nodes = await cluster.ClusterNodesAsync(cancellationToken);

@@ -33,18 +33,18 @@ internal static class FillEndpoints
         TimeProvider time,
         CancellationToken cancellationToken)
     {
-        if (ParseCount(count) is not { } wanted)
+        if (ParseCount(count) is not { } keyCount)
         {
             return ProblemFactory.Invalid("count", $"'{count}' is not an integer from 1 to {MaxCount}.");
         }
 
         if (topologies.Cluster is not { } cluster)
         {
-            return ProblemFactory.Invalid("mode", topologies.WhyMissing(ClusterEndpoints.Mode));
+            return ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(ClusterEndpoints.Mode));
         }
 
         var start = time.GetTimestamp();
-        var result = await cluster.FillAsync(wanted, cancellationToken);
+        var result = await cluster.FillAsync(keyCount, cancellationToken);
         return TypedResults.Ok(FillAnswer.From(result, time.GetElapsedTime(start), cluster.ClientName()));
     }
 

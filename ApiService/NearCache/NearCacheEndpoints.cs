@@ -36,19 +36,19 @@ internal static class NearCacheEndpoints
 
     private static async Task<Results<Ok<NearCacheAnswer>, ValidationProblem>> ReadAsync(
         [Description("The name of a topology, such as raft.")] string mode,
-        [Description(CacheLimits.Key)] string? key,
+        [Description(CacheLimits.KeyDescription)] string? key,
         ConfiguredTopologies topologies,
         CachingConnections connections,
         CancellationToken cancellationToken)
     {
         if (!topologies.TryGet(mode, out var topology))
         {
-            return ProblemFactory.Invalid("mode", topologies.WhyMissing(mode));
+            return ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(mode));
         }
 
-        if (CacheLimits.KeyProblem(key) is { } problem)
+        if (CacheLimits.ValidateKey(key) is { } error)
         {
-            return ProblemFactory.Invalid("key", problem);
+            return ProblemFactory.Invalid("key", error);
         }
 
         var redis = connections.Get(topology.Name);

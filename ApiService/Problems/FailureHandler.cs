@@ -19,7 +19,7 @@ internal sealed class FailureHandler(
     private const string NoNode = "no node";
 
     /// <summary>The value of the Retry-After header, in seconds, when this service is overloaded. Overloads are usually brief.</summary>
-    private const string SoonInSeconds = "1";
+    private const string BusyRetryAfterSeconds = "1";
 
     public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ internal sealed class FailureHandler(
 
     private ProblemDetails Describe(HttpContext context, RedisFailure failure)
     {
-        var topology = TopologyOf(context);
+        var topology = GetTopologyName(context);
         ProblemsLog.CallFailed(
             logger, context.Request.Method, topology, failure.Node?.ToString() ?? NoNode, failure.Status, failure.Detail);
         if (failure.RetryAfterSeconds is { } seconds)
@@ -45,7 +45,7 @@ internal sealed class FailureHandler(
         }
 
         // Omit mayHaveBeenApplied for reads, because they don't modify data.
-        var isWrite = FailedEndpoint(context)?.Metadata.GetMetadata<WritesData>() is not null;
+        var isWrite = GetFailedEndpoint(context)?.Metadata.GetMetadata<WritesData>() is not null;
         return ProblemFactory.From(
             isWrite ? failure : failure with { MayHaveBeenApplied = null }, topology, topologies.Default.ClientName());
     }
@@ -53,7 +53,7 @@ internal sealed class FailureHandler(
     private ProblemDetails Busy(HttpContext context, BusyException busy)
     {
         ProblemsLog.Busy(logger, context.Request.Method, busy.Message);
-        context.Response.Headers.RetryAfter = SoonInSeconds;
+        context.Response.Headers.RetryAfter = BusyRetryAfterSeconds;
         return new ProblemDetails
         {
             Status = StatusCodes.Status503ServiceUnavailable,
@@ -78,10 +78,10 @@ internal sealed class FailureHandler(
     /// Returns the name of the topology that a request targets, taken from the route value, the endpoint metadata, or the default mode, in
     /// that order.
     /// </summary>
-    private string TopologyOf(HttpContext context)
+    private string GetTopologyName(HttpContext context)
     {
         return context.Features.Get<IExceptionHandlerFeature>()?.RouteValues?["mode"] as string
-            ?? FailedEndpoint(context)?.Metadata.GetMetadata<BoundToMode>()?.Name
+            ?? GetFailedEndpoint(context)?.Metadata.GetMetadata<BoundToMode>()?.Name
             ?? ModeNames.Of(topologies.Default.Mode);
     }
 
@@ -89,7 +89,7 @@ internal sealed class FailureHandler(
     /// Returns the endpoint that threw the exception. The exception handler middleware clears the endpoint from the context and stores it
     /// in <see cref="IExceptionHandlerFeature"/>.
     /// </summary>
-    private static Endpoint? FailedEndpoint(HttpContext context) => context.Features.Get<IExceptionHandlerFeature>()?.Endpoint;
+    private static Endpoint? GetFailedEndpoint(HttpContext context) => context.Features.Get<IExceptionHandlerFeature>()?.Endpoint;
 }
 
 /// <summary>Endpoint metadata indicating that the endpoint always uses the same mode.</summary>

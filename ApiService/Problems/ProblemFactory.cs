@@ -9,10 +9,10 @@ namespace ApiService.Problems;
 internal static class ProblemFactory
 {
     /// <summary>Creates a 400 response for a single invalid field.</summary>
-    public static ValidationProblem Invalid(string field, string problem) => Invalid([new FieldProblem(field, problem)]);
+    public static ValidationProblem Invalid(string field, string problem) => Invalid([new FieldError(field, problem)]);
 
     /// <summary>Creates a 400 response that lists every invalid field.</summary>
-    public static ValidationProblem Invalid(IReadOnlyList<FieldProblem> problems) =>
+    public static ValidationProblem Invalid(IReadOnlyList<FieldError> problems) =>
         TypedResults.ValidationProblem(problems
             .GroupBy(problem => problem.Field, problem => problem.Text, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.ToArray(), StringComparer.Ordinal));
@@ -58,4 +58,4 @@ internal static class ProblemFactory
 /// <summary>A validation error for one field of a request.</summary>
 /// <param name="Field">The name of the query parameter or JSON property, or <c>body</c> for the body as a whole.</param>
 /// <param name="Text">The error message.</param>
-internal readonly record struct FieldProblem(string Field, string Text);
+internal readonly record struct FieldError(string Field, string Text);

@@ -18,11 +18,11 @@ internal sealed record RedisFailure(
     /// The suggested retry delay for transient errors. One second is the smallest nonzero Retry-After value and roughly the duration of a
     /// fast failover.
     /// </summary>
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DefaultRetryAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>The Redis error codes that indicate a transient condition: out of memory, or unable to write to disk.</summary>
     /// <remarks>Failover and loading errors aren't listed because the client library retries them until the operation times out.</remarks>
-    private static readonly HashSet<string> PassingErrors = new(StringComparer.Ordinal) { "OOM", "MISCONF" };
+    private static readonly HashSet<string> TransientErrors = new(StringComparer.Ordinal) { "OOM", "MISCONF" };
 
     /// <summary>Maps an exception to a failure description, or returns <see langword="null"/> if it is not a Redis exception.</summary>
     public static RedisFailure? From(Exception exception) => exception switch
@@ -33,31 +33,31 @@ internal sealed record RedisFailure(
             unavailable.Message,
             unavailable.RetryAfter,
             unavailable.MayHaveBeenApplied,
-            LastNode(unavailable)),
-        RedisServerException refused => FromReply(refused),
+            GetLastNode(unavailable)),
+        RedisServerException serverError => FromReply(serverError),
         _ => null,
     };
 
-    private static RedisEndpoint? LastNode(RedisUnavailableException unavailable) => unavailable.InnerException switch
+    private static RedisEndpoint? GetLastNode(RedisUnavailableException unavailable) => unavailable.InnerException switch
     {
-        RedisConnectionException broken => broken.Endpoint,
-        RedisServerException refused => refused.Endpoint,
+        RedisConnectionException connectionError => connectionError.Endpoint,
+        RedisServerException serverError => serverError.Endpoint,
         _ => null,
     };
 
-    private static RedisFailure FromReply(RedisServerException refused) => refused.Code switch
+    private static RedisFailure FromReply(RedisServerException serverError) => serverError.Code switch
     {
         "WRONGTYPE" => new(
-            StatusCodes.Status409Conflict, "The key holds the wrong type of value", refused.ServerMessage, null, null, refused.Endpoint),
-        { } code when PassingErrors.Contains(code) => new(
+            StatusCodes.Status409Conflict, "The key holds the wrong type of value", serverError.ServerMessage, null, null, serverError.Endpoint),
+        { } code when TransientErrors.Contains(code) => new(
             StatusCodes.Status503ServiceUnavailable,
             "Redis temporarily rejected the command",
-            refused.ServerMessage,
-            Soon,
+            serverError.ServerMessage,
+            DefaultRetryAfter,
             false,
-            refused.Endpoint),
+            serverError.Endpoint),
         _ => new(
-            StatusCodes.Status502BadGateway, "Redis rejected the command", refused.ServerMessage, null, false, refused.Endpoint),
+            StatusCodes.Status502BadGateway, "Redis rejected the command", serverError.ServerMessage, null, false, serverError.Endpoint),
     };
 
     /// <summary>

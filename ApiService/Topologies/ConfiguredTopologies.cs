@@ -36,14 +36,14 @@ internal sealed class ConfiguredTopologies
     /// <summary>
     /// Returns a message explaining why the AppHost didn't start a topology, or <see langword="null"/> if the AppHost gave no reason.
     /// </summary>
-    public static string? WhyNotStarted(IConfiguration configuration, string name) =>
+    public static string? GetNotStartedReason(IConfiguration configuration, string name) =>
         configuration[$"NotStarted:{name}"] is { Length: > 0 } cause ? $"'{name}' was not started. {cause}." : null;
 
     /// <summary>Returns the error message for an unknown connection name. The message lists the available connections.</summary>
-    public string WhyMissing(string name)
+    public string GetNotFoundMessage(string name)
     {
         var configured = string.Join(", ", All.Select(connection => connection.Name));
-        if (WhyNotStarted(_configuration, name) is { } cause)
+        if (GetNotStartedReason(_configuration, name) is { } cause)
         {
             return $"{cause} Available topologies: {configured}.";
         }

@@ -12,7 +12,7 @@ internal sealed class RedisEndpointConverter : JsonConverter<RedisEndpoint>
     /// The size of the stack buffer used to format an endpoint, enough for a 253-character host name and a port. Longer endpoints fall back
     /// to allocating a string.
     /// </summary>
-    private const int UsualMaxBytes = 320;
+    private const int StackBufferBytes = 320;
 
     public override RedisEndpoint Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         RedisEndpoint.TryParse(reader.GetString(), out var endpoint)
@@ -23,7 +23,7 @@ internal sealed class RedisEndpointConverter : JsonConverter<RedisEndpoint>
 
     internal static void WriteText(Utf8JsonWriter writer, RedisEndpoint value)
     {
-        Span<byte> text = stackalloc byte[UsualMaxBytes];
+        Span<byte> text = stackalloc byte[StackBufferBytes];
         var isPlain = !value.Host.Contains(':', StringComparison.Ordinal);
         if (isPlain && Utf8.TryWrite(text, $"{value.Host}:{value.Port}", out var written))
         {

@@ -50,7 +50,7 @@ internal static class TopologiesExtensions
         }
 
         var name = ModeNames.Of(mode);
-        if (!configured.Contains(name) && ConfiguredTopologies.WhyNotStarted(configuration, name) is { } cause)
+        if (!configured.Contains(name) && ConfiguredTopologies.GetNotStartedReason(configuration, name) is { } cause)
         {
             throw new RedisConfigurationException(
                 ModeSetting,

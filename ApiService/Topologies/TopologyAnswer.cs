@@ -54,10 +54,10 @@ internal sealed record NodeAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] RaftMemberState? Raft)
 {
     public static NodeAnswer From(NodeDescription node) => new(
-        node.Endpoint, NameOf(node.Role), node.MasterEndpoint, [.. node.Slots.Select(range => range.ToString())], node.Problem, node.Raft);
+        node.Endpoint, GetRoleName(node.Role), node.MasterEndpoint, [.. node.Slots.Select(range => range.ToString())], node.Problem, node.Raft);
 
     /// <summary>Returns the name of a role in lowercase, following the Redis convention.</summary>
-    private static string NameOf(NodeRole role) => role switch
+    private static string GetRoleName(NodeRole role) => role switch
     {
         NodeRole.Master => "master",
         NodeRole.Replica => "replica",

@@ -24,7 +24,7 @@ internal static class CommandFailures
     public static void AddAlias(this IResourceBuilder<IResource> resource, string alias, string command)
     {
         var commands = resource.Resource.Annotations.OfType<ResourceCommandAnnotation>().ToArray();
-        if (commands.All(one => one.Name != alias) && Array.Find(commands, one => one.Name == command) is { } original)
+        if (commands.All(existing => existing.Name != alias) && Array.Find(commands, existing => existing.Name == command) is { } original)
         {
             resource.WithCommand(alias, original.DisplayName, original.ExecuteCommand, new CommandOptions
             {
@@ -37,7 +37,7 @@ internal static class CommandFailures
     }
 
     /// <summary>Adds a default error message to a failed command result that has none. Other results are returned unchanged.</summary>
-    public static ExecuteCommandResult Explain(ExecuteCommandResult result, string command, IResource resource) =>
+    public static ExecuteCommandResult EnsureMessage(ExecuteCommandResult result, string command, IResource resource) =>
         result.Success || !string.IsNullOrWhiteSpace(result.Message)
             ? result
             : Failure(command, resource, result.Canceled ? "was canceled" : "failed", result.Canceled);
@@ -47,11 +47,11 @@ internal static class CommandFailures
     {
         try
         {
-            return Explain(await execute(context).ConfigureAwait(false), command, resource);
+            return EnsureMessage(await execute(context).ConfigureAwait(false), command, resource);
         }
         catch (OperationCanceledException) when (context.CancellationToken.IsCancellationRequested)
         {
-            return Explain(CommandResults.Canceled(), command, resource);
+            return EnsureMessage(CommandResults.Canceled(), command, resource);
         }
         catch (Exception failure)
         {
@@ -59,10 +59,10 @@ internal static class CommandFailures
         }
     }
 
-    private static ExecuteCommandResult Failure(string command, IResource resource, string outcome, bool isCancelled = false) => new()
+    private static ExecuteCommandResult Failure(string command, IResource resource, string outcome, bool isCanceled = false) => new()
     {
         Success = false,
-        Canceled = isCancelled,
+        Canceled = isCanceled,
         Message = $"The command {command} on {resource.Name} {outcome} and may have partially completed. "
             + "Check the state and the console logs of the nodes before you run it again.",
     };

@@ -17,7 +17,7 @@ internal static class FillCommand
     public const int Count = 10_000;
 
     /// <summary>The maximum number of concurrent writes, which is enough to saturate one connection.</summary>
-    private const int WritesAtOnce = 64;
+    private const int MaxConcurrentWrites = 64;
 
     /// <summary>The timeout for each write. It is long enough to wait out a failover or a busy server.</summary>
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
@@ -44,33 +44,33 @@ internal static class FillCommand
                     : await FillAsync(connection, context.CancellationToken).ConfigureAwait(false);
                 return CommandResults.Success(
                     $"{result.Count:N0} keys written",
-                    Table(result, controller, Stopwatch.GetElapsedTime(start)),
+                    FormatTable(result, controller, Stopwatch.GetElapsedTime(start)),
                     CommandResultFormat.Markdown,
                     displayImmediately: true);
             }
         }
-        catch (RedisException refusal)
+        catch (RedisException exception)
         {
-            return CommandResults.Failure(refusal.Message);
+            return CommandResults.Failure(exception.Message);
         }
     }
 
     private static async Task<FillResult> FillAsync(IRedisConnection connection, CancellationToken cancellationToken)
     {
         var value = "test data"u8.ToArray();
-        var options = new ParallelOptions { MaxDegreeOfParallelism = WritesAtOnce, CancellationToken = cancellationToken };
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentWrites, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, Count, options, async (number, token) =>
             await connection.WriteAsync($"fill:{number}", value, token).ConfigureAwait(false)).ConfigureAwait(false);
         return new FillResult(Count, connection.MasterEndpoint is { } master ? [new MasterFill(master, [], Count)] : []);
     }
 
-    private static string Table(FillResult result, TopologyController controller, TimeSpan elapsed)
+    private static string FormatTable(FillResult result, TopologyController controller, TimeSpan elapsed)
     {
         var text = new StringBuilder("| master | slots | keys |\n| --- | --- | --- |\n");
         foreach (var share in result.Masters)
         {
             var slots = string.Join(' ', share.Slots);
-            text.Append(CultureInfo.InvariantCulture, $"| {controller.NameOf(share.Master)} | {slots} | {share.Count:N0} |\n");
+            text.Append(CultureInfo.InvariantCulture, $"| {controller.GetName(share.Master)} | {slots} | {share.Count:N0} |\n");
         }
 
         return text.Append(CultureInfo.InvariantCulture, $"\n{result.Count:N0} keys in {elapsed.TotalSeconds:0.0} s.\n").ToString();

@@ -13,18 +13,18 @@ internal static class LifecycleCommands
     /// The maximum time to wait for the topology to become healthy. Formation takes a few seconds, and the rest allows for loading
     /// persisted data.
     /// </summary>
-    private static readonly TimeSpan HealthyPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan HealthyTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The step that stops nodes. Its timeout covers the container engine's 10-second grace period, plus a margin for a busy engine.
     /// </summary>
     internal static readonly NodeStep Stop = new(
-        KnownResourceCommands.StopCommand, Runs, KnownResourceStates.TerminalStates, TimeSpan.FromSeconds(30));
+        KnownResourceCommands.StopCommand, IsActive, KnownResourceStates.TerminalStates, TimeSpan.FromSeconds(30));
 
     /// <summary>The step that starts nodes. Its timeout is long because a container image may have to be pulled first.</summary>
     internal static readonly NodeStep Start = new(
         KnownResourceCommands.StartCommand,
-        state => !Runs(state),
+        state => !IsActive(state),
         [KnownResourceStates.Running, .. KnownResourceStates.TerminalStates],
         TimeSpan.FromMinutes(5));
 
@@ -32,7 +32,7 @@ internal static class LifecycleCommands
     /// Adds Aspire's standard <c>start</c>, <c>stop</c> and <c>restart</c> commands to a topology. A topology that requires an explicit
     /// start also gets a start button in the dashboard.
     /// </summary>
-    public static void AddStandardNames(IResourceBuilder<RedisTopologyResource> topology)
+    public static void AddStandardCommands(IResourceBuilder<RedisTopologyResource> topology)
     {
         if (topology.Resource.HasAnnotationOfType<ExplicitStartupAnnotation>())
         {
@@ -57,9 +57,9 @@ internal static class LifecycleCommands
     public static async Task<ExecuteCommandResult> StopAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        var isMaster = topology.Nodes.ToLookup(node => controller.DescriptionOf(node.Name)?.Role == NodeRole.Master);
-        return await OnEachAsync(context, isMaster[false], Stop).ConfigureAwait(false)
-            ?? await OnEachAsync(context, isMaster[true], Stop).ConfigureAwait(false)
+        var isMaster = topology.Nodes.ToLookup(node => controller.GetNodeDescription(node.Name)?.Role == NodeRole.Master);
+        return await RunOnNodesAsync(context, isMaster[false], Stop).ConfigureAwait(false)
+            ?? await RunOnNodesAsync(context, isMaster[true], Stop).ConfigureAwait(false)
             ?? CommandResults.Success($"All nodes of {topology.Name} are stopped");
     }
 
@@ -71,18 +71,18 @@ internal static class LifecycleCommands
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
         await controller.SkipWaitsAsync().ConfigureAwait(false);
-        var failure = await OnEachAsync(context, topology.Members.Where(node => !node.IsSentinel), Start).ConfigureAwait(false)
-            ?? await OnEachAsync(context, topology.Sentinels, Start).ConfigureAwait(false);
+        var failure = await RunOnNodesAsync(context, topology.Members.Where(node => !node.IsSentinel), Start).ConfigureAwait(false)
+            ?? await RunOnNodesAsync(context, topology.Sentinels, Start).ConfigureAwait(false);
         if (failure is not null)
         {
             return failure;
         }
 
-        return await controller.IsReachedAsync(now => now.Health == TopologyHealth.Healthy, HealthyPatience, context.CancellationToken)
+        return await controller.WaitForStateAsync(now => now.Health == TopologyHealth.Healthy, HealthyTimeout, context.CancellationToken)
             .ConfigureAwait(false)
             ? CommandResults.Success($"All nodes of {topology.Name} are running and the topology is healthy")
             : CommandResults.Failure(
-                $"The nodes of {topology.Name} started, but the topology didn't become healthy within {HealthyPatience.TotalSeconds} s. "
+                $"The nodes of {topology.Name} started, but the topology didn't become healthy within {HealthyTimeout.TotalSeconds} s. "
                 + "Check its console log for details.");
     }
 
@@ -96,37 +96,37 @@ internal static class LifecycleCommands
     /// Runs a command on every node whose current state it applies to, and waits for the resulting state changes. Returns the first
     /// failure, or null on success.
     /// </summary>
-    internal static async Task<ExecuteCommandResult?> OnEachAsync(
+    internal static async Task<ExecuteCommandResult?> RunOnNodesAsync(
         ExecuteCommandContext context, IEnumerable<IRedisNodeResource> nodes, NodeStep step)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        patience.CancelAfter(step.Patience);
-        var results = await Task.WhenAll(nodes.Select(node => OnOneAsync(context, node, step, patience.Token))).ConfigureAwait(false);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
+        timeout.CancelAfter(step.Timeout);
+        var results = await Task.WhenAll(nodes.Select(node => RunOnNodeAsync(context, node, step, timeout.Token))).ConfigureAwait(false);
         return results.FirstOrDefault(result => !result.Success);
     }
 
-    private static async Task<ExecuteCommandResult> OnOneAsync(
-        ExecuteCommandContext context, IRedisNodeResource node, NodeStep step, CancellationToken patience)
+    private static async Task<ExecuteCommandResult> RunOnNodeAsync(
+        ExecuteCommandContext context, IRedisNodeResource node, NodeStep step, CancellationToken timeout)
     {
         var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
         try
         {
-            var current = await notifications.WaitForResourceAsync(node.Name, _ => true, patience).ConfigureAwait(false);
+            var current = await notifications.WaitForResourceAsync(node.Name, _ => true, timeout).ConfigureAwait(false);
             if (!step.Applies(current.Snapshot.State?.Text))
             {
                 return CommandResults.Success();
             }
 
             var commands = context.Services.GetRequiredService<ResourceCommandService>();
-            var result = await commands.ExecuteCommandAsync(node, step.Command, patience).ConfigureAwait(false);
+            var result = await commands.ExecuteCommandAsync(node, step.Command, timeout).ConfigureAwait(false);
             if (result.Success)
             {
-                await notifications.WaitForResourceAsync(node.Name, step.Outcomes, patience).ConfigureAwait(false);
+                await notifications.WaitForResourceAsync(node.Name, step.Outcomes, timeout).ConfigureAwait(false);
             }
 
             // A cancellation inside the node's command only sets the Canceled flag, without a message that names the command.
             context.CancellationToken.ThrowIfCancellationRequested();
-            return result.Canceled ? NoEffect(node, step) : CommandFailures.Explain(result, step.Command, node);
+            return result.Canceled ? NoEffect(node, step) : CommandFailures.EnsureMessage(result, step.Command, node);
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {
@@ -135,9 +135,9 @@ internal static class LifecycleCommands
     }
 
     private static ExecuteCommandResult NoEffect(IRedisNodeResource node, NodeStep step) => CommandResults.Failure(
-        $"The command {step.Command} had no effect on {node.Name} within {step.Patience.TotalSeconds} s. Check the node's console log.");
+        $"The command {step.Command} had no effect on {node.Name} within {step.Timeout.TotalSeconds} s. Check the node's console log.");
 
-    private static bool Runs(string? state) =>
+    private static bool IsActive(string? state) =>
         state is not null && !KnownResourceStates.TerminalStates.Contains(state) && state != KnownResourceStates.NotStarted;
 
     /// <summary>Describes an Aspire command to run on every node that is in a matching state.</summary>
@@ -146,6 +146,6 @@ internal static class LifecycleCommands
     /// Returns whether the command applies to a node in the given state. Other nodes are skipped and not waited for.
     /// </param>
     /// <param name="Outcomes">The states that indicate that the command has completed on a node.</param>
-    /// <param name="Patience">The overall timeout for all nodes.</param>
-    internal sealed record NodeStep(string Command, Func<string?, bool> Applies, IReadOnlyList<string> Outcomes, TimeSpan Patience);
+    /// <param name="Timeout">The overall timeout for all nodes.</param>
+    internal sealed record NodeStep(string Command, Func<string?, bool> Applies, IReadOnlyList<string> Outcomes, TimeSpan Timeout);
 }

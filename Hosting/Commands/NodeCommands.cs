@@ -17,7 +17,7 @@ internal static class NodeCommands
     /// <summary>
     /// The maximum time to wait for Aspire to report that a killed node has exited. This normally takes less than a second.
     /// </summary>
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(15);
 
     public static void Add(IResourceBuilder<IRedisNodeResource> node)
     {
@@ -30,7 +30,7 @@ internal static class NodeCommands
         node.AddCommand(Kill, "Kill", context => KillAsync(context, node.Resource), new CommandOptions
         {
             Description = "Kills the server immediately to simulate a crash.",
-            ConfirmationMessage = $"Kill {node.Resource.Name}? {node.Resource.Topology.LossInCrash}",
+            ConfirmationMessage = $"Kill {node.Resource.Name}? {node.Resource.Topology.CrashWarning}",
             IconName = "Flash",
             UpdateState = WhenRunning,
         });
@@ -52,20 +52,20 @@ internal static class NodeCommands
     private static void AddFailOver(IResourceBuilder<IRedisNodeResource> node)
     {
         var (command, roles) = (node.Resource.Topology.Failover, node.Resource.Topology.RoleNames);
-        node.AddCommand(command.NameOnNode, command.DisplayNameOnNode, context => FailOverAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(command.NodeCommandName, command.NodeDisplayName, context => FailOverAsync(context, node.Resource), new CommandOptions
         {
-            Description = command.DescriptionOnNode(roles),
+            Description = command.GetNodeDescription(roles),
             IconName = "ArrowSwap",
-            UpdateState = context => Property(context.ResourceSnapshot, NodeStatus.RoleProperty) == roles.Replica
+            UpdateState = context => GetProperty(context.ResourceSnapshot, NodeStatus.RoleProperty) == roles.Replica
                 ? WhenRunning(context)
                 : ResourceCommandState.Disabled,
         });
-        node.AddAlias(FailoverCommand.OfRedis.NameOnNode, command.NameOnNode);
+        node.AddAlias(FailoverCommand.Default.NodeCommandName, command.NodeCommandName);
     }
 
     private static async Task<ExecuteCommandResult> FailOverAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
-        var role = Controller(context, node).DescriptionOf(node.Name)?.Role;
+        var role = GetController(context, node).GetNodeDescription(node.Name)?.Role;
         return role == NodeRole.Replica
             ? await TopologyCommands.FailOverAsync(context, node.Topology, node.Name).ConfigureAwait(false)
             : CommandResults.Failure($"{node.Name} can't be promoted because it isn't currently a {node.Topology.RoleNames.Replica}.");
@@ -73,49 +73,49 @@ internal static class NodeCommands
 
     private static async Task<ExecuteCommandResult> KillAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
-        if (await NodeSignals.SendAsync(context, node, NodeSignal.Kill).ConfigureAwait(false) is { } problem)
+        if (await NodeSignals.SendAsync(context, node, NodeSignal.Kill).ConfigureAwait(false) is { } error)
         {
-            return CommandResults.Failure(problem);
+            return CommandResults.Failure(error);
         }
 
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        patience.CancelAfter(EndPatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
+        timeout.CancelAfter(ExitTimeout);
         var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
-        await notifications.WaitForResourceAsync(node.Name, KnownResourceStates.TerminalStates, patience.Token).ConfigureAwait(false);
-        await Controller(context, node).ShowUnhinderedAsync(node).ConfigureAwait(false);
+        await notifications.WaitForResourceAsync(node.Name, KnownResourceStates.TerminalStates, timeout.Token).ConfigureAwait(false);
+        await GetController(context, node).ClearFaultsAsync(node).ConfigureAwait(false);
         return CommandResults.Success($"{node.Name} was killed");
     }
 
     private static async Task<ExecuteCommandResult> PauseAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
-        if (await NodeSignals.SendAsync(context, node, NodeSignal.Pause).ConfigureAwait(false) is { } problem)
+        if (await NodeSignals.SendAsync(context, node, NodeSignal.Pause).ConfigureAwait(false) is { } error)
         {
-            return CommandResults.Failure(problem);
+            return CommandResults.Failure(error);
         }
 
-        await Controller(context, node).ShowPausedAsync(node, isPaused: true).ConfigureAwait(false);
+        await GetController(context, node).ShowPausedAsync(node, isPaused: true).ConfigureAwait(false);
         return CommandResults.Success($"{node.Name} is paused");
     }
 
     private static async Task<ExecuteCommandResult> ResumeAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
-        if (await NodeSignals.SendAsync(context, node, NodeSignal.Resume).ConfigureAwait(false) is { } problem)
+        if (await NodeSignals.SendAsync(context, node, NodeSignal.Resume).ConfigureAwait(false) is { } error)
         {
-            return CommandResults.Failure(problem);
+            return CommandResults.Failure(error);
         }
 
-        await Controller(context, node).ShowPausedAsync(node, isPaused: false).ConfigureAwait(false);
+        await GetController(context, node).ShowPausedAsync(node, isPaused: false).ConfigureAwait(false);
         return CommandResults.Success($"{node.Name} has resumed");
     }
 
-    internal static bool IsPaused(CustomResourceSnapshot snapshot) => Property(snapshot, NodeStatus.PausedProperty) is not null;
+    internal static bool IsPaused(CustomResourceSnapshot snapshot) => GetProperty(snapshot, NodeStatus.PausedProperty) is not null;
 
-    internal static string? Property(CustomResourceSnapshot snapshot, string name) =>
+    internal static string? GetProperty(CustomResourceSnapshot snapshot, string name) =>
         snapshot.Properties.FirstOrDefault(property => property.Name == name)?.Value as string;
 
     internal static ResourceCommandState WhenRunning(UpdateCommandStateContext context) =>
         NodeStates.IsRunning(context.ResourceSnapshot.State?.Text) ? ResourceCommandState.Enabled : ResourceCommandState.Disabled;
 
-    internal static TopologyController Controller(ExecuteCommandContext context, IRedisNodeResource node) =>
+    internal static TopologyController GetController(ExecuteCommandContext context, IRedisNodeResource node) =>
         context.Services.GetRequiredKeyedService<TopologyController>(node.Topology.Name);
 }

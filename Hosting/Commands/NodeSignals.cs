@@ -19,7 +19,7 @@ internal enum NodeSignal
 internal static class NodeSignals
 {
     /// <summary>The timeout for a container engine command such as <c>docker kill</c>.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Sends a signal to a node. Returns null on success, or an error message on failure.</summary>
     public static async Task<string?> SendAsync(ExecuteCommandContext context, IRedisNodeResource node, NodeSignal signal)
@@ -28,9 +28,9 @@ internal static class NodeSignals
         var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
         var current = await notifications.WaitForResourceAsync(node.Name, _ => true, context.CancellationToken).ConfigureAwait(false);
         var properties = current.Snapshot.Properties;
-        var where = properties.FirstOrDefault(property => property.Name is "executable.pid" or "container.id")?.Value;
+        var idValue = properties.FirstOrDefault(property => property.Name is "executable.pid" or "container.id")?.Value;
         if (!NodeStates.IsRunning(current.Snapshot.State?.Text)
-            || Convert.ToString(where, CultureInfo.InvariantCulture) is not { Length: > 0 } id)
+            || Convert.ToString(idValue, CultureInfo.InvariantCulture) is not { Length: > 0 } id)
         {
             return $"{node.Name} is not running. Start it first.";
         }
@@ -40,18 +40,18 @@ internal static class NodeSignals
             return null;
         }
 
-        var problem = node is RedisNodeContainerResource
+        var error = node is RedisNodeContainerResource
             ? await Task.Run(() => SendToContainer(id, signal)).ConfigureAwait(false)
             : SendToProcess(int.Parse(id, CultureInfo.InvariantCulture), signal);
-        return problem is null ? null : $"{node.Name}: {problem}";
+        return error is null ? null : $"{node.Name}: {error}";
     }
 
     private static string? SendToContainer(string id, NodeSignal signal)
     {
         var engine = Machine.ContainerRuntime.Command;
         var verb = signal switch { NodeSignal.Kill => "kill", NodeSignal.Pause => "pause", _ => "unpause" };
-        var result = BoundedProcess.Run(Limit, engine, verb, id);
-        var reason = result.Problem.Length > 0 ? result.Problem : $"exit code {result.ExitCode}";
+        var result = ProcessRunner.Run(CommandTimeout, engine, verb, id);
+        var reason = result.Error.Length > 0 ? result.Error : $"exit code {result.ExitCode}";
         return result.Succeeded ? null : $"'{engine} {verb}' failed ({reason}). Check the container with '{engine} ps --all'.";
     }
 

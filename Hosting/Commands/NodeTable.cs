@@ -13,19 +13,19 @@ internal abstract class NodeTable(string name, string displayName)
 
     public string DisplayName => displayName;
 
-    public abstract IReadOnlyList<IRedisNodeResource> NodesOf(RedisTopologyResource topology);
+    public abstract IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology);
 
-    public abstract RedisCommand QuestionTo(RedisTopologyResource topology);
+    public abstract RedisCommand GetQuery(RedisTopologyResource topology);
 
     /// <summary>Formats the replies of the nodes as a Markdown table.</summary>
     public abstract string Write(
-        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf);
+        IReadOnlyList<NodeReply> replies, Func<string, RedisEndpoint> getEndpoint, Func<RedisEndpoint, string> getName);
 
     /// <summary>
     /// Formats a table with one row per node. Each row contains the node's reply, or an error message if the node didn't reply.
     /// </summary>
-    protected static string WriteRows(IReadOnlyList<string> columns, IEnumerable<NodeAnswer> answers, Func<RespValue, string[]> row) =>
+    protected static string WriteRows(IReadOnlyList<string> columns, IEnumerable<NodeReply> replies, Func<RespValue, string[]> row) =>
         MarkdownTable.Write(
             ["node", .. columns],
-            answers.Select(answer => answer.Reply is { } reply ? [answer.Node, .. row(reply)] : new[] { answer.Node, answer.Problem }));
+            replies.Select(result => result.Reply is { } reply ? [result.Node, .. row(reply)] : new[] { result.Node, result.Error }));
 }

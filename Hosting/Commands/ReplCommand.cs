@@ -19,30 +19,30 @@ internal static class ReplCommand
     private static readonly string[] Clients = ["redis-cli", "valkey-cli"];
 
     public static void Add(IResourceBuilder<RedisTopologyResource> topology) =>
-        Add(topology, "Opens redis-cli on the current primary.", context => PrimaryOf(topology.Resource, context.Services));
+        Add(topology, "Opens redis-cli on the current primary.", context => GetPrimary(topology.Resource, context.Services));
 
     public static void Add(IResourceBuilder<IRedisNodeResource> node) => Add(node, "Opens redis-cli on this node.", _ => node.Resource);
 
     /// <summary>Returns the terminal options that launch redis-cli against a node.</summary>
     /// <exception cref="DistributedApplicationException">Neither redis-cli nor valkey-cli is installed.</exception>
-    internal static async Task<TerminalLaunchOptions> LaunchOptionsAsync(
+    internal static async Task<TerminalLaunchOptions> GetLaunchOptionsAsync(
         IRedisNodeResource node, IServiceProvider services, CancellationToken cancellationToken)
     {
         var (topology, plan) = (node.Topology, node.Topology.Plan!);
         var containerId = services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(node.Name, out var state)
             && topology.Settings.RaftNode != true
-                ? NodeCommands.Property(state.Snapshot, "container.id")
+                ? NodeCommands.GetProperty(state.Snapshot, "container.id")
                 : null;
         string[] command = containerId is null
-            ? [LocalClient()]
+            ? [FindLocalClient()]
             : [Machine.ContainerRuntime.Command, "exec", "-it", "--env", PasswordVariable, containerId, Clients[0]];
 
         // The -c option makes redis-cli follow redirects from cluster nodes and Raft followers.
-        List<string> arguments = [.. command[1..], "-c", "-h", $"{plan.AnnounceAddress}", "-p", $"{plan.PortsOf(node.Name).Port}"];
+        List<string> arguments = [.. command[1..], "-c", "-h", $"{plan.AnnounceAddress}", "-p", $"{plan.GetPorts(node.Name).Port}"];
         if (topology.Settings.Tls == true)
         {
-            var directory = containerId is null ? plan.WriteAuthority(topology) : NodeConfiguration.ContainerConfigurationDirectory;
-            arguments.AddRange(["--tls", "--cacert", $"{directory}/{TlsFiles.Authority}"]);
+            var directory = containerId is null ? plan.WriteCaBundle(topology) : NodeConfiguration.ContainerConfigurationDirectory;
+            arguments.AddRange(["--tls", "--cacert", $"{directory}/{TlsFiles.CaBundle}"]);
         }
 
         var options = new TerminalLaunchOptions { Title = $"redis-cli ({node.Name})", Executable = command[0], Arguments = arguments };
@@ -55,13 +55,13 @@ internal static class ReplCommand
     }
 
     private static void Add(
-        IResourceBuilder<IResource> resource, string description, Func<ExecuteCommandContext, IRedisNodeResource> nodeOf)
+        IResourceBuilder<IResource> resource, string description, Func<ExecuteCommandContext, IRedisNodeResource> getNode)
     {
         async Task<ExecuteCommandResult> OpenAsync(ExecuteCommandContext context)
         {
             try
             {
-                var options = await LaunchOptionsAsync(nodeOf(context), context.Services, context.CancellationToken).ConfigureAwait(false);
+                var options = await GetLaunchOptionsAsync(getNode(context), context.Services, context.CancellationToken).ConfigureAwait(false);
                 var terminal = context.Services.GetRequiredService<TerminalService>().CreateTerminal(options);
                 terminal.Start();
                 terminal.Show();
@@ -81,14 +81,14 @@ internal static class ReplCommand
         });
     }
 
-    private static IRedisNodeResource PrimaryOf(RedisTopologyResource topology, IServiceProvider services)
+    private static IRedisNodeResource GetPrimary(RedisTopologyResource topology, IServiceProvider services)
     {
         var controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        var primaries = (controller.Description?.Masters ?? []).Select(controller.NameOf);
+        var primaries = (controller.Description?.Masters ?? []).Select(controller.GetName);
         return topology.Members.FirstOrDefault(node => primaries.Contains(node.Name, StringComparer.Ordinal))
             ?? throw new DistributedApplicationException($"{topology.Name} has no primary right now. Open the REPL on one of its nodes.");
     }
 
-    private static string LocalClient() => Array.Find(Clients, Machine.IsInstalled) ?? throw new DistributedApplicationException(
+    private static string FindLocalClient() => Array.Find(Clients, Machine.IsInstalled) ?? throw new DistributedApplicationException(
         "redis-cli isn't on the PATH. Install it (the package is redis-tools on Debian and Ubuntu) and try again.");
 }

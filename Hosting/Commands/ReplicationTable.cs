@@ -1,6 +1,6 @@
 using RedisLib;
-using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -11,21 +11,21 @@ internal sealed class ReplicationTable() : NodeTable("show-replication", "Show r
 
     public static ReplicationTable Instance { get; } = new();
 
-    public override IReadOnlyList<IRedisNodeResource> NodesOf(RedisTopologyResource topology) => topology.DataNodes;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.DataNodes;
 
-    public override RedisCommand QuestionTo(RedisTopologyResource topology) => RedisCommand.Create("INFO", "replication");
+    public override RedisCommand GetQuery(RedisTopologyResource topology) => RedisCommand.Create("INFO", "replication");
 
     public override string Write(
-        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
-        WriteRows(Columns, answers, reply => Row(ReplyFields.OfInfo(reply), nameOf));
+        IReadOnlyList<NodeReply> replies, Func<string, RedisEndpoint> getEndpoint, Func<RedisEndpoint, string> getName) =>
+        WriteRows(Columns, replies, reply => FormatRow(ReplyFields.ParseInfo(reply), getName));
 
-    internal static string[] Row(IReadOnlyDictionary<string, string> info, Func<RedisEndpoint, string> nameOf)
+    internal static string[] FormatRow(IReadOnlyDictionary<string, string> info, Func<RedisEndpoint, string> getName)
     {
         var isReplica = info.GetValueOrDefault("role") == "slave";
         return
         [
             isReplica ? "replica" : info.GetValueOrDefault("role", ""),
-            isReplica ? info.NodeAt("master_host", "master_port", nameOf) : "",
+            isReplica ? info.GetNodeName("master_host", "master_port", getName) : "",
             info.GetValueOrDefault("master_link_status", ""),
             info.GetValueOrDefault("connected_slaves", ""),
             info.GetValueOrDefault(isReplica ? "slave_repl_offset" : "master_repl_offset", ""),

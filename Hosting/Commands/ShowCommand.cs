@@ -6,18 +6,18 @@ namespace RedisTopologies.Hosting.Commands;
 /// <summary>Implements the command that queries the nodes of a topology and displays the replies in a <see cref="NodeTable"/>.</summary>
 internal static class ShowCommand
 {
-    private static readonly TimeSpan NodePatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(2);
 
     public static async Task<ExecuteCommandResult> ExecuteAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
         var table = topology.NodeTable;
-        var question = table.QuestionTo(topology);
-        var answers = await Task.WhenAll(table.NodesOf(topology).Select(node =>
-            controller.AskAsync(node.Name, question, NodePatience, context.CancellationToken))).ConfigureAwait(false);
+        var query = table.GetQuery(topology);
+        var replies = await Task.WhenAll(table.GetNodes(topology).Select(node =>
+            controller.QueryAsync(node.Name, query, NodeTimeout, context.CancellationToken))).ConfigureAwait(false);
         return CommandResults.Success(
             $"Node status for {topology.Name}",
-            table.Write(answers, controller.EndpointOf, controller.NameOf),
+            table.Write(replies, controller.GetEndpoint, controller.GetName),
             CommandResultFormat.Markdown,
             displayImmediately: true);
     }

@@ -59,23 +59,23 @@ internal static class TopologyCommands
         {
             var result = await controller.FailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
             var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-            var (before, now) = (controller.NameOf(result.OldMaster), controller.NameOf(result.NewMaster));
-            var word = topology.RoleNames.Master;
+            var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
+            var roleName = topology.RoleNames.Master;
             var loss = result.MayHaveLostWrites
                 ? $"Any writes that {before} acknowledged but hadn't replicated to {now} before it stopped were lost"
                 : "No writes were lost";
-            return CommandResults.Success($"{now} is now the {word}. {loss}.", $"""
+            return CommandResults.Success($"{now} is now the {roleName}. {loss}.", $"""
                 | | node | address |
                 | --- | --- | --- |
-                | previous {word} | {before} | {result.OldMaster} |
-                | new {word} | {now} | {result.NewMaster} |
+                | previous {roleName} | {before} | {result.OldMaster} |
+                | new {roleName} | {now} | {result.NewMaster} |
 
                 The failover completed on all nodes in {seconds:0.0} s. {loss}.
                 """, CommandResultFormat.Markdown, displayImmediately: true);
         }
-        catch (RedisException refusal)
+        catch (RedisException exception)
         {
-            return CommandResults.Failure(controller.WithNames(refusal.Message));
+            return CommandResults.Failure(controller.ReplaceAddresses(exception.Message));
         }
     }
 
@@ -85,12 +85,12 @@ internal static class TopologyCommands
         topology.AddCommand(
             command.Name, command.DisplayName, context => FailOverAsync(context, topology.Resource, node: null), new CommandOptions
             {
-                Description = command.Description(topology.Resource.RoleNames),
+                Description = command.GetDescription(topology.Resource.RoleNames),
                 IconName = "ArrowSwap",
                 IsHighlighted = true,
-                UpdateState = command.NeedsMaster ? WhenServing : WhenRunning,
+                UpdateState = command.RequiresMaster ? WhenServing : WhenRunning,
             });
-        topology.AddAlias(FailoverCommand.OfRedis.Name, command.Name);
+        topology.AddAlias(FailoverCommand.Default.Name, command.Name);
     }
 
     private static void AddLifecycle(IResourceBuilder<RedisTopologyResource> topology)

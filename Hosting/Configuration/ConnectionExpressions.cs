@@ -61,11 +61,11 @@ internal static class ConnectionExpressions
     {
         // An app that reads only a host and port can't tell that TLS was enabled automatically, so use the non-TLS ports in that case.
         var servers = topology.SeedAddresses(RedisTopologyResource.EndpointName);
-        var primary = PrimaryOf(topology, servers[0]);
+        var primary = GetPrimaryAddress(topology, servers[0]);
 
         // For backward compatibility, apps that reference AddRedisSentinel get the address of a sentinel in Host, Port and Uri.
-        var namesSentinel = topology.Shape.Sentinels > 0 && !forHandle && topology.UpgradedFrom is null;
-        var first = namesSentinel ? servers[0] : primary;
+        var useSentinel = topology.Shape.Sentinels > 0 && !forHandle && topology.UpgradedFrom is null;
+        var first = useSentinel ? servers[0] : primary;
         var password = user?.Password ?? topology.PasswordParameter;
         yield return new("Host", Expression(first(EndpointProperty.Host)));
         yield return new("Port", Expression(first(EndpointProperty.Port)));
@@ -80,7 +80,7 @@ internal static class ConnectionExpressions
         }
 
         yield return new("Uri", Uri(topology.Scheme, first, user?.Name, password));
-        if (namesSentinel && topology.Publication is null)
+        if (useSentinel && topology.Publication is null)
         {
             yield return new("PrimaryUri", Uri(topology.Scheme, primary, user?.Name, password));
         }
@@ -99,7 +99,7 @@ internal static class ConnectionExpressions
     }
 
     /// <summary>Returns the address of the relay in run mode, or the address of the first data node if there is no relay.</summary>
-    private static SeedAddress PrimaryOf(RedisTopologyResource topology, SeedAddress firstSeed) =>
+    private static SeedAddress GetPrimaryAddress(RedisTopologyResource topology, SeedAddress firstSeed) =>
         topology.Publication?.FirstServerAddress ?? (topology.Shape.HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed);
 
     private static ReferenceExpression Endpoints(IReadOnlyList<SeedAddress> servers)

@@ -4,5 +4,5 @@ namespace RedisTopologies.Hosting.Configuration;
 /// <param name="Host">The IP address that the node announces.</param>
 /// <param name="Port">The client port that the node announces. It is the same inside and outside a container.</param>
 /// <param name="BusPort">The cluster bus port or Raft port, or 0 if the node has none.</param>
-/// <param name="ClearPort">The non-TLS port of a node that has both a TLS and a non-TLS port; otherwise, 0.</param>
-internal readonly record struct NodeAddress(string Host, int Port, int BusPort = 0, int ClearPort = 0);
+/// <param name="PlaintextPort">The non-TLS port of a node that has both a TLS and a non-TLS port; otherwise, 0.</param>
+internal readonly record struct NodeAddress(string Host, int Port, int BusPort = 0, int PlaintextPort = 0);

@@ -45,7 +45,7 @@ internal sealed record NodeConfiguration
     /// <summary>
     /// Gets the number of times the node has been removed from its topology. A node that rejoins must not reuse its previous data.
     /// </summary>
-    public int Departures { get; init; }
+    public int RemovalCount { get; init; }
 
     /// <summary>Gets the address of the master to replicate at startup, or null if the node doesn't start as a replica.</summary>
     public NodeAddress? Master { get; init; }
@@ -57,7 +57,7 @@ internal sealed record NodeConfiguration
     /// Gets a value indicating whether the server exits on SIGTERM even if saving fails. By default, Redis refuses to exit when its data
     /// directory has been deleted.
     /// </summary>
-    public bool EndsUnsaved { get; init; }
+    public bool ForceShutdown { get; init; }
 
     /// <summary>Gets the additional user-specified redis.conf settings for data nodes.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Extra { get; init; } = [];
@@ -71,7 +71,7 @@ internal sealed record NodeConfiguration
     /// <param name="addLines">
     /// Adds the topology-specific settings. User-specified settings are written after them and take precedence.
     /// </param>
-    public string Server(Action<ConfigurationText> addLines)
+    public string BuildServerConfig(Action<ConfigFileBuilder> addLines)
     {
         var text = Begin(Name is null ? "Written by the AppHost at every start of the node." : "Written at every start of the node.")
             .AddText("requirepass", Password);
@@ -81,7 +81,7 @@ internal sealed record NodeConfiguration
         }
 
         addLines(text);
-        text.AddText("shutdown-on-sigterm", EndsUnsaved ? "force" : null);
+        text.AddText("shutdown-on-sigterm", ForceShutdown ? "force" : null);
         foreach (var (key, value) in Extra)
         {
             text.Add(key, value);
@@ -91,7 +91,7 @@ internal sealed record NodeConfiguration
     }
 
     /// <summary>Starts a configuration file with the node's ports, bind addresses and data directory.</summary>
-    public ConfigurationText Begin(string remark) => AddPorts(new ConfigurationText(remark))
+    public ConfigFileBuilder Begin(string comment) => AddPorts(new ConfigFileBuilder(comment))
         .Add("bind", IsContainer ? "* -::*" : Address.Host is "127.0.0.1" or "::1" ? "127.0.0.1 -::1" : $"127.0.0.1 {Address.Host}")
         // The bind addresses already restrict access. Protected mode would also reject connections from other containers.
         .Add("protected-mode", "no")
@@ -101,12 +101,12 @@ internal sealed record NodeConfiguration
     /// Adds the persistence settings. Without persistence, a master that restarts quickly would come back empty and its replicas would
     /// replicate the empty dataset.
     /// </summary>
-    public ConfigurationText AddPersistence(ConfigurationText text) => text
+    public ConfigFileBuilder AddPersistence(ConfigFileBuilder text) => text
         .Add("save", Snapshots is { } snapshots ? $"{(long)snapshots.Time.TotalSeconds} {snapshots.Changes}" : "\"\"")
         .Add("appendonly", "yes");
 
     /// <summary>Adds the persistence and replication settings.</summary>
-    public ConfigurationText AddReplication(ConfigurationText text) => AddPersistence(text)
+    public ConfigFileBuilder AddReplication(ConfigFileBuilder text) => AddPersistence(text)
         .AddText("masterauth", Password)
         .Add("replica-serve-stale-data", "yes")
         // By default, a master waits five seconds for more replicas before it starts a full resynchronization.
@@ -116,12 +116,12 @@ internal sealed record NodeConfiguration
     /// Adds the address that the server announces to its master and to sentinels, and the <c>replicaof</c> setting if the node starts as a
     /// replica.
     /// </summary>
-    public ConfigurationText AddRole(ConfigurationText text)
+    public ConfigFileBuilder AddRole(ConfigFileBuilder text)
     {
         text.Add("replica-announce-ip", AnnouncedHost).Add("replica-announce-port", Address.Port);
         return Master is { } master ? text.Add("replicaof", $"{master.Host} {master.Port}") : text;
     }
 
-    private ConfigurationText AddPorts(ConfigurationText text) =>
+    private ConfigFileBuilder AddPorts(ConfigFileBuilder text) =>
         TlsDirectory is null ? text.Add("port", Address.Port) : TlsFiles.AddTo(text, Address, TlsDirectory);
 }

@@ -12,17 +12,17 @@ internal static class NodeLifetime
     private const int MaxDepth = 32;
 
     /// <summary>Determines whether a resource keeps running after the AppHost exits.</summary>
-    public static bool IsPersistent(IResource resource, int depth = 0) => AnnotationOf(resource) is PersistenceAnnotation lifetime
+    public static bool IsPersistent(IResource resource, int depth = 0) => GetAnnotation(resource) is PersistenceAnnotation lifetime
         && lifetime.Mode switch
         {
             PersistenceMode.Resource => depth < MaxDepth && lifetime.SourceResource is { } source && IsPersistent(source, depth + 1),
             var mode => mode != PersistenceMode.Session,
         };
 
-    public static IResourceAnnotation? AnnotationOf(IResource resource) =>
+    public static IResourceAnnotation? GetAnnotation(IResource resource) =>
         resource.Annotations.OfType<PersistenceAnnotation>().LastOrDefault();
 
-    public static IResourceAnnotation Of(bool isPersistent) =>
+    public static IResourceAnnotation CreateAnnotation(bool isPersistent) =>
         new PersistenceAnnotation { Mode = isPersistent ? PersistenceMode.Persistent : PersistenceMode.Session };
 
     public static IResourceAnnotation SameAs(IResource source) =>

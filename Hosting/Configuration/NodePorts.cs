@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Configuration;
 /// <param name="BusPort">The cluster bus port or Raft port, or null if the node has none.</param>
 internal sealed record NodePorts(int Port, int? BusPort)
 {
-    private const int Highest = 65_535;
+    private const int MaxPort = 65_535;
 
     /// <summary>
     /// Gets the additional client port that was assigned when TLS was enabled automatically in this or an earlier run, or null.
@@ -20,5 +20,5 @@ internal sealed record NodePorts(int Port, int? BusPort)
 
     /// <summary>Gets a value indicating whether all ports are in the valid range of 1 to 65535.</summary>
     [JsonIgnore]
-    public bool IsPossible => All.All(port => port is > 0 and <= Highest);
+    public bool IsValid => All.All(port => port is > 0 and <= MaxPort);
 }

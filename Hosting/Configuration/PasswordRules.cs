@@ -4,7 +4,7 @@ namespace RedisTopologies.Hosting.Configuration;
 internal static class PasswordRules
 {
     /// <summary>Validates a password. Returns null if it is valid, or a phrase that completes the caller's error message.</summary>
-    public static string? Problem(string? password)
+    public static string? Validate(string? password)
     {
         if (string.IsNullOrEmpty(password))
         {

@@ -19,14 +19,14 @@ public static class RedisTopologyLifetimeExtensions
     /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExportIgnore(Reason = "Aspire's export with the same name takes precedence. Use withLifetime.")]
     public static IResourceBuilder<T> WithPersistentLifetime<T>(this IResourceBuilder<T> builder)
-        where T : RedisTopologyResource => With(builder, NodeLifetime.Of(isPersistent: true));
+        where T : RedisTopologyResource => With(builder, NodeLifetime.CreateAnnotation(isPersistent: true));
 
     /// <summary>Stops the nodes when the AppHost exits. This is the default.</summary>
     /// <param name="builder">The topology resource builder.</param>
     /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExportIgnore(Reason = "Aspire's export with the same name takes precedence. Use withLifetime.")]
     public static IResourceBuilder<T> WithSessionLifetime<T>(this IResourceBuilder<T> builder)
-        where T : RedisTopologyResource => With(builder, NodeLifetime.Of(isPersistent: false));
+        where T : RedisTopologyResource => With(builder, NodeLifetime.CreateAnnotation(isPersistent: false));
 
     /// <summary>Sets the lifetime of the nodes. The setting applies to both container nodes and process nodes.</summary>
     /// <param name="builder">The topology resource builder.</param>
@@ -34,7 +34,7 @@ public static class RedisTopologyLifetimeExtensions
     /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithLifetime<T>(this IResourceBuilder<T> builder, ContainerLifetime lifetime)
-        where T : RedisTopologyResource => With(builder, NodeLifetime.Of(lifetime == ContainerLifetime.Persistent));
+        where T : RedisTopologyResource => With(builder, NodeLifetime.CreateAnnotation(lifetime == ContainerLifetime.Persistent));
 
     /// <summary>Configures the nodes to have the same lifetime as another resource.</summary>
     /// <param name="builder">The topology resource builder.</param>

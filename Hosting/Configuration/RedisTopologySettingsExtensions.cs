@@ -127,7 +127,7 @@ public static class RedisTopologySettingsExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(first);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(first, SettingsReader.HighestFirstPort(builder.Resource.Shape.Ports));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(first, SettingsReader.GetMaxFirstPort(builder.Resource.Shape.Ports));
         return Change(builder, settings => settings.FirstPort = first);
     }
 
@@ -208,10 +208,10 @@ public static class RedisTopologySettingsExtensions
         this IResourceBuilder<T> builder, TimeSpan? interval = null, long keysChangedThreshold = 1)
         where T : RedisTopologyResource
     {
-        var saving = new SnapshotInterval(interval ?? SnapshotInterval.Default, keysChangedThreshold);
-        ArgumentOutOfRangeException.ThrowIfLessThan(saving.Time, TimeSpan.FromSeconds(1), nameof(interval));
+        var snapshots = new SnapshotInterval(interval ?? SnapshotInterval.Default, keysChangedThreshold);
+        ArgumentOutOfRangeException.ThrowIfLessThan(snapshots.Time, TimeSpan.FromSeconds(1), nameof(interval));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(keysChangedThreshold);
-        return Change(builder, settings => settings.Snapshots = saving);
+        return Change(builder, settings => settings.Snapshots = snapshots);
     }
 
     /// <summary>
@@ -267,7 +267,7 @@ public static class RedisTopologySettingsExtensions
     public static IResourceBuilder<T> WithDataBindMount<T>(this IResourceBuilder<T> builder, string source, bool isReadOnly = false)
         where T : RedisTopologyResource
     {
-        RefuseReadOnly(builder, isReadOnly, nameof(WithDataBindMount));
+        ThrowIfReadOnly(builder, isReadOnly, nameof(WithDataBindMount));
         return builder.WithDataDirectory(source);
     }
 
@@ -284,7 +284,7 @@ public static class RedisTopologySettingsExtensions
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder, string? name, bool isReadOnly = false)
         where T : RedisTopologyResource
     {
-        RefuseReadOnly(builder, isReadOnly, nameof(WithDataVolume));
+        ThrowIfReadOnly(builder, isReadOnly, nameof(WithDataVolume));
         return Change(builder.WithDataVolume(), settings => settings.VolumeName = name);
     }
 
@@ -333,12 +333,12 @@ public static class RedisTopologySettingsExtensions
             builder.WithDataVolume();
         }
 
-        if (reader.WantsRaftNode(takesDefault: builder.Resource.RunsOnEitherServer) is { } isWanted)
+        if (reader.WantsRaftNode(useDefaults: builder.Resource.SupportsBothServers) is { } useRaftNode)
         {
-            builder.Resource.ChooseRaftNode(isWanted, $"{section.Path}:{nameof(TopologySettings.RaftNode)}");
+            builder.Resource.ChooseRaftNode(useRaftNode, $"{section.Path}:{nameof(TopologySettings.RaftNode)}");
         }
 
-        if (reader.Password() is { } password)
+        if (reader.ReadPassword() is { } password)
         {
             builder.Resource.PasswordParameter = password.Length == 0
                 ? null
@@ -348,7 +348,7 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => reader.ReadInto(settings, builder.Resource.Name, builder.Resource.Shape.Ports));
     }
 
-    private static void RefuseReadOnly<T>(IResourceBuilder<T> builder, bool isReadOnly, string method)
+    private static void ThrowIfReadOnly<T>(IResourceBuilder<T> builder, bool isReadOnly, string method)
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);

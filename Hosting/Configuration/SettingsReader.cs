@@ -16,10 +16,10 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
 {
     public const string DefaultsSection = "Defaults";
     public const string PasswordKey = "Password";
-    private const int HighestPort = 65_535;
+    private const int MaxPort = 65_535;
 
     /// <summary>Returns the highest starting port for a range that contains the given number of consecutive ports.</summary>
-    public static int HighestFirstPort(int ports) => HighestPort + 1 - ports;
+    public static int GetMaxFirstPort(int ports) => MaxPort + 1 - ports;
 
     /// <summary>Determines whether a string contains no line breaks and can therefore be written to a single line of redis.conf.</summary>
     public static bool IsOneLine(string text) => !text.AsSpan().ContainsAny('\r', '\n');
@@ -41,24 +41,24 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
     /// <exception cref="DistributedApplicationException">A key is unknown or a value is invalid.</exception>
     public void ReadInto(TopologySettings settings, string topology, int nodePorts)
     {
-        RefuseUnknownKeys();
+        RejectUnknownKeys();
         // The default runtime, executable and image are meant for Redis. Don't apply them to a server that has no known image, such as
         // RaftNode.
         (settings.Image is null ? WithoutDefaults() : this).ReadServerInto(settings);
         if (defaults.GetSection(nameof(TopologySettings.FirstPort)) is { } shared && shared.Exists())
         {
-            throw Wrong(
+            throw InvalidSetting(
                 shared.Path,
                 $"topologies can't share ports. Set {section.Path}:{nameof(TopologySettings.FirstPort)} instead");
         }
 
-        settings.FirstPort = Number(nameof(TopologySettings.FirstPort), 1, HighestFirstPort(nodePorts)) ?? settings.FirstPort;
-        settings.AnnounceAddress = Address(nameof(TopologySettings.AnnounceAddress)) ?? settings.AnnounceAddress;
-        settings.Tls = Flag(nameof(TopologySettings.Tls)) ?? settings.Tls;
-        settings.DownAfter = Milliseconds("DownAfterMilliseconds") ?? settings.DownAfter;
-        settings.FailoverTimeout = Milliseconds("FailoverTimeoutMilliseconds") ?? settings.FailoverTimeout;
-        settings.ClusterNodeTimeout = Milliseconds("ClusterNodeTimeoutMilliseconds") ?? settings.ClusterNodeTimeout;
-        if (Text(nameof(TopologySettings.DataDirectory)) is { } directory)
+        settings.FirstPort = ReadInt32(nameof(TopologySettings.FirstPort), 1, GetMaxFirstPort(nodePorts)) ?? settings.FirstPort;
+        settings.AnnounceAddress = ReadAddress(nameof(TopologySettings.AnnounceAddress)) ?? settings.AnnounceAddress;
+        settings.Tls = ReadBoolean(nameof(TopologySettings.Tls)) ?? settings.Tls;
+        settings.DownAfter = ReadMilliseconds("DownAfterMilliseconds") ?? settings.DownAfter;
+        settings.FailoverTimeout = ReadMilliseconds("FailoverTimeoutMilliseconds") ?? settings.FailoverTimeout;
+        settings.ClusterNodeTimeout = ReadMilliseconds("ClusterNodeTimeoutMilliseconds") ?? settings.ClusterNodeTimeout;
+        if (ReadString(nameof(TopologySettings.DataDirectory)) is { } directory)
         {
             // A directory from the Defaults section is a parent directory, so each topology gets its own subdirectory.
             var path = System.IO.Path.GetFullPath(directory, appHostDirectory);
@@ -69,52 +69,52 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         {
             settings.Configuration.Add(line.Value is { } value && IsOneLine(value)
                 ? new(line.Key, value)
-                : throw Wrong(line.Path, line.Value is null
+                : throw InvalidSetting(line.Path, line.Value is null
                     ? "a redis.conf setting must be a string, not an array, an object or null"
                     : "a redis.conf setting must not contain line breaks"));
         }
     }
 
-    public bool WantsDataVolume() => Flag("DataVolume") == true;
+    public bool WantsDataVolume() => ReadBoolean("DataVolume") == true;
 
     /// <summary>
     /// Returns the configured <c>RaftNode</c> setting, or null if it isn't set. The Defaults section is used only if
-    /// <paramref name="takesDefault"/> is true.
+    /// <paramref name="useDefaults"/> is true.
     /// </summary>
-    public bool? WantsRaftNode(bool takesDefault) => (takesDefault ? this : WithoutDefaults()).Flag(nameof(TopologySettings.RaftNode));
+    public bool? WantsRaftNode(bool useDefaults) => (useDefaults ? this : WithoutDefaults()).ReadBoolean(nameof(TopologySettings.RaftNode));
 
     /// <summary>Returns the configured password, an empty string for no password, or null if the setting is absent.</summary>
-    public string? Password() => Find(PasswordKey)?.Value?.TrimEnd('\r', '\n');
+    public string? ReadPassword() => Find(PasswordKey)?.Value?.TrimEnd('\r', '\n');
 
     private SettingsReader WithoutDefaults() => new(section, new ConfigurationBuilder().Build(), appHostDirectory);
 
     private void ReadServerInto(TopologySettings settings)
     {
-        settings.Runtime = Choice(nameof(TopologySettings.Runtime), settings.Runtime);
-        settings.Executable = Text(nameof(TopologySettings.Executable)) ?? settings.Executable;
-        if ((Text("Image") ?? settings.Image?.Name) is { } image)
+        settings.Runtime = ReadEnum(nameof(TopologySettings.Runtime), settings.Runtime);
+        settings.Executable = ReadString(nameof(TopologySettings.Executable)) ?? settings.Executable;
+        if ((ReadString("Image") ?? settings.Image?.Name) is { } image)
         {
-            settings.Image = new ContainerImage(image, Text("Tag") ?? settings.Image?.Tag ?? "latest");
+            settings.Image = new ContainerImage(image, ReadString("Tag") ?? settings.Image?.Tag ?? "latest");
         }
-        else if (Text("Tag") is not null)
+        else if (ReadString("Tag") is not null)
         {
-            throw Wrong(Path("Tag"), $"this server has no default image. Set {section.Path}:Image as well");
+            throw InvalidSetting(Path("Tag"), $"this server has no default image. Set {section.Path}:Image as well");
         }
     }
 
-    private void RefuseUnknownKeys()
+    private void RejectUnknownKeys()
     {
         var children = section.GetChildren().Concat(defaults.GetChildren());
         if (children.FirstOrDefault(child => !Keys.Contains(child.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
         {
-            throw Wrong(unknown.Path, $"unknown setting. Valid settings are {string.Join(", ", Keys)}");
+            throw InvalidSetting(unknown.Path, $"unknown setting. Valid settings are {string.Join(", ", Keys)}");
         }
     }
 
-    private TEnum Choice<TEnum>(string key, TEnum unset)
+    private TEnum ReadEnum<TEnum>(string key, TEnum unset)
         where TEnum : struct, Enum
     {
-        var text = Text(key);
+        var text = ReadString(key);
         if (text is null)
         {
             return unset;
@@ -122,39 +122,39 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
 
         return Enum.TryParse<TEnum>(text, ignoreCase: true, out var value) && Enum.IsDefined(value)
             ? value
-            : throw Wrong(Path(key), $"'{text}' is not one of {string.Join(", ", Enum.GetNames<TEnum>())}");
+            : throw InvalidSetting(Path(key), $"'{text}' is not one of {string.Join(", ", Enum.GetNames<TEnum>())}");
     }
 
-    private bool? Flag(string key) => Text(key) is not { } text ? null
-        : bool.TryParse(text, out var value) ? value : throw Wrong(Path(key), $"'{text}' is not a valid Boolean. Use true or false");
+    private bool? ReadBoolean(string key) => ReadString(key) is not { } text ? null
+        : bool.TryParse(text, out var value) ? value : throw InvalidSetting(Path(key), $"'{text}' is not a valid Boolean. Use true or false");
 
-    private int? Number(string key, int lowest, int highest)
+    private int? ReadInt32(string key, int min, int max)
     {
-        var text = Text(key);
+        var text = ReadString(key);
         if (text is null)
         {
             return null;
         }
 
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) && value >= lowest && value <= highest
+        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) && value >= min && value <= max
             ? value
-            : throw Wrong(Path(key), $"'{text}' is not a number from {lowest} to {highest}");
+            : throw InvalidSetting(Path(key), $"'{text}' is not a number from {min} to {max}");
     }
 
-    private TimeSpan? Milliseconds(string key) => Number(key, 1, int.MaxValue) is { } value ? TimeSpan.FromMilliseconds(value) : null;
+    private TimeSpan? ReadMilliseconds(string key) => ReadInt32(key, 1, int.MaxValue) is { } value ? TimeSpan.FromMilliseconds(value) : null;
 
-    private IPAddress? Address(string key)
+    private IPAddress? ReadAddress(string key)
     {
-        var text = Text(key);
+        var text = ReadString(key);
         if (text is null)
         {
             return null;
         }
 
-        return IPAddress.TryParse(text, out var address) ? address : throw Wrong(Path(key), $"'{text}' is not an IP address");
+        return IPAddress.TryParse(text, out var address) ? address : throw InvalidSetting(Path(key), $"'{text}' is not an IP address");
     }
 
-    private string? Text(string key) => SettingText.Clean(Find(key)?.Value) is { Length: > 0 } value ? value : null;
+    private string? ReadString(string key) => SettingText.Clean(Find(key)?.Value) is { Length: > 0 } value ? value : null;
 
     private IConfigurationSection? Find(string key) =>
         new[] { section.GetSection(key), defaults.GetSection(key) }.FirstOrDefault(found => found.Exists());
@@ -164,5 +164,5 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
 
     private string Path(string key) => Find(key)?.Path ?? $"{section.Path}:{key}";
 
-    private static DistributedApplicationException Wrong(string path, string problem) => new($"{path}: {problem}.");
+    private static DistributedApplicationException InvalidSetting(string path, string error) => new($"{path}: {error}.");
 }

@@ -9,8 +9,8 @@ internal sealed class TopologySettings
     public const string ValkeyExecutable = "valkey-server";
 
     /// <summary>The path of the executable in the image built by RaftNode's Dockerfile.</summary>
-    private const string RaftNodeInImage = "/app/RaftNode";
-    private const int UserOfRaftNode = 999;
+    private const string RaftNodeContainerPath = "/app/RaftNode";
+    private const int RaftNodeUserId = 999;
 
     /// <summary>
     /// The default Redis image, which is the same image and tag that Aspire's <c>AddRedis</c> uses. The container engine supplies the
@@ -33,7 +33,7 @@ internal sealed class TopologySettings
     public bool? RaftNode { get; set; }
 
     /// <summary>Gets the server executable inside the container image.</summary>
-    public string CommandInContainer => RaftNode == true ? RaftNodeInImage : Path.GetFileName(Executable);
+    public string CommandInContainer => RaftNode == true ? RaftNodeContainerPath : Path.GetFileName(Executable);
 
     /// <summary>
     /// Gets the image for published nodes. If no image is set, this is an image named after the executable, which the operator must build.
@@ -44,7 +44,7 @@ internal sealed class TopologySettings
     /// Gets the user ID that the server runs as in its container, or null if the image starts as root. The configuration files must be
     /// readable by this user.
     /// </summary>
-    public int? ContainerUser => RaftNode == true ? UserOfRaftNode : null;
+    public int? ContainerUser => RaftNode == true ? RaftNodeUserId : null;
 
     /// <summary>Gets or sets the first of the consecutive ports assigned to the nodes, or null to use free ports.</summary>
     public int? FirstPort { get; set; }
@@ -110,13 +110,13 @@ internal sealed class TopologySettings
     public TimeSpan ClusterNodeTimeout { get; set; } = TimeSpan.FromMilliseconds(1500);
 
     /// <summary>Returns the user-specified redis.conf settings for the data nodes, including the <c>loadmodule</c> lines.</summary>
-    public IReadOnlyList<KeyValuePair<string, string>> ExtraLines() =>
+    public IReadOnlyList<KeyValuePair<string, string>> GetExtraLines() =>
     [
-        .. Modules.Distinct(StringComparer.Ordinal).Select(path => KeyValuePair.Create("loadmodule", ConfigurationText.Quote(path))),
+        .. Modules.Distinct(StringComparer.Ordinal).Select(path => KeyValuePair.Create("loadmodule", ConfigFileBuilder.Quote(path))),
         .. Configuration,
     ];
 
-    public bool KeepsData => DataDirectory is not null;
+    public bool PersistsData => DataDirectory is not null;
 
     /// <summary>
     /// Configures the topology to store its data in volumes or, for process nodes, under <c>.aspire/redis</c> in the AppHost directory.
@@ -127,7 +127,7 @@ internal sealed class TopologySettings
     /// <summary>
     /// Increases the failure detection timeouts for nodes on separate machines, so that a brief network delay doesn't trigger a failover.
     /// </summary>
-    public void TolerateNetworks()
+    public void UseNetworkTimeouts()
     {
         DownAfter = ClusterNodeTimeout = TimeSpan.FromSeconds(5);
         FailoverTimeout = TimeSpan.FromSeconds(30);

@@ -22,8 +22,8 @@ internal sealed record NodeUser(string Name, string Rules, string Password)
     public const string SentinelQueries =
         "+sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels";
 
-    public void AddTo(ConfigurationText text, string rules) =>
-        text.Add("user", $"{Name} on {ConfigurationText.Quote($">{Password}")} {rules}");
+    public void AddTo(ConfigFileBuilder text, string rules) =>
+        text.Add("user", $"{Name} on {ConfigFileBuilder.Quote($">{Password}")} {rules}");
 
     /// <summary>Returns only the user name, so that the password isn't exposed.</summary>
     public override string ToString() => Name;

@@ -20,11 +20,11 @@ internal static partial class NodeStatus
     public const string LastFailoverProperty = PropertyPrefix + "last-failover";
 
     /// <summary>The most important properties, in display order. The remaining properties are listed after them by name.</summary>
-    private static readonly ImmutableArray<string> First =
+    private static readonly ImmutableArray<string> PropertyOrder =
         [TopologyProperty, RoleProperty, ProblemProperty, PausedProperty, PartitionedProperty, LastFailoverProperty];
 
     /// <summary>The text shown instead of a role when a node doesn't respond.</summary>
-    public const string SilentRole = "not answering";
+    public const string UnresponsiveRole = "not answering";
 
     /// <summary>
     /// The text shown instead of a role when a node is partitioned from its peers, because its reported role is then meaningless.
@@ -32,7 +32,7 @@ internal static partial class NodeStatus
     public const string PartitionedRole = "partitioned";
 
     /// <summary>The text shown instead of a role when a node isn't currently part of the topology.</summary>
-    public const string NoMemberRole = "no member";
+    public const string NonMemberRole = "no member";
 
     public const string PausedRole = "paused";
 
@@ -40,28 +40,28 @@ internal static partial class NodeStatus
     /// Creates a highlighted dashboard property whose display name is derived from its name, such as <c>Last failover</c> for
     /// <c>redis.last-failover</c>.
     /// </summary>
-    public static ResourcePropertySnapshot Property(string name, string value)
+    public static ResourcePropertySnapshot CreateProperty(string name, string value)
     {
         var words = name[PropertyPrefix.Length..].Replace('-', ' ');
         return new(name, value)
         {
             DisplayName = char.ToUpperInvariant(words[0]) + words[1..],
             IsHighlighted = true,
-            SortOrder = First.IndexOf(name) is >= 0 and var order ? order : First.Length,
+            SortOrder = PropertyOrder.IndexOf(name) is >= 0 and var order ? order : PropertyOrder.Length,
         };
     }
 
     /// <summary>Returns the dashboard properties of a node, keyed by name. Properties that have no value are omitted.</summary>
-    public static IReadOnlyDictionary<string, string> Properties(
-        RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance, IReadOnlyDictionary<RedisEndpoint, string> names)
+    public static IReadOnlyDictionary<string, string> GetProperties(
+        RedisTopologyResource topology, NodeDescription node, InjectedFaults faults, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
         var properties = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [RoleProperty] = RoleText(topology, node, hindrance),
+            [RoleProperty] = GetRoleText(topology, node, faults),
         };
         if (node.MasterEndpoint is { } master && node.Role != NodeRole.Master)
         {
-            properties[PropertyPrefix + topology.RoleNames.Master] = Name(master, names);
+            properties[PropertyPrefix + topology.RoleNames.Master] = GetName(master, names);
         }
 
         if (node.Role == NodeRole.Master && node.Slots.Count > 0)
@@ -78,21 +78,21 @@ internal static partial class NodeStatus
     }
 
     /// <summary>Returns the display text for a node's URL, such as <c>master 127.0.0.1:6379</c>.</summary>
-    public static string LinkText(RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance) =>
-        $"{RoleText(topology, node, hindrance)} {node.Endpoint}";
+    public static string GetLinkText(RedisTopologyResource topology, NodeDescription node, InjectedFaults faults) =>
+        $"{GetRoleText(topology, node, faults)} {node.Endpoint}";
 
     /// <summary>Returns a one-line summary of the topology, such as <c>3 of 3 up, master sentinel-2</c>.</summary>
-    public static string Summary(
+    public static string GetSummary(
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
         var up = description.Nodes.Count(node => node.Role != NodeRole.Unknown);
-        return $"{up} of {description.Nodes.Count} up, {Masters(topology, description, names)}{topology.SummaryOf(description)}";
+        return $"{up} of {description.Nodes.Count} up, {FormatMasters(topology, description, names)}{topology.GetSummarySuffix(description)}";
     }
 
     /// <summary>Returns text that lists the current masters, such as <c>master sentinel-2</c>.</summary>
-    public static string Masters(
+    public static string FormatMasters(
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
-        description.Masters.Select(master => Name(master, names)).ToArray() switch
+        description.Masters.Select(master => GetName(master, names)).ToArray() switch
         {
             [] when topology.IsRetired => "retired by a migration",
             [] => $"no {topology.RoleNames.Master}",
@@ -100,31 +100,31 @@ internal static partial class NodeStatus
             var several => $"{topology.RoleNames.Master}s {string.Join(", ", several)}",
         };
 
-    public static IReadOnlySet<RedisEndpoint> SilentNodes(TopologyDescription description) =>
+    public static IReadOnlySet<RedisEndpoint> GetUnresponsiveNodes(TopologyDescription description) =>
         description.Nodes.Where(node => node.Role == NodeRole.Unknown).Select(node => node.Endpoint).ToHashSet();
 
     /// <summary>Returns the role of a node as shown in the dashboard, or a status such as <c>paused</c> if the role is unknown.</summary>
-    public static string RoleText(RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance = default) =>
-        node.Role == NodeRole.Unknown ? (hindrance.IsPaused ? PausedRole : SilentRole)
-        : hindrance.IsPartitioned ? PartitionedRole
-        : topology.RoleOf(node);
+    public static string GetRoleText(RedisTopologyResource topology, NodeDescription node, InjectedFaults faults = default) =>
+        node.Role == NodeRole.Unknown ? (faults.IsPaused ? PausedRole : UnresponsiveRole)
+        : faults.IsPartitioned ? PartitionedRole
+        : topology.GetRoleText(node);
 
     /// <summary>Replaces node addresses with resource names in error messages.</summary>
-    public static TopologyDescription WithNames(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
+    public static TopologyDescription ReplaceAddresses(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         description with
         {
-            Problems = [.. description.Problems.Select(problem => WithNames(problem, names))],
+            Problems = [.. description.Problems.Select(problem => ReplaceAddresses(problem, names))],
             Nodes =
             [
-                .. description.Nodes.Select(node => node with { Problem = node.Problem is { } problem ? WithNames(problem, names) : null }),
+                .. description.Nodes.Select(node => node with { Problem = node.Problem is { } problem ? ReplaceAddresses(problem, names) : null }),
             ],
         };
 
-    /// <inheritdoc cref="WithNames(TopologyDescription, IReadOnlyDictionary{RedisEndpoint, string})"/>
-    public static string WithNames(string text, IReadOnlyDictionary<RedisEndpoint, string> names) => Address().Replace(
-        text, match => RedisEndpoint.TryParse(match.Value, out var endpoint) ? Name(endpoint, names) : match.Value);
+    /// <inheritdoc cref="ReplaceAddresses(TopologyDescription, IReadOnlyDictionary{RedisEndpoint, string})"/>
+    public static string ReplaceAddresses(string text, IReadOnlyDictionary<RedisEndpoint, string> names) => Address().Replace(
+        text, match => RedisEndpoint.TryParse(match.Value, out var endpoint) ? GetName(endpoint, names) : match.Value);
 
-    public static string Name(RedisEndpoint endpoint, IReadOnlyDictionary<RedisEndpoint, string> names) =>
+    public static string GetName(RedisEndpoint endpoint, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         names.GetValueOrDefault(endpoint) ?? endpoint.ToString();
 
     [GeneratedRegex(

@@ -5,5 +5,5 @@ namespace RedisTopologies.Hosting.Dashboard;
 /// <param name="Replica">The term for a node that replicates the writes, such as <c>replica</c> or <c>follower</c>.</param>
 internal sealed record RoleNames(string Master, string Replica)
 {
-    public static RoleNames OfRedis { get; } = new("master", "replica");
+    public static RoleNames Default { get; } = new("master", "replica");
 }

@@ -12,7 +12,7 @@ internal static class DeveloperCertificate
     /// <summary>
     /// The OID of the X.509 extension that identifies the developer certificate. The extension's value is the certificate version.
     /// </summary>
-    private const string Mark = "1.3.6.1.4.1.311.84.1.1";
+    private const string ExtensionOid = "1.3.6.1.4.1.311.84.1.1";
 
     private static readonly Lazy<KeyPair?> Trusted = new(Read);
 
@@ -21,12 +21,12 @@ internal static class DeveloperCertificate
     {
         var options = builder.Services.Select(service => service.ImplementationInstance).OfType<DistributedApplicationOptions>()
             .LastOrDefault();
-        return IsOn("ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_TRUST", options?.TrustDeveloperCertificate)
-            && IsOn("ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_HTTPS_TERMINATION", options?.DeveloperCertificateDefaultHttpsTerminationEnabled)
+        return IsEnabled("ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_TRUST", options?.TrustDeveloperCertificate)
+            && IsEnabled("ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_HTTPS_TERMINATION", options?.DeveloperCertificateDefaultHttpsTerminationEnabled)
                 ? Trusted.Value
                 : null;
 
-        bool IsOn(string setting, bool? option) => builder.Configuration[setting]?.Trim().ToUpperInvariant() switch
+        bool IsEnabled(string setting, bool? option) => builder.Configuration[setting]?.Trim().ToUpperInvariant() switch
         {
             "FALSE" or "0" => false,
             "TRUE" or "1" => true,
@@ -40,8 +40,8 @@ internal static class DeveloperCertificate
         {
             using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadOnly);
             var newest = store.Certificates
-                .Where(certificate => certificate.Extensions[Mark] is not null && certificate.HasPrivateKey && IsTrusted(certificate))
-                .MaxBy(certificate => (certificate.Extensions[Mark]!.RawData.FirstOrDefault(), certificate.NotAfter));
+                .Where(certificate => certificate.Extensions[ExtensionOid] is not null && certificate.HasPrivateKey && IsTrusted(certificate))
+                .MaxBy(certificate => (certificate.Extensions[ExtensionOid]!.RawData.FirstOrDefault(), certificate.NotAfter));
             using var key = newest?.GetRSAPrivateKey();
             return key is null ? null : new KeyPair(newest!.ExportCertificatePem(), Export(key));
         }
@@ -66,7 +66,7 @@ internal static class DeveloperCertificate
     {
         var cipher = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, iterationCount: 1);
         using var copy = RSA.Create();
-        copy.ImportFromEncryptedPem(key.ExportEncryptedPkcs8PrivateKeyPem(Mark, cipher), Mark);
+        copy.ImportFromEncryptedPem(key.ExportEncryptedPkcs8PrivateKeyPem(ExtensionOid, cipher), ExtensionOid);
         return copy.ExportPkcs8PrivateKeyPem();
     }
 }

@@ -16,12 +16,12 @@ internal static class PersistentKeys
     private static readonly TimeSpan RenewalAge = TimeSpan.FromDays(180);
 
     /// <summary>Returns the private directory that stores the TLS keys associated with a data directory.</summary>
-    public static string DirectoryOf(string dataDirectory) =>
+    public static string GetDirectory(string dataDirectory) =>
         Path.Combine(UserState.Find("keys"), Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(dataDirectory)), 0, 8));
 
     public static KeyPair GetOrCreate(string dataDirectory, IPAddress address)
     {
-        var path = Path.Combine(DirectoryOf(dataDirectory), $"{Convert.ToHexStringLower(address.GetAddressBytes())}.pem");
+        var path = Path.Combine(GetDirectory(dataDirectory), $"{Convert.ToHexStringLower(address.GetAddressBytes())}.pem");
         if (File.Exists(path) && TimeProvider.System.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < RenewalAge
             && File.ReadAllText(path).Split("\n\n") is [var certificate, var key])
         {
@@ -29,7 +29,7 @@ internal static class PersistentKeys
         }
 
         var generated = KeyPair.Generate(address);
-        PrivateFiles.CreateDirectory(DirectoryOf(dataDirectory));
+        PrivateFiles.CreateDirectory(GetDirectory(dataDirectory));
         PrivateFiles.Write(path, $"{generated.Certificate}\n\n{generated.Key}");
         return generated;
     }

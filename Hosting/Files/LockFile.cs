@@ -12,13 +12,13 @@ internal static class LockFile
     /// </summary>
     /// <param name="path">The path of the file.</param>
     /// <param name="mode">The file mode, which determines whether a missing file is created.</param>
-    public static FileStream? TryHold(string path, FileMode mode)
+    public static FileStream? TryAcquire(string path, FileMode mode)
     {
         try
         {
             return new FileStream(path, PrivateFiles.Options(mode, FileAccess.ReadWrite));
         }
-        catch (Exception refusal) when (refusal is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return null;
         }

@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Files;
 internal static class TemporaryRoot
 {
     /// <summary>The extension of the empty marker file that records a node whose temporary volume hasn't been deleted yet.</summary>
-    public const string VolumeNote = ".volume";
+    public const string VolumeMarkerExtension = ".volume";
 
     private const string Prefix = "redis-topologies-";
 
@@ -23,14 +23,14 @@ internal static class TemporaryRoot
     /// Deletes temporary directories that were left behind by killed AppHosts. A directory is abandoned if its lock file isn't locked.
     /// </summary>
     /// <param name="removeVolumes">Deletes the volumes recorded in a directory.</param>
-    public static void SweepAbandoned(Action<string>? removeVolumes = null)
+    public static void DeleteAbandoned(Action<string>? removeVolumes = null)
     {
         foreach (var path in Directory.EnumerateDirectories(Path.GetTempPath(), Prefix + "*"))
         {
             // Skip directories without a lock file, which are still being created or belong to another app.
             // Also skip directories with a state file, which contain the user's persistent data.
             if (!File.Exists(Path.Combine(path, TopologyDirectory.StateFile))
-                && LockFile.TryHold(Path.Combine(path, TopologyDirectory.TemporaryLockName), FileMode.Open) is { } held)
+                && LockFile.TryAcquire(Path.Combine(path, TopologyDirectory.TemporaryLockName), FileMode.Open) is { } held)
             {
                 held.Dispose();
                 removeVolumes?.Invoke(path);
@@ -53,7 +53,7 @@ internal static class TemporaryRoot
                 Directory.Delete(node, recursive: true);
             }
 
-            if (!Directory.EnumerateFiles(path, "*" + VolumeNote).Any())
+            if (!Directory.EnumerateFiles(path, "*" + VolumeMarkerExtension).Any())
             {
                 Directory.Delete(path, recursive: true);
             }

@@ -10,8 +10,8 @@ namespace RedisTopologies.Hosting.Files;
 /// </remarks>
 /// <param name="root">The full path of the directory.</param>
 /// <param name="topology">The name of the topology that owns the directory.</param>
-/// <param name="isKept">Whether the directory persists after the AppHost exits.</param>
-internal sealed class TopologyDirectory(string root, string topology, bool isKept) : IDisposable
+/// <param name="isPersistent">Whether the directory persists after the AppHost exits.</param>
+internal sealed class TopologyDirectory(string root, string topology, bool isPersistent) : IDisposable
 {
     public const string ConfigurationFile = "redis.conf";
     public const string StateFile = "topology.json";
@@ -25,44 +25,44 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     /// The name of the lock file in a persistent directory. It has a different name so that cleanup never mistakes the directory for a
     /// temporary one.
     /// </summary>
-    public const string KeptLockName = "kept.lock";
+    public const string PersistentLockName = "kept.lock";
 
     private readonly Lock _gate = new();
-    private FileStream? _held;
+    private FileStream? _lockFile;
     private string? _written;
 
     public string Path { get; } = root;
 
     /// <summary>Gets a value indicating whether the directory persists after the AppHost exits.</summary>
-    public bool IsKept { get; } = isKept;
+    public bool IsPersistent { get; } = isPersistent;
 
-    public string OfNode(string node) => System.IO.Path.Combine(Path, node);
+    public string GetNodePath(string node) => System.IO.Path.Combine(Path, node);
 
-    public string ConfigurationOf(string node) => System.IO.Path.Combine(OfNode(node), ConfigurationFile);
+    public string GetConfigurationPath(string node) => System.IO.Path.Combine(GetNodePath(node), ConfigurationFile);
 
     /// <summary>
     /// Creates the directory and locks it until this instance is disposed or the process exits. The lock prevents two AppHosts from running
     /// servers on the same append-only file.
     /// </summary>
     /// <exception cref="DistributedApplicationException">The directory is in use or isn't writable.</exception>
-    public void Hold()
+    public void Acquire()
     {
         lock (_gate)
         {
-            if (_held is not null)
+            if (_lockFile is not null)
             {
                 return;
             }
 
-            var name = IsKept ? KeptLockName : TemporaryLockName;
+            var name = IsPersistent ? PersistentLockName : TemporaryLockName;
             try
             {
                 PrivateFiles.CreateDirectory(Path);
-                _held = LockFile.TryHold(System.IO.Path.Combine(Path, name), FileMode.OpenOrCreate)
+                _lockFile = LockFile.TryAcquire(System.IO.Path.Combine(Path, name), FileMode.OpenOrCreate)
                     ?? throw new DistributedApplicationException(
                         $"Another AppHost or topology is using {Path}, or the lock file '{name}' isn't writable. "
                         + $"Stop the other AppHost, or set a different DataDirectory for {topology}.");
-                KeepOutOfGit();
+                WriteGitIgnore();
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
@@ -75,8 +75,8 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     /// <summary>Writes the configuration file of a node with owner-only permissions.</summary>
     public async Task WriteConfigurationAsync(string node, string text, CancellationToken cancellationToken)
     {
-        PrivateFiles.CreateDirectory(OfNode(node));
-        var path = ConfigurationOf(node);
+        PrivateFiles.CreateDirectory(GetNodePath(node));
+        var path = GetConfigurationPath(node);
         File.Delete(path);
         var writer = new StreamWriter(path, PrivateFiles.Options(FileMode.CreateNew, FileAccess.Write));
         await using (writer.ConfigureAwait(false))
@@ -88,28 +88,28 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     /// <summary>Reads the state saved by the previous run. Returns null if the directory is new or temporary.</summary>
     /// <param name="mode">The mode of the topology that will use the directory.</param>
     /// <exception cref="DistributedApplicationException">The state file is invalid or belongs to another topology.</exception>
-    public KeptState? ReadState(RedisMode mode)
+    public PersistedState? ReadState(RedisMode mode)
     {
         var path = System.IO.Path.Combine(Path, StateFile);
-        if (!IsKept || !File.Exists(path))
+        if (!IsPersistent || !File.Exists(path))
         {
             return null;
         }
 
         try
         {
-            var state = KeptState.Parse(File.ReadAllText(path));
+            var state = PersistedState.Parse(File.ReadAllText(path));
             return state.Topology == topology && state.Mode == mode ? state : throw new DistributedApplicationException(
                 $"{Path} contains the data of '{state.Topology}' ({state.Mode}). "
                 + $"Set a different DataDirectory for {topology} ({mode}).");
         }
-        catch (JsonException damage)
+        catch (JsonException exception)
         {
             // Deleting the state file wouldn't delete any data, but it would lose the record of which nodes are in sync.
             throw new DistributedApplicationException(
-                $"{path} is corrupt ({damage.Message}). Restore it from a backup. If you delete it instead, no data is lost, but the "
+                $"{path} is corrupt ({exception.Message}). Restore it from a backup. If you delete it instead, no data is lost, but the "
                 + "nodes get new ports and you must choose a master by running REPLICAOF on the other data nodes.",
-                damage);
+                exception);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -123,10 +123,10 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     /// </summary>
     /// <exception cref="IOException">The state file can't be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to write the state file is denied.</exception>
-    public void WriteState(KeptState state)
+    public void WriteState(PersistedState state)
     {
         var text = state.ToJson();
-        if (!IsKept || text == _written)
+        if (!IsPersistent || text == _written)
         {
             return;
         }
@@ -141,19 +141,19 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     /// <summary>Releases the lock and deletes the directory if it is temporary.</summary>
     public void Dispose()
     {
-        _held?.Dispose();
-        _held = null;
-        if (!IsKept)
+        _lockFile?.Dispose();
+        _lockFile = null;
+        if (!IsPersistent)
         {
             TemporaryRoot.Remove(Path);
         }
     }
 
     /// <summary>Adds a .gitignore file to a persistent directory, because the configuration files of the nodes contain passwords.</summary>
-    private void KeepOutOfGit()
+    private void WriteGitIgnore()
     {
         var path = System.IO.Path.Combine(Path, ".gitignore");
-        if (IsKept && !File.Exists(path))
+        if (IsPersistent && !File.Exists(path))
         {
             PrivateFiles.Write(path, "*\n");
         }

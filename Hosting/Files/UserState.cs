@@ -15,9 +15,9 @@ internal static class UserState
         Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify),
     ]);
 
-    internal static string Find(string purpose, IReadOnlyList<string?> places) => places
-        .Where(place => Path.IsPathFullyQualified(place ?? string.Empty))
-        .Select(place => Path.Combine(place!, Name, purpose))
+    internal static string Find(string purpose, IReadOnlyList<string?> candidates) => candidates
+        .Where(candidate => Path.IsPathFullyQualified(candidate ?? string.Empty))
+        .Select(candidate => Path.Combine(candidate!, Name, purpose))
         .FirstOrDefault(IsWritable) ?? Path.Combine(Path.GetTempPath(), $"{Name}-{purpose}-{Environment.UserName}");
 
     private static bool IsWritable(string path)
@@ -33,7 +33,7 @@ internal static class UserState
             });
             return true;
         }
-        catch (Exception refusal) when (refusal is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return false;
         }

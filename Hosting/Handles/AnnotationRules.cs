@@ -75,13 +75,13 @@ internal static class AnnotationRules
         ("ContainerBuildOptionsCallback", new(AnnotationTarget.UnsupportedInPublish, "WithContainerBuildOptions", UseImage)),
         ("ContainerImagePushOptionsCallback",
             new(AnnotationTarget.UnsupportedInPublish, "WithImagePushOptions (or a related method)", UseImage)),
-    }.SelectMany(row => row.Types.Split(' ').Select(type => (type, row.Rule))).ToDictionary(StringComparer.Ordinal);
+    }.SelectMany(entry => entry.Types.Split(' ').Select(type => (type, entry.Rule))).ToDictionary(StringComparer.Ordinal);
 
     /// <summary>
     /// Returns the type name of an Aspire annotation without the <c>Annotation</c> suffix, or null if the annotation comes from another
     /// package.
     /// </summary>
-    public static string? NameOf(IResourceAnnotation annotation) =>
+    public static string? GetName(IResourceAnnotation annotation) =>
         annotation.GetType() is var type && type.Assembly == typeof(IResource).Assembly
         ? type.Name.Replace("Annotation", string.Empty, StringComparison.Ordinal)
         : null;
@@ -89,14 +89,14 @@ internal static class AnnotationRules
     /// <summary>Returns the rule that applies to an annotation on a <see cref="RedisResource"/>.</summary>
     public static AnnotationRule Find(IResourceAnnotation annotation)
     {
-        var isOfRedis = annotation.GetType().Assembly == typeof(RedisResource).Assembly;
-        if (isOfRedis || (annotation is ContainerMountAnnotation mount && DataMount.IsData(mount)))
+        var isRedisAnnotation = annotation.GetType().Assembly == typeof(RedisResource).Assembly;
+        if (isRedisAnnotation || (annotation is ContainerMountAnnotation mount && DataMount.IsData(mount)))
         {
             return new(AnnotationTarget.Settings);
         }
 
         // Copy annotations from other packages to the topology, because those packages look for them on resources in the model.
-        return NameOf(annotation) is not { } name
+        return GetName(annotation) is not { } name
             ? new(AnnotationTarget.Topology)
             : Rules.GetValueOrDefault(name) ?? Unsupported($"{name}Annotation", "Apply it to the nodes in the topology's DataNodes.");
     }
@@ -105,7 +105,7 @@ internal static class AnnotationRules
     /// <exception cref="DistributedApplicationException">The topology has an unsupported annotation.</exception>
     public static void RejectUnsupported(RedisTopologyResource topology, DistributedApplicationExecutionContext context)
     {
-        foreach (var rule in topology.Annotations.Select(NameOf).OfType<string>().Select(Rules.GetValueOrDefault).OfType<AnnotationRule>())
+        foreach (var rule in topology.Annotations.Select(GetName).OfType<string>().Select(Rules.GetValueOrDefault).OfType<AnnotationRule>())
         {
             Check(topology, rule, context);
         }

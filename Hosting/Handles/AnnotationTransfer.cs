@@ -71,7 +71,7 @@ internal sealed class AnnotationTransfer(RedisResource redis, IResourceBuilder<R
                 annotations.Add(command);
                 break;
             case ManifestPublishingCallbackAnnotation { Callback: { } callback } when Context.IsPublishMode:
-                _ = await ManifestTypeAsync(callback).ConfigureAwait(false) switch
+                _ = await GetManifestTypeAsync(callback).ConfigureAwait(false) switch
                 {
                     "container.v0" => topology.PublishAsContainer(),
                     "parameter.v0" => topology.PublishAsConnectionString(),
@@ -88,7 +88,7 @@ internal sealed class AnnotationTransfer(RedisResource redis, IResourceBuilder<R
     /// Runs a manifest callback and returns the resource type that it writes. This is the only way to distinguish Aspire's
     /// <c>PublishAsContainer</c> from <c>PublishAsConnectionString</c>.
     /// </summary>
-    private async Task<string?> ManifestTypeAsync(Func<ManifestPublishingContext, Task> callback)
+    private async Task<string?> GetManifestTypeAsync(Func<ManifestPublishingContext, Task> callback)
     {
         var directory = Directory.CreateTempSubdirectory();
         using var buffer = new MemoryStream();

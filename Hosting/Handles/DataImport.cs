@@ -32,9 +32,9 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     /// Gets a value indicating whether the source server ran with <c>--appendonly yes</c> and therefore loaded the AOF instead of the RDB
     /// snapshot.
     /// </summary>
-    private bool IsAofEnabled => Setting("appendonly") == "yes";
+    private bool IsAofEnabled => GetSetting("appendonly") == "yes";
 
-    private string FirstNodeDirectory => Plan.Directory.OfNode(topology.DataNodes[0].Name);
+    private string FirstNodeDirectory => Plan.Directory.GetNodePath(topology.DataNodes[0].Name);
 
     /// <summary>
     /// Gets the name of the first node's volume, or null if the node stores its data in <see cref="FirstNodeDirectory"/>.
@@ -51,15 +51,15 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     {
         try
         {
-            if (Plan.Decision.Problem is not null || !CanReadSource())
+            if (Plan.Decision.Error is not null || !CanReadSource())
             {
                 return;
             }
 
             // A server that is still running may have data that it hasn't written to disk yet.
-            if (Plan.Kept is null && Machine.ContainerRuntime.Problem is null && ContainerVolume.FindUser(source.Source) is { } container)
+            if (Plan.SavedState is null && Machine.ContainerRuntime.Error is null && ContainerVolume.FindRunningContainer(source.Source) is { } container)
             {
-                throw Stop($"The container {container} is still using that data. Run SAVE on it, stop the container, and try again.");
+                throw CreateError($"The container {container} is still using that data. Run SAVE on it, stop the container, and try again.");
             }
 
             if (ListSource() is { Length: > 0 } files)
@@ -69,29 +69,29 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw Stop($"The import failed: {failure.Message.TrimEnd('.')}. Fix the error and try again.");
+            throw CreateError($"The import failed: {failure.Message.TrimEnd('.')}. Fix the error and try again.");
         }
     }
 
     private bool CanReadSource()
     {
-        if (!source.IsVolume || Machine.ContainerRuntime.Problem is not { } problem)
+        if (!source.IsVolume || Machine.ContainerRuntime.Error is not { } error)
         {
             return true;
         }
 
         // No volume can exist if no container runtime is installed. After the first start, skip the check while the runtime is unavailable.
-        if (Plan.Kept is not null || !Machine.ContainerRuntime.IsInstalled)
+        if (Plan.SavedState is not null || !Machine.ContainerRuntime.IsInstalled)
         {
             return false;
         }
 
         if (topology.Settings.Runtime != RedisRuntime.Process)
         {
-            throw Stop($"The volume can't be read because {problem}. Start the container runtime.");
+            throw CreateError($"The volume can't be read because {error}. Start the container runtime.");
         }
 
-        HostingLog.VolumeNotChecked(logger, topology.Name, source.Source, problem);
+        HostingLog.VolumeNotChecked(logger, topology.Name, source.Source, error);
         return false;
     }
 
@@ -115,23 +115,23 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private void Import(string files)
     {
         var record = $"{RecordHeader}{files}\n";
-        if (Plan.Kept is not null || FirstNodeHasData())
+        if (Plan.SavedState is not null || FirstNodeHasData())
         {
             if (!File.Exists(RecordPath) || File.ReadAllText(RecordPath).ReplaceLineEndings("\n") != record)
             {
-                throw Stop("That data has changed since it was imported, or the topology has started without it. "
-                    + $"To replace the topology's data with it, delete {StateOfTopology()}.");
+                throw CreateError("That data has changed since it was imported, or the topology has started without it. "
+                    + $"To replace the topology's data with it, delete {DescribeTopologyFiles()}.");
             }
 
             return;
         }
 
-        if ((topology.ImportAdvice ?? LayoutProblem(files)) is { } advice)
+        if ((topology.ImportAdvice ?? ValidateLayout(files)) is { } advice)
         {
-            throw Stop(advice);
+            throw CreateError(advice);
         }
 
-        Plan.Directory.Hold();
+        Plan.Directory.Acquire();
         var staging = Path.Combine(Plan.Directory.Path, "import");
         try
         {
@@ -179,16 +179,16 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             }
         }
 
-        if (Plan.Server is { } server && KeptFormats.RefusedFormat(server, topology.Settings, [staging], noted: null) is { } format)
+        if (Plan.Server is { } server && RdbCompatibility.FindUnsupportedFormat(server, topology.Settings, [staging], recorded: null) is { } format)
         {
-            throw Stop($"{server} can't load its RDB format {format}. Run the topology on {ServerRelease.NeededFor(format)}.");
+            throw CreateError($"{server} can't load its RDB format {format}. Run the topology on {ServerRelease.DescribeRequiredVersion(format)}.");
         }
     }
 
     /// <summary>Returns an error message if the first node wouldn't be able to load the imported files; otherwise, null.</summary>
-    private string? LayoutProblem(string files)
+    private string? ValidateLayout(string files)
     {
-        if (Setting("appendonly") == "no" || Setting("appendfilename") is not null || Setting("appenddirname") is not null)
+        if (GetSetting("appendonly") == "no" || GetSetting("appendfilename") is not null || GetSetting("appenddirname") is not null)
         {
             return "The import needs the default append-only file. Remove 'appendonly no', 'appendfilename' and 'appenddirname'.";
         }
@@ -199,7 +199,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             : null;
     }
 
-    private string? Setting(string key) => topology.Settings.Configuration
+    private string? GetSetting(string key) => topology.Settings.Configuration
         .FindLast(line => string.Equals(line.Key, key, StringComparison.OrdinalIgnoreCase)).Value?.Trim('"', '\'').ToLowerInvariant();
 
     private bool FirstNodeHasData() => FirstNodeVolume is { } volume
@@ -222,7 +222,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     /// Lists the topology's files and volumes for an error message that tells the user what to delete. The directory of a bind mount also
     /// contains the source data, so it must not be deleted entirely.
     /// </summary>
-    private string StateOfTopology()
+    private string DescribeTopologyFiles()
     {
         var volumes = topology.Nodes.SelectMany(node => node.Annotations.OfType<ContainerMountAnnotation>())
             .Where(mount => mount.Type == ContainerMountType.Volume && DataMount.IsData(mount)).Select(mount => mount.Source).ToArray();
@@ -240,6 +240,6 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
 
     private ContainerVolume Volume(string name) => new(name, image);
 
-    private DistributedApplicationException Stop(string reason) =>
+    private DistributedApplicationException CreateError(string reason) =>
         new($"{topology.Name} used {source} before it became a topology. {reason} {SkipAdvice}");
 }

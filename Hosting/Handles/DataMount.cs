@@ -15,7 +15,7 @@ internal sealed record DataMount(string Source, bool IsVolume, bool IsNameGenera
     public static bool IsData(ContainerMountAnnotation mount) => mount.Target.TrimEnd('/') == NodeConfiguration.ContainerDataDirectory;
 
     /// <summary>Returns the data mount of a resource, or null if the resource has no named volume or bind mount for its data.</summary>
-    public static DataMount? Of(IResourceBuilder<RedisResource> redis) =>
+    public static DataMount? Find(IResourceBuilder<RedisResource> redis) =>
         redis.Resource.Annotations.OfType<ContainerMountAnnotation>().LastOrDefault(IsData) is { Source: { } source } mount
             ? new(source, mount.Type == ContainerMountType.Volume, source == VolumeNameGenerator.Generate(redis, "data"), mount.IsReadOnly)
             : null;

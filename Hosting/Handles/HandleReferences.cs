@@ -106,9 +106,9 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
     {
         ConnectionStringReference reference when reference.Resource == handle && IsRedirectedToTopology =>
             new ConnectionStringReference(topology, reference.Optional),
-        EndpointReference endpoint when endpoint.Resource == handle => ValueOf(EndpointProperty.Url),
-        EndpointReferenceExpression part when part.Endpoint.Resource == handle => ValueOf(part.Property),
-        ReferenceExpression expression when expression.ValueExpression == handle.UriExpression.ValueExpression => Property("Uri"),
+        EndpointReference endpoint when endpoint.Resource == handle => GetEndpointValue(EndpointProperty.Url),
+        EndpointReferenceExpression part when part.Endpoint.Resource == handle => GetEndpointValue(part.Property),
+        ReferenceExpression expression when expression.ValueExpression == handle.UriExpression.ValueExpression => GetProperty("Uri"),
         ReferenceExpression { IsConditional: false } expression when MentionsEndpoint(expression) => Rebuild(expression),
         ReferenceExpression expression when MentionsEndpoint(expression) => throw NotPublishable("A condition on its endpoint"),
         _ => value,
@@ -120,22 +120,22 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
         ? endpoint.Resource == handle
         : value is not IResource && value is IValueWithReferences parts && parts.References.Any(MentionsEndpoint);
 
-    private ReferenceExpression ValueOf(EndpointProperty property)
+    private ReferenceExpression GetEndpointValue(EndpointProperty property)
     {
         var isTls = topology.Publication!.Managed is not null || topology.Settings.Tls == true;
         var scheme = isTls ? "rediss" : "redis";
         return property switch
         {
-            EndpointProperty.Host or EndpointProperty.IPV4Host => Property("Host"),
-            EndpointProperty.Port or EndpointProperty.TargetPort => Property("Port"),
-            EndpointProperty.HostAndPort => ReferenceExpression.Create($"{Property("Host")}:{Property("Port")}"),
+            EndpointProperty.Host or EndpointProperty.IPV4Host => GetProperty("Host"),
+            EndpointProperty.Port or EndpointProperty.TargetPort => GetProperty("Port"),
+            EndpointProperty.HostAndPort => ReferenceExpression.Create($"{GetProperty("Host")}:{GetProperty("Port")}"),
             EndpointProperty.Scheme => ReferenceExpression.Create($"{scheme}"),
             EndpointProperty.TlsEnabled => ReferenceExpression.Create($"{(isTls ? bool.TrueString : bool.FalseString)}"),
-            _ => ReferenceExpression.Create($"{scheme}://{Property("Host")}:{Property("Port")}"),
+            _ => ReferenceExpression.Create($"{scheme}://{GetProperty("Host")}:{GetProperty("Port")}"),
         };
     }
 
-    private ReferenceExpression Property(string name) =>
+    private ReferenceExpression GetProperty(string name) =>
         topology.PropertiesForHandle().FirstOrDefault(property => property.Key == name).Value
         ?? throw NotPublishable($"Its {name}, which isn't known for existing servers,");
 

@@ -37,12 +37,12 @@ internal sealed record HandleSettings(
         }
 
         return new(
-            ImageOf(redis),
+            GetImage(redis),
             redis.PasswordParameter,
             redis.PrimaryEndpoint.EndpointAnnotation.Port is > 0 and var port ? port : null,
-            DataMount.Of(builder),
+            DataMount.Find(builder),
             certificate?.UseDeveloperCertificate,
-            NodeLifetime.AnnotationOf(redis),
+            NodeLifetime.GetAnnotation(redis),
             annotations.Select(AnnotationRules.Find).FirstOrDefault(rule => rule.Target == AnnotationTarget.ContainerNodes)?.Methods);
     }
 
@@ -86,7 +86,7 @@ internal sealed record HandleSettings(
         }
     }
 
-    private static ContainerImage ImageOf(RedisResource redis)
+    private static ContainerImage GetImage(RedisResource redis)
     {
         var image = redis.Annotations.OfType<ContainerImageAnnotation>().Last();
         var name = image switch
@@ -104,7 +104,7 @@ internal sealed record HandleSettings(
         {
             topology.WithImage(Image!.Name, Image.Tag);
         }
-        else if (!isUpgrade || !RaftNodeServer.IsOfRedis(Image.Name))
+        else if (!isUpgrade || !RaftNodeServer.IsStandardServer(Image.Name))
         {
             // Converting the resource to a topology replaces a standard Redis image with RaftNode.
             // Any other image was presumably chosen for a feature that RaftNode doesn't have, so reject it.
@@ -117,7 +117,7 @@ internal sealed record HandleSettings(
     private void ApplyPort(IResourceBuilder<RedisTopologyResource> topology)
     {
         // Test hosts replace fixed ports with random ones. Honor that setting, as AddRedis does.
-        var port = topology.ApplicationBuilder.Configuration.GetValue<bool>(SecondStart.RandomPortsSetting) ? null : Port;
+        var port = topology.ApplicationBuilder.Configuration.GetValue<bool>(DashboardPortCheck.RandomPortsSetting) ? null : Port;
         if (topology.Resource.Shape.HasMovingPrimary)
         {
             topology.Resource.Settings.RelayPort = port;

@@ -46,7 +46,7 @@ internal sealed class RedisHandle : IResourceAnnotation
     private IResourceAnnotation[] UserAnnotations => [.. Resource.Annotations.Where(annotation => !_builtIn.Contains(annotation))];
 
     /// <summary>Returns the resource itself if it is a topology, the topology that it represents, or null if there is none.</summary>
-    public static RedisTopologyResource? TopologyOf(IResource resource) =>
+    public static RedisTopologyResource? GetTopology(IResource resource) =>
         resource as RedisTopologyResource ?? resource.Annotations.OfType<RedisHandle>().FirstOrDefault()?.Topology;
 
     /// <summary>Replaces an <c>AddRedis</c> resource with a topology of the same name.</summary>
@@ -61,7 +61,7 @@ internal sealed class RedisHandle : IResourceAnnotation
         var (application, name) = (redis.ApplicationBuilder, redis.Resource.Name);
         if (!application.Resources.Remove(redis.Resource))
         {
-            throw new DistributedApplicationException(TopologyOf(redis.Resource) is null
+            throw new DistributedApplicationException(GetTopology(redis.Resource) is null
                 ? $"{name} can't become a topology because it isn't in the application model. Use the resource that AddRedis returns."
                 : $"{name} is already a topology. Call only one of WithReplication, WithSentinel, WithCluster and WithRaft.");
         }
@@ -79,7 +79,7 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// <summary>
     /// Creates a <see cref="RedisResource"/> handle for a topology that was added directly rather than converted from <c>AddRedis</c>.
     /// </summary>
-    public static RedisHandle For(IResourceBuilder<RedisTopologyResource> topology)
+    public static RedisHandle Create(IResourceBuilder<RedisTopologyResource> topology)
     {
         // Persistence and module settings can be read only from a resource that AddRedis created.
         // Temporarily remove the topology from the model so that AddRedis can use its name.
@@ -153,7 +153,7 @@ internal sealed class RedisHandle : IResourceAnnotation
         {
             new DataImport(Topology, data, _applied.Image!, logger).Run();
         }
-        else if (Topology is { UpgradedFrom: not null, Plan.Kept: null } && NodeLifetime.IsPersistent(Resource))
+        else if (Topology is { UpgradedFrom: not null, Plan.SavedState: null } && NodeLifetime.IsPersistent(Resource))
         {
             HostingLog.ContainerNotImported(logger, Topology.Name);
         }
@@ -177,7 +177,7 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// replace them.
     /// </remarks>
     private static IEnumerable<IResourceAnnotation> BuiltInAnnotations(RedisResource redis) => redis.Annotations
-        .Where(annotation => AnnotationRules.NameOf(annotation) is "Endpoint" or "HealthCheck" or "EnvironmentCallback"
+        .Where(annotation => AnnotationRules.GetName(annotation) is "Endpoint" or "HealthCheck" or "EnvironmentCallback"
             or "HttpsCertificateConfigurationCallback"
             || annotation is ResourceIconAnnotation { IconName: "Database" }
             || (annotation as CertificateTrustConfigurationCallbackAnnotation)?.Callback.Method.Module == typeof(RedisResource).Module)

@@ -17,7 +17,7 @@ public static class RedisTopologyHandleExtensions
     public static IResourceBuilder<RedisResource> AsRedis(this IResourceBuilder<RedisTopologyResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.ApplicationBuilder.CreateResourceBuilder((builder.Resource.Handle ?? RedisHandle.For(builder)).Resource);
+        return builder.ApplicationBuilder.CreateResourceBuilder((builder.Resource.Handle ?? RedisHandle.Create(builder)).Resource);
     }
 
     /// <summary>
@@ -32,7 +32,7 @@ public static class RedisTopologyHandleExtensions
     public static IResourceBuilder<RedisTopologyResource> AsTopology(this IResourceBuilder<RedisResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.ApplicationBuilder.CreateResourceBuilder(RedisHandle.TopologyOf(builder.Resource)
+        return builder.ApplicationBuilder.CreateResourceBuilder(RedisHandle.GetTopology(builder.Resource)
             ?? throw new DistributedApplicationException(
                 $"{builder.Resource.Name} is a single Redis server. Call WithReplication, WithSentinel, WithCluster or WithRaft first."));
     }

@@ -18,7 +18,7 @@ internal static class NodeStates
     /// Waits until all nodes are running. If a node exits, <paramref name="failed"/> is called and the wait continues, because the user may
     /// restart the node.
     /// </summary>
-    public static async Task WaitUntilAllRunAsync(
+    public static async Task WaitForAllRunningAsync(
         ResourceNotificationService notifications,
         RedisTopologyResource topology,
         Func<string, Task> failed,
@@ -39,23 +39,23 @@ internal static class NodeStates
                 return;
             }
 
-            if (states[name] != before && HasEnded(states[name]))
+            if (states[name] != before && HasExited(states[name]))
             {
-                await failed(WhyEnded(name, update.Snapshot)).ConfigureAwait(false);
+                await failed(DescribeExit(name, update.Snapshot)).ConfigureAwait(false);
             }
         }
     }
 
     /// <summary>Waits until any node exits and returns an error message that describes the exit.</summary>
-    public static async Task<string> WaitUntilOneEndsAsync(
+    public static async Task<string> WaitForAnyExitAsync(
         ResourceNotificationService notifications, RedisTopologyResource topology, CancellationToken cancellationToken)
     {
         var names = topology.Members.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         await foreach (var update in notifications.WatchAsync(cancellationToken).ConfigureAwait(false))
         {
-            if (names.Contains(update.Resource.Name) && HasEnded(update.Snapshot.State?.Text))
+            if (names.Contains(update.Resource.Name) && HasExited(update.Snapshot.State?.Text))
             {
-                return WhyEnded(update.Resource.Name, update.Snapshot);
+                return DescribeExit(update.Resource.Name, update.Snapshot);
             }
         }
 
@@ -65,13 +65,13 @@ internal static class NodeStates
     /// <summary>
     /// Determines whether all nodes have stopped, meaning that no node responds and the orchestrator reports that each has exited.
     /// </summary>
-    public static async Task<bool> HaveAllEndedAsync(
+    public static async Task<bool> HaveAllExitedAsync(
         ResourceNotificationService notifications,
         RedisTopologyResource topology,
-        TopologyDescription seen,
+        TopologyDescription observed,
         CancellationToken cancellationToken)
     {
-        if (seen.Nodes.Any(node => node.Role != NodeRole.Unknown))
+        if (observed.Nodes.Any(node => node.Role != NodeRole.Unknown))
         {
             return false;
         }
@@ -79,7 +79,7 @@ internal static class NodeStates
         foreach (var node in topology.Members)
         {
             var current = await notifications.WaitForResourceAsync(node.Name, _ => true, cancellationToken).ConfigureAwait(false);
-            if (!HasEnded(current.Snapshot.State?.Text))
+            if (!HasExited(current.Snapshot.State?.Text))
             {
                 return false;
             }
@@ -88,7 +88,7 @@ internal static class NodeStates
         return true;
     }
 
-    internal static string WhyEnded(string node, CustomResourceSnapshot snapshot)
+    internal static string DescribeExit(string node, CustomResourceSnapshot snapshot)
     {
         if (snapshot.State?.Text == KnownResourceStates.RuntimeUnhealthy)
         {
@@ -104,6 +104,6 @@ internal static class NodeStates
     /// Determines whether a resource state indicates that a node has stopped. This includes <c>RuntimeUnhealthy</c>, which Aspire doesn't
     /// treat as a terminal state.
     /// </summary>
-    public static bool HasEnded(string? state) =>
+    public static bool HasExited(string? state) =>
         state == KnownResourceStates.RuntimeUnhealthy || KnownResourceStates.TerminalStates.Contains(state);
 }

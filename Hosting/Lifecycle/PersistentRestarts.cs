@@ -6,7 +6,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// attempt can fail because the port is in use.
 /// </remarks>
 internal sealed class PersistentRestarts(
-    RedisTopologyResource topology, NodePreparation preparation, ResourceNotificationService notifications, ResourceCommandService commands)
+    RedisTopologyResource topology, NodeConfigurator preparation, ResourceNotificationService notifications, ResourceCommandService commands)
 {
     private readonly HashSet<IRedisNodeResource> _restarted = [];
 
@@ -17,7 +17,7 @@ internal sealed class PersistentRestarts(
     public async Task<bool> TryRestartAsync(CancellationToken cancellationToken)
     {
         var exited = topology.Members.Where(node => notifications.TryGetCurrentState(node.Name, out var state)
-            && NodeStates.HasEnded(state.Snapshot.State?.Text)).ToArray();
+            && NodeStates.HasExited(state.Snapshot.State?.Text)).ToArray();
         if (!topology.Plan!.IsPersistent || !exited.All(_restarted.Add))
         {
             return false;

@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 internal sealed class RepairSchedule(RedisTopologyResource topology, TimeProvider time)
 {
     /// <summary>The timeout for a repair, about five times the normal duration of forming a topology.</summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan RepairTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// The time to wait before repairing. It allows a new replica to synchronize or sentinels to demote an old master without intervention.
@@ -33,7 +33,7 @@ internal sealed class RepairSchedule(RedisTopologyResource topology, TimeProvide
         {
             _isWaiting = true;
             _allUpSince = time.GetTimestamp();
-            return !topology.SettlesByItself;
+            return !topology.IsSelfHealing;
         }
 
         if (time.GetElapsedTime(_allUpSince) < SettlingTime)

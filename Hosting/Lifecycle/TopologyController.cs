@@ -6,11 +6,11 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
 using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
@@ -27,7 +27,7 @@ internal sealed class TopologyController : IAsyncDisposable
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The timeout for a statistics query. It is shorter than the polling interval.</summary>
-    private static readonly TimeSpan FigurePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StatisticsTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// The dispatch behavior for the stopped event. It must not block, because a handler may restart the topology, which depends on the
@@ -37,17 +37,17 @@ internal sealed class TopologyController : IAsyncDisposable
 
     private readonly RedisTopologyResource _topology;
     private readonly TopologyPlan _plan;
-    private readonly TopologyPublisher _publisher;
-    private readonly MasterMemory _memory;
-    private readonly NodePreparation _preparation;
+    private readonly DashboardUpdater _dashboard;
+    private readonly MasterTracker _masterTracker;
+    private readonly NodeConfigurator _configurator;
     private readonly ResourceNotificationService _notifications;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _stopping = new();
     private readonly PrimaryRelay? _relay;
     private ITopologyAdministrator? _administrator;
     private TopologyWatcher? _watcher;
-    private Task _life = Task.CompletedTask;
+    private Task _runTask = Task.CompletedTask;
 
     public TopologyController(
         RedisTopologyResource topology,
@@ -61,13 +61,13 @@ internal sealed class TopologyController : IAsyncDisposable
         _plan = plan;
         _notifications = notifications;
         _time = time;
-        _logger = new TwinLogger(loggerFactory.CreateLogger(HostingLog.Category), loggers.GetLogger(topology));
-        _publisher = new TopologyPublisher(topology, notifications, time);
-        _memory = new MasterMemory(topology, plan, _logger, time);
-        _preparation = new NodePreparation(topology, plan, _logger, time);
+        _logger = new CompositeLogger(loggerFactory.CreateLogger(HostingLog.Category), loggers.GetLogger(topology));
+        _dashboard = new DashboardUpdater(topology, notifications, time);
+        _masterTracker = new MasterTracker(topology, plan, _logger, time);
+        _configurator = new NodeConfigurator(topology, plan, _logger, time);
         if (plan.RelayPort is not null)
         {
-            _relay = new PrimaryRelay(new PrimaryLocator(topology, () => Description, LookAsync, ConnectAsync), time);
+            _relay = new PrimaryRelay(new PrimaryLocator(topology, () => Description, PollAsync, ConnectAsync), time);
         }
     }
 
@@ -77,8 +77,8 @@ internal sealed class TopologyController : IAsyncDisposable
     /// <summary>Gets the most recent observation of the topology, or null if the topology hasn't been formed yet.</summary>
     public TopologyDescription? Description => Volatile.Read(ref _watcher)?.Description;
 
-    public NodeDescription? DescriptionOf(string node) =>
-        Description is { } description && _publisher.EndpointOf(node) is { } endpoint
+    public NodeDescription? GetNodeDescription(string node) =>
+        Description is { } description && _dashboard.GetEndpoint(node) is { } endpoint
             ? description.Nodes.FirstOrDefault(one => one.Endpoint == endpoint)
                 ?? new NodeDescription(
                     endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The node is unknown to the rest of the topology.")
@@ -87,13 +87,13 @@ internal sealed class TopologyController : IAsyncDisposable
     /// <summary>Starts managing the topology in the background until the application stops or this instance is disposed.</summary>
     public void Start(InitializeResourceEvent initialized, CancellationToken stopping)
     {
-        var ending = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token, stopping);
-        _life = Task.Run(
+        var linked = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token, stopping);
+        _runTask = Task.Run(
             async () =>
             {
-                using (ending)
+                using (linked)
                 {
-                    await LiveAsync(initialized, ending.Token).ConfigureAwait(false);
+                    await RunAsync(initialized, linked.Token).ConfigureAwait(false);
                 }
             },
             CancellationToken.None);
@@ -105,33 +105,33 @@ internal sealed class TopologyController : IAsyncDisposable
         _plan.Membership.Join(node.Name);
         foreach (var directory in Directories)
         {
-            directory.Hold();
-            Remover.Shared.RemoveDirectoryAtExit(directory);
+            directory.Acquire();
+            ExitCleanup.Shared.RemoveDirectoryAtExit(directory);
         }
 
-        await ShowUnhinderedAsync(node).ConfigureAwait(false);
-        var master = await MasterToCopyAsync(node, cancellationToken).ConfigureAwait(false);
-        await _preparation.PrepareProcessAsync(node, master, cancellationToken).ConfigureAwait(false);
+        await ClearFaultsAsync(node).ConfigureAwait(false);
+        var master = await GetMasterToReplicateAsync(node, cancellationToken).ConfigureAwait(false);
+        await _configurator.PrepareProcessAsync(node, master, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns the configuration file contents for a container node. Called each time the node is about to start.</summary>
-    public async Task<string> ContainerConfigurationAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    public async Task<string> PrepareContainerAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         _plan.Membership.Join(node.Name);
-        if (_plan.Directory.IsKept)
+        if (_plan.Directory.IsPersistent)
         {
-            _plan.Directory.Hold();
-            PrivateFiles.CreateDirectory(_plan.Directory.OfNode(node.Name));
+            _plan.Directory.Acquire();
+            PrivateFiles.CreateDirectory(_plan.Directory.GetNodePath(node.Name));
         }
         else
         {
-            TemporaryVolumes.RemoveAtEnd(_plan.Directory, node.Name);
+            TemporaryVolumes.RemoveAtExit(_plan.Directory, node.Name);
         }
 
-        await ShowUnhinderedAsync(node).ConfigureAwait(false);
-        await _preparation.WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
-        var master = await MasterToCopyAsync(node, cancellationToken).ConfigureAwait(false);
-        return await _preparation.TextAsync(node, master, cancellationToken).ConfigureAwait(false);
+        await ClearFaultsAsync(node).ConfigureAwait(false);
+        await _configurator.WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
+        var master = await GetMasterToReplicateAsync(node, cancellationToken).ConfigureAwait(false);
+        return await _configurator.BuildConfigurationAsync(node, master, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Performs a failover and waits until the new roles are in effect and shown in the dashboard.</summary>
@@ -140,7 +140,7 @@ internal sealed class TopologyController : IAsyncDisposable
     /// <exception cref="RedisException">The failover failed.</exception>
     public Task<FailoverResult> FailOverAsync(string? node, CancellationToken cancellationToken)
     {
-        var replica = node is null ? (RedisEndpoint?)null : _publisher.EndpointOf(node);
+        var replica = node is null ? (RedisEndpoint?)null : _dashboard.GetEndpoint(node);
         return WithClientsPausedAsync(watcher => watcher.FailOverAsync(replica, cancellationToken), cancellationToken);
     }
 
@@ -158,20 +158,20 @@ internal sealed class TopologyController : IAsyncDisposable
             ? snapshot with { State = KnownResourceStates.Starting }
             : snapshot);
 
-    /// <inheritdoc cref="NodePreparation.FingerprintAsync"/>
+    /// <inheritdoc cref="NodeConfigurator.FingerprintAsync"/>
     public Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
-        _preparation.FingerprintAsync(node, cancellationToken);
+        _configurator.FingerprintAsync(node, cancellationToken);
 
     /// <summary>Waits until an observation of the topology satisfies a condition. Returns false if the timeout elapses first.</summary>
-    public async Task<bool> IsReachedAsync(Func<TopologyDescription, bool> isWanted, TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<bool> WaitForStateAsync(Func<TopologyDescription, bool> condition, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Ignore the current observation, because it may predate the caller's change.
         var before = Description;
         for (var start = _time.GetTimestamp();
-            _time.GetElapsedTime(start) < patience;
+            _time.GetElapsedTime(start) < timeout;
             await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false))
         {
-            if (Description is { } now && !ReferenceEquals(now, before) && isWanted(now))
+            if (Description is { } now && !ReferenceEquals(now, before) && condition(now))
             {
                 return true;
             }
@@ -180,68 +180,68 @@ internal sealed class TopologyController : IAsyncDisposable
         return false;
     }
 
-    public async Task<NodeConnectionOptions> ConnectionOptionsAsync(string node, TimeSpan patience, CancellationToken cancellationToken) =>
+    public async Task<NodeConnectionOptions> GetConnectionOptionsAsync(string node, TimeSpan timeout, CancellationToken cancellationToken) =>
         new()
         {
-            Endpoint = EndpointOf(node),
-            Password = await _preparation.PasswordAsync(cancellationToken).ConfigureAwait(false),
+            Endpoint = GetEndpoint(node),
+            Password = await _configurator.GetPasswordAsync(cancellationToken).ConfigureAwait(false),
             Tls = _topology.Tls,
-            ConnectTimeout = patience,
-            CommandTimeout = patience,
+            ConnectTimeout = timeout,
+            CommandTimeout = timeout,
             TopologyName = _topology.Name,
             Mode = _topology.Mode,
         };
 
     /// <summary>Sends a command to one node over a temporary connection.</summary>
-    public async Task<NodeAnswer> AskAsync(string node, RedisCommand command, TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<NodeReply> QueryAsync(string node, RedisCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
-            var options = await ConnectionOptionsAsync(node, patience, cancellationToken).ConfigureAwait(false);
+            var options = await GetConnectionOptionsAsync(node, timeout, cancellationToken).ConfigureAwait(false);
             var connection = new NodeConnection(options);
             await using (connection.ConfigureAwait(false))
             {
                 await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
-                return new NodeAnswer(node, await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), "");
+                return new NodeReply(node, await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), "");
             }
         }
-        catch (RedisException refusal)
+        catch (RedisException exception)
         {
-            return new NodeAnswer(node, null, WithNames(refusal.Message));
+            return new NodeReply(node, null, ReplaceAddresses(exception.Message));
         }
     }
 
-    public RedisEndpoint EndpointOf(string node) => EndpointOf(_topology.Nodes.First(one => one.Name == node));
+    public RedisEndpoint GetEndpoint(string node) => GetEndpoint(_topology.Nodes.First(one => one.Name == node));
 
     /// <summary>
     /// Shows in the dashboard whether a node is paused. This can't be detected by polling, because a paused node looks like a busy one.
     /// </summary>
-    public Task ShowPausedAsync(IRedisNodeResource node, bool isPaused) => _publisher.PausedAsync(node, isPaused);
+    public Task ShowPausedAsync(IRedisNodeResource node, bool isPaused) => _dashboard.SetPausedAsync(node, isPaused);
 
     /// <summary>Shows in the dashboard whether a node is partitioned from its peers.</summary>
-    public Task ShowPartitionedAsync(IRedisNodeResource node, bool isPartitioned) => _publisher.PartitionedAsync(node, isPartitioned);
+    public Task ShowPartitionedAsync(IRedisNodeResource node, bool isPartitioned) => _dashboard.SetPartitionedAsync(node, isPartitioned);
 
     /// <summary>
     /// Clears the paused and partitioned indicators of a node in the dashboard. Called when the node starts or is killed.
     /// </summary>
-    public async Task ShowUnhinderedAsync(IRedisNodeResource node)
+    public async Task ClearFaultsAsync(IRedisNodeResource node)
     {
-        await _publisher.PausedAsync(node, isPaused: false).ConfigureAwait(false);
-        await _publisher.PartitionedAsync(node, isPartitioned: false).ConfigureAwait(false);
+        await _dashboard.SetPausedAsync(node, isPaused: false).ConfigureAwait(false);
+        await _dashboard.SetPartitionedAsync(node, isPartitioned: false).ConfigureAwait(false);
     }
 
     /// <summary>Replaces the node addresses in a string with resource names.</summary>
-    public string WithNames(string text) => NodeStatus.WithNames(text, _publisher.Names);
+    public string ReplaceAddresses(string text) => NodeStatus.ReplaceAddresses(text, _dashboard.Names);
 
     /// <summary>
     /// Returns the name of the node at an endpoint, or the address itself if the endpoint doesn't belong to this topology.
     /// </summary>
-    public string NameOf(RedisEndpoint endpoint) => NodeStatus.Name(endpoint, _publisher.Names);
+    public string GetName(RedisEndpoint endpoint) => NodeStatus.GetName(endpoint, _dashboard.Names);
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync().ConfigureAwait(false);
-        await _life.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _runTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_relay is not null)
         {
             await _relay.DisposeAsync().ConfigureAwait(false);
@@ -253,13 +253,13 @@ internal sealed class TopologyController : IAsyncDisposable
             await administrator.DisposeAsync().ConfigureAwait(false);
         }
 
-        TemporaryVolumes.RemoveNoted(_topology.TemporaryPath);
+        TemporaryVolumes.RemoveMarked(_topology.TemporaryPath);
         foreach (var directory in Directories)
         {
             directory.Dispose();
         }
 
-        _ending.Dispose();
+        _stopping.Dispose();
     }
 
     private IEnumerable<TopologyDirectory> Directories => new[] { _plan.Directory, _plan.KeyDirectory }.Distinct();
@@ -268,7 +268,7 @@ internal sealed class TopologyController : IAsyncDisposable
         ? watcher
         : throw new RedisUnavailableException($"{_topology.Name} is not formed yet.", TopologyWatcher.Interval, mayHaveBeenApplied: false);
 
-    private async Task LiveAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    private async Task RunAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
     {
         try
         {
@@ -288,7 +288,7 @@ internal sealed class TopologyController : IAsyncDisposable
     private Task ShowFailureAsync(Exception failure)
     {
         HostingLog.Failed(_logger, _topology.Name, failure.Message);
-        return _publisher.StateAsync(KnownResourceStates.FailedToStart, failure.Message);
+        return _dashboard.SetStateAsync(KnownResourceStates.FailedToStart, failure.Message);
     }
 
     private Task<T> WithClientsPausedAsync<T>(Func<TopologyWatcher, Task<T>> change, CancellationToken cancellationToken)
@@ -297,7 +297,7 @@ internal sealed class TopologyController : IAsyncDisposable
         return _relay?.PauseDuringAsync(() => change(watcher), cancellationToken) ?? change(watcher);
     }
 
-    private Task<TopologyDescription> LookAsync(CancellationToken cancellationToken) => Formed.LookAsync(cancellationToken);
+    private Task<TopologyDescription> PollAsync(CancellationToken cancellationToken) => Formed.PollAsync(cancellationToken);
 
     /// <summary>Starts the relay that forwards to the primary, if the topology has one.</summary>
     /// <exception cref="DistributedApplicationException">The relay's port is in use.</exception>
@@ -319,14 +319,14 @@ internal sealed class TopologyController : IAsyncDisposable
 
     private async Task BeginAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
     {
-        if (_plan.Decision.Problem is { } problem)
+        if (_plan.Decision.Error is { } error)
         {
-            throw new DistributedApplicationException(problem);
+            throw new DistributedApplicationException(error);
         }
 
-        if (_plan.Directory.IsKept)
+        if (_plan.Directory.IsPersistent)
         {
-            _plan.Directory.Hold();
+            _plan.Directory.Acquire();
         }
 
         if (_plan.Tls is { } tls)
@@ -335,16 +335,16 @@ internal sealed class TopologyController : IAsyncDisposable
         }
 
         StartRelay(cancellationToken);
-        _publisher.Know(_topology.Nodes.ToDictionary(node => node.Name, EndpointOf, StringComparer.Ordinal));
-        if (_plan is { IsPersistent: true, Kept: not null } && !_topology.RemembersItsRoles)
+        _dashboard.SetEndpoints(_topology.Nodes.ToDictionary(node => node.Name, GetEndpoint, StringComparer.Ordinal));
+        if (_plan is { IsPersistent: true, SavedState: not null } && !_topology.PersistsRoles)
         {
-            var specification = await SpecificationAsync(cancellationToken).ConfigureAwait(false);
+            var specification = await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false);
             var primary = await UnattendedFailover.FindPrimaryAsync(_topology, specification, cancellationToken).ConfigureAwait(false);
-            _memory.MasterAtStart = primary is { } endpoint ? _publisher.Names.GetValueOrDefault(endpoint) : null;
+            _masterTracker.MasterAtStart = primary is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : null;
         }
 
         var (eventing, services) = (initialized.Eventing, initialized.Services);
-        await _publisher.PublishUrlsAsync(eventing, services, cancellationToken).ConfigureAwait(false);
+        await _dashboard.PublishUrlsAsync(eventing, services, cancellationToken).ConfigureAwait(false);
 
         // Aspire's handler for this event waits until the endpoints of all nodes are allocated.
         await eventing.PublishAsync(new ConnectionStringAvailableEvent(_topology, services), cancellationToken).ConfigureAwait(false);
@@ -357,9 +357,9 @@ internal sealed class TopologyController : IAsyncDisposable
 
         async Task PrepareAsync()
         {
-            await _publisher.StateAsync(KnownResourceStates.Waiting, "waiting for the nodes").ConfigureAwait(false);
+            await _dashboard.SetStateAsync(KnownResourceStates.Waiting, "waiting for the nodes").ConfigureAwait(false);
             await eventing.PublishAsync(new BeforeResourceStartedEvent(_topology, services), cancellationToken).ConfigureAwait(false);
-            _memory.Keep();
+            _masterTracker.Save();
         }
     }
 
@@ -367,37 +367,37 @@ internal sealed class TopologyController : IAsyncDisposable
     {
         // The administrator gets no logger because connection failures are expected while servers start.
         // Failures that matter are reported in the topology descriptions.
-        var administrator = TopologyAdministrator.Create(await SpecificationAsync(cancellationToken).ConfigureAwait(false));
+        var administrator = TopologyAdministrator.Create(await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false));
         _administrator = administrator;
         var restarts =
-            new PersistentRestarts(_topology, _preparation, _notifications, services.GetRequiredService<ResourceCommandService>());
-        await new TopologyFormation(_topology, administrator, _publisher, _notifications, restarts, _logger, _time)
+            new PersistentRestarts(_topology, _configurator, _notifications, services.GetRequiredService<ResourceCommandService>());
+        await new TopologyFormation(_topology, administrator, _dashboard, _notifications, restarts, _logger, _time)
             .RunAsync(cancellationToken).ConfigureAwait(false);
-        var figures = new FigureReader(_topology, ConnectAsync, _time);
-        await using (figures.ConfigureAwait(false))
+        var statistics = new StatisticsPoller(_topology, ConnectAsync, _time);
+        await using (statistics.ConfigureAwait(false))
         {
             var watcher = new TopologyWatcher(
-                _topology, administrator, _publisher, _memory, () => figures.Latest, _notifications, _logger, _time);
-            _publisher.Stopped = stopped => services.GetRequiredService<IDistributedApplicationEventing>()
+                _topology, administrator, _dashboard, _masterTracker, () => statistics.Latest, _notifications, _logger, _time);
+            _dashboard.Stopped = stopped => services.GetRequiredService<IDistributedApplicationEventing>()
                 .PublishAsync(new ResourceStoppedEvent(_topology, services, stopped), NotBlocking, cancellationToken);
             Volatile.Write(ref _watcher, watcher);
             await Task.WhenAll(
                 watcher.RunAsync(cancellationToken),
-                figures.RunAsync(cancellationToken),
-                TopologyMetrics.SendAsync(_topology, services, () => figures.Latest, NameOf, _logger, cancellationToken))
+                statistics.RunAsync(cancellationToken),
+                TopologyMetrics.SendAsync(_topology, services, () => statistics.Latest, GetName, _logger, cancellationToken))
                 .ConfigureAwait(false);
         }
     }
 
     private async Task<NodeConnection> ConnectAsync(string node, CancellationToken cancellationToken) =>
-        new(await ConnectionOptionsAsync(node, FigurePatience, cancellationToken).ConfigureAwait(false));
+        new(await GetConnectionOptionsAsync(node, StatisticsTimeout, cancellationToken).ConfigureAwait(false));
 
     /// <summary>
     /// Creates a connection by endpoint rather than by name, because the leader of a Raft group can be a server that isn't in the
     /// application model.
     /// </summary>
     private async Task<NodeConnection> ConnectAsync(RedisEndpoint node) =>
-        new(await ConnectionOptionsAsync(_topology.Members[0].Name, FigurePatience, CancellationToken.None).ConfigureAwait(false) with
+        new(await GetConnectionOptionsAsync(_topology.Members[0].Name, StatisticsTimeout, CancellationToken.None).ConfigureAwait(false) with
         {
             Endpoint = node,
         });
@@ -405,42 +405,42 @@ internal sealed class TopologyController : IAsyncDisposable
     /// <summary>
     /// Returns the master that a starting node should replicate, or null. If the topology is already formed, the nodes are queried first.
     /// </summary>
-    private async Task<string?> MasterToCopyAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    private async Task<string?> GetMasterToReplicateAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        if (!_topology.RemembersItsRoles && _watcher is { } watcher)
+        if (!_topology.PersistsRoles && _watcher is { } watcher)
         {
-            await watcher.LookAsync(cancellationToken).ConfigureAwait(false);
+            await watcher.PollAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        return _memory.MasterToCopy(node.Name);
+        return _masterTracker.GetMasterToReplicate(node.Name);
     }
 
-    private async Task<TopologySpecification> SpecificationAsync(CancellationToken cancellationToken) => _topology.Specify(new()
+    private async Task<TopologySpecification> CreateSpecificationAsync(CancellationToken cancellationToken) => _topology.CompleteSpecification(new()
     {
         Mode = _topology.Mode,
 
         // List the master first, because the other nodes will replicate from the first node.
         DataNodes =
         [
-            .. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _memory.Master).Select(NodeOf),
+            .. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _masterTracker.Master).Select(ToTopologyNode),
         ],
-        LastInSync = EndpointsOf(_plan.Kept?.InSync ?? []),
-        LastCurrent = _plan.Kept is { Current: { Count: > 0 } current } ? EndpointsOf(current) : null,
-        Sentinels = [.. _topology.Sentinels.Select(NodeOf)],
+        LastInSync = GetEndpoints(_plan.SavedState?.InSync ?? []),
+        LastCurrent = _plan.SavedState is { Current: { Count: > 0 } current } ? GetEndpoints(current) : null,
+        Sentinels = [.. _topology.Sentinels.Select(ToTopologyNode)],
         Tls = _topology.Tls,
         Masters = _topology.Shape.Masters,
-        Password = await _preparation.PasswordAsync(cancellationToken).ConfigureAwait(false),
+        Password = await _configurator.GetPasswordAsync(cancellationToken).ConfigureAwait(false),
     });
 
     /// <summary>Returns the endpoints of the named data nodes, ignoring names that are no longer in the topology.</summary>
-    private IReadOnlyList<RedisEndpoint> EndpointsOf(IReadOnlyList<string> names) =>
-        [.. _topology.DataNodes.Where(node => names.Contains(node.Name)).Select(EndpointOf)];
+    private IReadOnlyList<RedisEndpoint> GetEndpoints(IReadOnlyList<string> names) =>
+        [.. _topology.DataNodes.Where(node => names.Contains(node.Name)).Select(GetEndpoint)];
 
-    private TopologyNode NodeOf(IRedisNodeResource node) => new(EndpointOf(node), _preparation.AddressOf(node).BusPort);
+    private TopologyNode ToTopologyNode(IRedisNodeResource node) => new(GetEndpoint(node), _configurator.GetAddress(node).BusPort);
 
-    private RedisEndpoint EndpointOf(IRedisNodeResource node)
+    private RedisEndpoint GetEndpoint(IRedisNodeResource node)
     {
-        var address = _preparation.AddressOf(node);
+        var address = _configurator.GetAddress(node);
         return new RedisEndpoint(address.Host, address.Port);
     }
 }

@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 internal sealed class TopologyFormation(
     RedisTopologyResource topology,
     ITopologyAdministrator administrator,
-    TopologyPublisher publisher,
+    DashboardUpdater dashboard,
     ResourceNotificationService notifications,
     PersistentRestarts restarts,
     ILogger logger,
@@ -18,7 +18,7 @@ internal sealed class TopologyFormation(
     /// <summary>
     /// The delay between attempts. Retries are needed because a node doesn't serve commands until it has loaded its data.
     /// </summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     private const string FormingState = "Forming";
 
@@ -27,32 +27,32 @@ internal sealed class TopologyFormation(
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var lastProblem = string.Empty;
+        var lastError = string.Empty;
         while (true)
         {
-            await NodeStates.WaitUntilAllRunAsync(
-                notifications, topology, reason => NodeEndedAsync(reason, cancellationToken), cancellationToken).ConfigureAwait(false);
+            await NodeStates.WaitForAllRunningAsync(
+                notifications, topology, reason => OnNodeExitedAsync(reason, cancellationToken), cancellationToken).ConfigureAwait(false);
             try
             {
-                await publisher.StateAsync(FormingState, "forming").ConfigureAwait(false);
+                await dashboard.SetStateAsync(FormingState, "forming").ConfigureAwait(false);
                 var start = time.GetTimestamp();
-                if (await FormUnlessANodeEndsAsync(cancellationToken).ConfigureAwait(false))
+                if (await TryFormAsync(cancellationToken).ConfigureAwait(false))
                 {
                     HostingLog.Formed(logger, topology.Name, time.GetElapsedTime(start).TotalSeconds);
                     return;
                 }
             }
-            catch (RedisException refusal)
+            catch (RedisException exception)
             {
-                var problem = NodeStatus.WithNames(refusal.Message, publisher.Names);
-                if (problem != lastProblem)
+                var error = NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names);
+                if (error != lastError)
                 {
-                    HostingLog.NotFormedYet(logger, topology.Name, problem);
-                    lastProblem = problem;
+                    HostingLog.NotFormedYet(logger, topology.Name, error);
+                    lastError = error;
                 }
 
-                await publisher.SummaryAsync(problem).ConfigureAwait(false);
-                await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
+                await dashboard.SetSummaryAsync(error).ConfigureAwait(false);
+                await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -61,20 +61,20 @@ internal sealed class TopologyFormation(
     /// Attempts to form the topology. Returns true on success, or false as soon as a node exits, because formation can't complete without
     /// that node.
     /// </summary>
-    private async Task<bool> FormUnlessANodeEndsAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryFormAsync(CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var ended = NodeStates.WaitUntilOneEndsAsync(notifications, topology, attempt.Token);
+        var exited = NodeStates.WaitForAnyExitAsync(notifications, topology, attempt.Token);
         var forming = administrator.FormAsync(attempt.Token);
-        var isFormed = await Task.WhenAny(forming, ended).ConfigureAwait(false) == forming;
+        var isFormed = await Task.WhenAny(forming, exited).ConfigureAwait(false) == forming;
         await attempt.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(forming, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(forming, exited).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        await (isFormed ? forming : NodeEndedAsync(await ended.ConfigureAwait(false), cancellationToken)).ConfigureAwait(false);
+        await (isFormed ? forming : OnNodeExitedAsync(await exited.ConfigureAwait(false), cancellationToken)).ConfigureAwait(false);
         return isFormed;
     }
 
-    private async Task NodeEndedAsync(string reason, CancellationToken cancellationToken)
+    private async Task OnNodeExitedAsync(string reason, CancellationToken cancellationToken)
     {
         if (await restarts.TryRestartAsync(cancellationToken).ConfigureAwait(false))
         {
@@ -82,6 +82,6 @@ internal sealed class TopologyFormation(
         }
 
         HostingLog.Failed(logger, topology.Name, reason);
-        await publisher.StateAsync(KnownResourceStates.FailedToStart, reason).ConfigureAwait(false);
+        await dashboard.SetStateAsync(KnownResourceStates.FailedToStart, reason).ConfigureAwait(false);
     }
 }

@@ -19,14 +19,14 @@ internal static class TopologyHealthChecks
     public static void AddChecks(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
         var checks = builder.Services.AddHealthChecks();
-        checks.Add(Registration(TopologyKey(topology.Name), topology.Name, controller => OfTopology(controller.Description)));
+        checks.Add(Registration(TopologyKey(topology.Name), topology.Name, controller => CheckTopology(controller.Description)));
         foreach (var node in topology.Shape.NodeNames(topology.Name))
         {
-            checks.Add(Registration(NodeKey(node), topology.Name, controller => OfNode(topology, controller.DescriptionOf(node))));
+            checks.Add(Registration(NodeKey(node), topology.Name, controller => CheckNode(topology, controller.GetNodeDescription(node))));
         }
     }
 
-    internal static HealthCheckResult OfTopology(TopologyDescription? description)
+    internal static HealthCheckResult CheckTopology(TopologyDescription? description)
     {
         if (description is null)
         {
@@ -42,21 +42,21 @@ internal static class TopologyHealthChecks
         };
     }
 
-    internal static HealthCheckResult OfNode(RedisTopologyResource topology, NodeDescription? node) => node switch
+    internal static HealthCheckResult CheckNode(RedisTopologyResource topology, NodeDescription? node) => node switch
     {
         null => HealthCheckResult.Unhealthy("The topology is not formed yet."),
         { Role: NodeRole.Unknown } => HealthCheckResult.Unhealthy(node.Problem ?? "The node isn't responding."),
         { Problem: { } problem } => HealthCheckResult.Degraded(problem),
-        _ => HealthCheckResult.Healthy($"The node is a {NodeStatus.RoleText(topology, node)}."),
+        _ => HealthCheckResult.Healthy($"The node is a {NodeStatus.GetRoleText(topology, node)}."),
     };
 
-    private static HealthCheckRegistration Registration(string key, string topology, Func<TopologyController, HealthCheckResult> judge) =>
-        new(key, services => new Check(services.GetRequiredKeyedService<TopologyController>(topology), judge), HealthStatus.Unhealthy,
+    private static HealthCheckRegistration Registration(string key, string topology, Func<TopologyController, HealthCheckResult> evaluate) =>
+        new(key, services => new Check(services.GetRequiredKeyedService<TopologyController>(topology), evaluate), HealthStatus.Unhealthy,
             tags: null);
 
-    private sealed class Check(TopologyController controller, Func<TopologyController, HealthCheckResult> judge) : IHealthCheck
+    private sealed class Check(TopologyController controller, Func<TopologyController, HealthCheckResult> evaluate) : IHealthCheck
     {
         public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-            Task.FromResult(judge(controller));
+            Task.FromResult(evaluate(controller));
     }
 }

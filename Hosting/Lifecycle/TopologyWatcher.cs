@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Figures;
+using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
@@ -10,9 +10,9 @@ namespace RedisTopologies.Hosting.Lifecycle;
 internal sealed class TopologyWatcher(
     RedisTopologyResource topology,
     ITopologyAdministrator administrator,
-    TopologyPublisher publisher,
-    MasterMemory memory,
-    Func<TopologyFigures> figures,
+    DashboardUpdater dashboard,
+    MasterTracker masterTracker,
+    Func<TopologyStatistics> getStatistics,
     ResourceNotificationService notifications,
     ILogger logger,
     TimeProvider time) : IDisposable
@@ -21,21 +21,21 @@ internal sealed class TopologyWatcher(
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>Serializes changes to the topology, such as failovers and repairs.</summary>
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _changeLock = new(1, 1);
 
     /// <summary>
     /// Serializes saving, logging and publishing observations, so that an older observation never overwrites a newer one.
     /// </summary>
-    private readonly SemaphoreSlim _showing = new(1, 1);
+    private readonly SemaphoreSlim _publishLock = new(1, 1);
     private readonly Lock _gate = new();
     private readonly RepairSchedule _repairs = new(topology, time);
-    private readonly TopologyNews _news = new();
+    private readonly HealthChangeTracker _healthChanges = new();
     private readonly FailoverHistory _failovers = new(time);
     private TopologyDescription? _description;
-    private long _begun;
-    private long _newest;
-    private string? _failure;
-    private string? _refusal;
+    private long _pollsStarted;
+    private long _newestPoll;
+    private string? _lastPollError;
+    private string? _lastRepairError;
 
     /// <summary>Gets the most recent observation of the topology, or null before the first poll.</summary>
     public TopologyDescription? Description => Volatile.Read(ref _description);
@@ -56,16 +56,16 @@ internal sealed class TopologyWatcher(
                 try
                 {
                     await ObserveAsync(cancellationToken).ConfigureAwait(false);
-                    if (await _turn.WaitAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false))
+                    if (await _changeLock.WaitAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false))
                     {
-                        repair = RepairInTurnAsync(cancellationToken);
+                        repair = RepairIfDueAsync(cancellationToken);
                     }
 
-                    _failure = null;
+                    _lastPollError = null;
                 }
                 catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
                 {
-                    TellFailure(failure);
+                    LogFailure(failure);
                 }
             }
             while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
@@ -89,7 +89,7 @@ internal sealed class TopologyWatcher(
     public Task<string> RemoveMemberAsync(string node, CancellationToken cancellationToken) => ChangeAsync(
         async () =>
         {
-            await ((IGroupAdministrator)administrator).RemoveAsync(publisher.EndpointOf(node)!.Value, cancellationToken)
+            await ((IGroupAdministrator)administrator).RemoveAsync(dashboard.GetEndpoint(node)!.Value, cancellationToken)
                 .ConfigureAwait(false);
             topology.Plan!.Membership.Leave(node);
             return node;
@@ -98,7 +98,7 @@ internal sealed class TopologyWatcher(
 
     private async Task<T> ChangeAsync<T>(Func<Task<T>> change, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _changeLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             var result = await change().ConfigureAwait(false);
@@ -107,34 +107,34 @@ internal sealed class TopologyWatcher(
         }
         finally
         {
-            _turn.Release();
+            _changeLock.Release();
         }
     }
 
     /// <summary>Polls the topology, saves its state for the next run, updates the dashboard and logs any changes.</summary>
     private async Task ObserveAsync(CancellationToken cancellationToken)
     {
-        await LookAsync(cancellationToken).ConfigureAwait(false);
-        await _showing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await PollAsync(cancellationToken).ConfigureAwait(false);
+        await _publishLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             // Use the latest observation, because a newer one may have been made while waiting for the lock.
             var now = Description!;
-            memory.Keep();
-            Tell(now);
-            await publisher.ShowAsync(now, figures(), _failovers.Last).ConfigureAwait(false);
-            if (await NodeStates.HaveAllEndedAsync(notifications, topology, now, cancellationToken).ConfigureAwait(false))
+            masterTracker.Save();
+            LogChanges(now);
+            await dashboard.ShowAsync(now, getStatistics(), _failovers.Last).ConfigureAwait(false);
+            if (await NodeStates.HaveAllExitedAsync(notifications, topology, now, cancellationToken).ConfigureAwait(false))
             {
-                await publisher.StoppedAsync().ConfigureAwait(false);
+                await dashboard.SetStoppedAsync().ConfigureAwait(false);
             }
             else
             {
-                await publisher.RunningAsync().ConfigureAwait(false);
+                await dashboard.SetRunningAsync().ConfigureAwait(false);
             }
         }
         finally
         {
-            _showing.Release();
+            _publishLock.Release();
         }
     }
 
@@ -143,25 +143,25 @@ internal sealed class TopologyWatcher(
     /// If a node has just stopped responding, the query is retried once, because a healthy node can miss the half-second timeout on a busy
     /// machine. This method can run concurrently because each starting node calls it.
     /// </remarks>
-    public async Task<TopologyDescription> LookAsync(CancellationToken cancellationToken)
+    public async Task<TopologyDescription> PollAsync(CancellationToken cancellationToken)
     {
-        var look = Interlocked.Increment(ref _begun);
+        var pollNumber = Interlocked.Increment(ref _pollsStarted);
         (administrator as IGroupAdministrator)?.Expect(
-            [.. topology.Members.Select(node => publisher.EndpointOf(node.Name)).OfType<RedisEndpoint>()]);
+            [.. topology.Members.Select(node => dashboard.GetEndpoint(node.Name)).OfType<RedisEndpoint>()]);
         var description = await administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
-        if (Description is { } before && NodeStatus.SilentNodes(description).Except(NodeStatus.SilentNodes(before)).Any())
+        if (Description is { } before && NodeStatus.GetUnresponsiveNodes(description).Except(NodeStatus.GetUnresponsiveNodes(before)).Any())
         {
             description = await administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        description = NodeStatus.WithNames(description, publisher.Names);
+        description = NodeStatus.ReplaceAddresses(description, dashboard.Names);
         lock (_gate)
         {
             // Discard this observation if a newer one has already completed. A stale observation could restore a former master.
-            if (look > _newest)
+            if (pollNumber > _newestPoll)
             {
-                _newest = look;
-                memory.Learn(description, publisher.Names);
+                _newestPoll = pollNumber;
+                masterTracker.Observe(description, dashboard.Names);
                 Volatile.Write(ref _description, topology.IsRetired ? AsRetired(description) : description);
             }
 
@@ -171,44 +171,44 @@ internal sealed class TopologyWatcher(
 
     public void Dispose()
     {
-        _turn.Dispose();
-        _showing.Dispose();
+        _changeLock.Dispose();
+        _publishLock.Dispose();
     }
 
     /// <summary>
     /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, so it needs no
     /// repair and dependent apps can start.
     /// </summary>
-    private static TopologyDescription AsRetired(TopologyDescription seen) => NodeStatus.SilentNodes(seen).Count > 0 ? seen : seen with
+    private static TopologyDescription AsRetired(TopologyDescription observed) => NodeStatus.GetUnresponsiveNodes(observed).Count > 0 ? observed : observed with
     {
         Health = TopologyHealth.Healthy,
         Problems = [],
-        Nodes = [.. seen.Nodes.Select(node => node with { Problem = null })],
+        Nodes = [.. observed.Nodes.Select(node => node with { Problem = null })],
     };
 
-    private void Tell(TopologyDescription now)
+    private void LogChanges(TopologyDescription now)
     {
         // Masters are missing during a failover. That is logged as a health problem rather than as a change of master.
-        var masters = NodeStatus.Masters(topology, now, publisher.Names);
+        var masters = NodeStatus.FormatMasters(topology, now, dashboard.Names);
         if (_failovers.Observe(masters, areComplete: now.Masters.Count >= topology.Shape.Masters) is { } before)
         {
             HostingLog.MastersChanged(logger, topology.Name, masters, before);
         }
 
-        switch (_news.Of(now))
+        switch (_healthChanges.Observe(now))
         {
-            case TopologyEvent.Trouble:
+            case TopologyEvent.Unhealthy:
                 HostingLog.Unhealthy(logger, topology.Name, now.ProblemText);
                 break;
-            case TopologyEvent.Recovery:
-                _refusal = null;
+            case TopologyEvent.Recovered:
+                _lastRepairError = null;
                 HostingLog.Healthy(logger, topology.Name);
                 break;
         }
     }
 
     /// <summary>Repairs the topology if a repair is due, and then releases the change lock that the caller acquired.</summary>
-    private async Task RepairInTurnAsync(CancellationToken cancellationToken)
+    private async Task RepairIfDueAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -219,60 +219,60 @@ internal sealed class TopologyWatcher(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            TellFailure(failure);
+            LogFailure(failure);
         }
         finally
         {
-            _turn.Release();
+            _changeLock.Release();
         }
     }
 
     /// <summary>Forms the topology again, for example after a node restarted without data or as a replica of a former master.</summary>
     private async Task RepairAsync(CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(RepairSchedule.Limit);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(RepairSchedule.RepairTimeout);
         try
         {
-            await administrator.FormAsync(limit.Token).ConfigureAwait(false);
+            await administrator.FormAsync(timeout.Token).ConfigureAwait(false);
             await ObserveAsync(cancellationToken).ConfigureAwait(false);
             if (Description!.Health == TopologyHealth.Healthy)
             {
                 HostingLog.Repaired(logger, topology.Name);
             }
         }
-        catch (RedisException refusal)
+        catch (RedisException exception)
         {
-            TellRefusal(NodeStatus.WithNames(refusal.Message, publisher.Names));
+            LogRepairFailure(NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            TellRefusal($"it timed out after {RepairSchedule.Limit.TotalSeconds} s");
+            LogRepairFailure($"it timed out after {RepairSchedule.RepairTimeout.TotalSeconds} s");
         }
     }
 
     /// <summary>
     /// Logs a monitoring failure unless it is the same as the previous one. Monitoring continues because the next poll may succeed.
     /// </summary>
-    private void TellFailure(Exception failure)
+    private void LogFailure(Exception failure)
     {
-        if (failure.Message != _failure)
+        if (failure.Message != _lastPollError)
         {
             HostingLog.NotSeen(logger, topology.Name, failure.Message);
         }
 
-        _failure = failure.Message;
+        _lastPollError = failure.Message;
     }
 
     /// <summary>
     /// Logs why a repair failed, unless the reason is unchanged. Repairs are retried every few seconds and usually fail for the same
     /// reason.
     /// </summary>
-    private void TellRefusal(string reason)
+    private void LogRepairFailure(string reason)
     {
-        if (reason != _refusal)
+        if (reason != _lastRepairError)
         {
-            _refusal = reason;
+            _lastRepairError = reason;
             HostingLog.NotRepaired(logger, topology.Name, reason);
         }
     }

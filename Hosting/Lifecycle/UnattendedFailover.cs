@@ -32,11 +32,11 @@ internal static class UnattendedFailover
     {
         if (sentinel.Annotations.OfType<ContainerMountAnnotation>().FirstOrDefault()?.Source is { } mount)
         {
-            return ContainerVolume.ReadFromUser(
+            return ContainerVolume.ReadFromContainer(
                 mount, $"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
         }
 
-        var path = sentinel.Topology.Plan!.Directory.ConfigurationOf(sentinel.Name);
+        var path = sentinel.Topology.Plan!.Directory.GetConfigurationPath(sentinel.Name);
         return File.Exists(path) ? File.ReadAllLines(path) : [];
     }
 

@@ -20,7 +20,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     /// Gets the source of the migration. It is resolved on each access because an <c>AddRedis</c> resource can be converted to a topology
     /// after the migration is declared.
     /// </summary>
-    private IResourceWithConnectionString Source => RedisHandle.TopologyOf(origin) ?? origin;
+    private IResourceWithConnectionString Source => RedisHandle.GetTopology(origin) ?? origin;
 
     /// <summary>
     /// Gets the path of the marker file that records that the source is retired. It is stored with the target's data so that both have the
@@ -28,9 +28,9 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     /// </summary>
     private string RecordPath => Path.Combine(target.Plan!.Directory.Path, $"migrated-from-{Source.Name}");
 
-    public Task<ExecuteCommandResult> MoveInAsync(ExecuteCommandContext context) => ExecuteAsync(context, Source, MoveAsync);
+    public Task<ExecuteCommandResult> MigrateInAsync(ExecuteCommandContext context) => ExecuteAsync(context, Source, MigrateAsync);
 
-    public Task<ExecuteCommandResult> MoveBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, MoveAsync);
+    public Task<ExecuteCommandResult> MigrateBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, MigrateAsync);
 
     public Task<ExecuteCommandResult> CancelAsync(ExecuteCommandContext context) => ExecuteAsync(context, from: null, CancelAsync);
 
@@ -45,7 +45,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         if (File.Exists(RecordPath) && !Volatile.Read(ref _isRunning))
         {
             Record(Source, isRetired: true);
-            await RedisMigration.RetireAsync(await OptionsAsync(Source, cancellationToken).ConfigureAwait(false), cancellationToken)
+            await RedisMigration.RetireAsync(await GetOptionsAsync(Source, cancellationToken).ConfigureAwait(false), cancellationToken)
                 .ConfigureAwait(false);
         }
     }
@@ -60,7 +60,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     /// Runs a command on the migration whose source is <paramref name="from"/>, or on the unfinished migration if it is null.
     /// </summary>
     private async Task<ExecuteCommandResult> ExecuteAsync(
-        ExecuteCommandContext context, IResourceWithConnectionString? from, Func<Way, CancellationToken, Task<string>> command)
+        ExecuteCommandContext context, IResourceWithConnectionString? from, Func<MigrationContext, CancellationToken, Task<string>> command)
     {
         if (Interlocked.Exchange(ref _isRunning, value: true))
         {
@@ -71,15 +71,15 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         {
             var progress = new ProgressProperty(context.Services.GetRequiredService<ResourceNotificationService>(), target);
             await using var shown = progress.ConfigureAwait(false);
-            var way = await OpenAsync(context, from ?? await UnfinishedSourceAsync(context).ConfigureAwait(false), progress)
+            var run = await OpenAsync(context, from ?? await FindUnfinishedSourceAsync(context).ConfigureAwait(false), progress)
                 .ConfigureAwait(false);
-            await using var closing = way.Migration.ConfigureAwait(false);
-            var message = await command(way, context.CancellationToken).ConfigureAwait(false);
+            await using var closing = run.Migration.ConfigureAwait(false);
+            var message = await command(run, context.CancellationToken).ConfigureAwait(false);
             return CommandResults.Success(message, message, CommandResultFormat.Markdown, displayImmediately: true);
         }
-        catch (RedisException refusal)
+        catch (RedisException exception)
         {
-            return CommandResults.Failure(refusal.Message);
+            return CommandResults.Failure(exception.Message);
         }
         finally
         {
@@ -87,22 +87,22 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         }
     }
 
-    private async Task<Way> OpenAsync(ExecuteCommandContext context, IResourceWithConnectionString from, ProgressProperty? progress)
+    private async Task<MigrationContext> OpenAsync(ExecuteCommandContext context, IResourceWithConnectionString from, ProgressProperty? progress)
     {
         var to = from == target ? Source : target;
         var options = new MigrationOptions
         {
-            Source = await OptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
-            Target = await OptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
+            Source = await GetOptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
+            Target = await GetOptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
             AddressForTarget = server =>
                 IsInContainers(to) && IsLocal(server) ? server with { Host = AnnounceAddresses.ContainerHost } : server,
             Progress = progress,
         };
         var logger = context.Services.GetRequiredService<ResourceLoggerService>().GetLogger(target);
-        return new Way(new RedisMigration(options, logger), from, to);
+        return new MigrationContext(new RedisMigration(options, logger), from, to);
     }
 
-    private async Task<IResourceWithConnectionString> UnfinishedSourceAsync(ExecuteCommandContext context)
+    private async Task<IResourceWithConnectionString> FindUnfinishedSourceAsync(ExecuteCommandContext context)
     {
         foreach (var from in new[] { Source, target })
         {
@@ -118,9 +118,9 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         throw new RedisAdministrationException($"There is no unfinished migration between {Source.Name} and {target.Name}.");
     }
 
-    private async Task<string> MoveAsync(Way way, CancellationToken cancellationToken)
+    private async Task<string> MigrateAsync(MigrationContext run, CancellationToken cancellationToken)
     {
-        var (migration, from, to) = way;
+        var (migration, from, to) = run;
         var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
         if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == Source && !File.Exists(RecordPath))
         {
@@ -138,14 +138,14 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
 
         try
         {
-            return Complete(way, await migration.RunAsync(overwrite: false, cancellationToken).ConfigureAwait(false));
+            return Complete(run, await migration.RunAsync(overwrite: false, cancellationToken).ConfigureAwait(false));
         }
         catch (Exception failure) when (failure is RedisException or OperationCanceledException)
         {
             // Report the original failure even if cleanup fails. A migration that can't be canceled resumes with the next command.
-            var ending = EndAfterFailureAsync(way);
-            await ((Task)ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (ending.IsCompletedSuccessfully && await ending.ConfigureAwait(false) is { } advice)
+            var cleanup = HandleFailureAsync(run);
+            await ((Task)cleanup).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (cleanup.IsCompletedSuccessfully && await cleanup.ConfigureAwait(false) is { } advice)
             {
                 throw new RedisAdministrationException($"{failure.Message} {advice}", failure);
             }
@@ -157,52 +157,52 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     /// <summary>
     /// Cancels a failed migration, unless the user must choose which data to keep. In that case, returns advice for the error message.
     /// </summary>
-    private async Task<string?> EndAfterFailureAsync(Way way)
+    private async Task<string?> HandleFailureAsync(MigrationContext run)
     {
-        switch (await way.Migration.ReadPhaseAsync(CancellationToken.None).ConfigureAwait(false))
+        switch (await run.Migration.ReadPhaseAsync(CancellationToken.None).ConfigureAwait(false))
         {
             case MigrationPhase.SourceRestarted:
                 return "Run migrate-keep-copy or migrate-cancel to continue.";
             case MigrationPhase.TargetLostData:
                 return "Run migrate-cancel to continue.";
             case MigrationPhase.Switched:
-                return Complete(way, await way.Migration.SwitchAsync(CancellationToken.None).ConfigureAwait(false));
+                return Complete(run, await run.Migration.SwitchAsync(CancellationToken.None).ConfigureAwait(false));
             default:
-                await way.Migration.CancelAsync(CancellationToken.None).ConfigureAwait(false);
+                await run.Migration.CancelAsync(CancellationToken.None).ConfigureAwait(false);
                 return null;
         }
     }
 
-    private async Task<string> CancelAsync(Way way, CancellationToken cancellationToken)
+    private async Task<string> CancelAsync(MigrationContext run, CancellationToken cancellationToken)
     {
-        await way.Migration.CancelAsync(cancellationToken).ConfigureAwait(false);
-        Record(way.From, isRetired: false);
-        Record(way.To, isRetired: true);
-        return $"{way.From.Name} accepts writes. {way.To.Name} is read-only.";
+        await run.Migration.CancelAsync(cancellationToken).ConfigureAwait(false);
+        Record(run.From, isRetired: false);
+        Record(run.To, isRetired: true);
+        return $"{run.From.Name} accepts writes. {run.To.Name} is read-only.";
     }
 
-    private async Task<string> KeepCopyAsync(Way way, CancellationToken cancellationToken) =>
-        Complete(way, await way.Migration.KeepTargetAsync(cancellationToken).ConfigureAwait(false));
+    private async Task<string> KeepCopyAsync(MigrationContext run, CancellationToken cancellationToken) =>
+        Complete(run, await run.Migration.KeepTargetAsync(cancellationToken).ConfigureAwait(false));
 
     /// <summary>Records that writes have switched to the target and returns the result message for the user.</summary>
-    private string Complete(Way way, SwitchResult result)
+    private string Complete(MigrationContext run, SwitchResult result)
     {
-        var (_, from, to) = way;
+        var (_, from, to) = run;
         Record(to, isRetired: false);
         Record(from, isRetired: true);
         var warning = result.IsSaved || from is RedisTopologyResource or ContainerResource
             ? string.Empty
             : $" {from.Name} couldn't save its role. Add 'replicaof 127.0.0.1 0' to its configuration before it restarts.";
-        var when = result.Pause == TimeSpan.Zero
+        var status = result.Pause == TimeSpan.Zero
             ? "already accepts writes"
             : $"now accepts writes, after a pause of {result.Pause.TotalMilliseconds:F0} ms";
-        return $"{to.Name} {when}. {from.Name} is read-only.{warning}";
+        return $"{to.Name} {status}. {from.Name} is read-only.{warning}";
     }
 
     private void Record(IResource side, bool isRetired)
     {
         // Skip Raft groups, which store their role in the Raft log.
-        if (side is RedisTopologyResource { RemembersItsRoles: false } topology)
+        if (side is RedisTopologyResource { PersistsRoles: false } topology)
         {
             topology.IsRetired = isRetired;
         }
@@ -218,7 +218,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         }
     }
 
-    private async Task<RedisOptions> OptionsAsync(IResourceWithConnectionString side, CancellationToken cancellationToken)
+    private async Task<RedisOptions> GetOptionsAsync(IResourceWithConnectionString side, CancellationToken cancellationToken)
     {
         var topology = side as RedisTopologyResource;
         var text = await side.GetConnectionStringAsync(cancellationToken).ConfigureAwait(false);
@@ -235,5 +235,5 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     }
 
     /// <summary>Holds a migration together with its source and target resources.</summary>
-    private sealed record Way(RedisMigration Migration, IResource From, IResource To);
+    private sealed record MigrationContext(RedisMigration Migration, IResource From, IResource To);
 }

@@ -41,7 +41,7 @@ public static class RedisMigrationExtensions
         var application = builder.ApplicationBuilder;
         application.Eventing.Subscribe<BeforeStartEvent>((start, _) =>
         {
-            TellPrograms(start.Model, from, to);
+            ConfigureApps(start.Model, from, to);
             return Task.CompletedTask;
         });
         if (application.ExecutionContext.IsPublishMode)
@@ -52,13 +52,13 @@ public static class RedisMigrationExtensions
         var migration = new HostedMigration(source.Resource, builder.Resource);
         application.OnBeforeStart((_, _) =>
         {
-            builder.Resource.MigrationPartner = RedisHandle.TopologyOf(source.Resource);
+            builder.Resource.MigrationPartner = RedisHandle.GetTopology(source.Resource);
             builder.Resource.MigrationPartner?.MigrationPartner = builder.Resource;
             return Task.CompletedTask;
         });
         source.OnResourceReady((_, _, cancellationToken) => migration.KeepRetiredAsync(cancellationToken));
-        builder.AddCommand("migrate-in", $"Migrate from {from}", migration.MoveInAsync, Options(from, to, "ArrowImport"));
-        builder.AddCommand("migrate-back", $"Migrate back to {from}", migration.MoveBackAsync, Options(to, from, "ArrowExport"));
+        builder.AddCommand("migrate-in", $"Migrate from {from}", migration.MigrateInAsync, Options(from, to, "ArrowImport"));
+        builder.AddCommand("migrate-back", $"Migrate back to {from}", migration.MigrateBackAsync, Options(to, from, "ArrowExport"));
         builder.AddCommand("migrate-cancel", "Cancel unfinished migration", migration.CancelAsync, new()
         {
             Description = "Cancels an unfinished migration. The source accepts writes, and the target stays read-only.",
@@ -90,11 +90,11 @@ public static class RedisMigrationExtensions
     /// Adds the <c>MigrationTarget</c> setting to apps that already have both connection strings, so that no app gains access to an
     /// additional password.
     /// </summary>
-    private static void TellPrograms(DistributedApplicationModel model, string from, string to)
+    private static void ConfigureApps(DistributedApplicationModel model, string from, string to)
     {
-        foreach (var program in model.Resources.OfType<IResourceWithEnvironment>())
+        foreach (var app in model.Resources.OfType<IResourceWithEnvironment>())
         {
-            program.Annotations.Add(new EnvironmentCallbackAnnotation((EnvironmentCallbackContext context) =>
+            app.Annotations.Add(new EnvironmentCallbackAnnotation((EnvironmentCallbackContext context) =>
             {
                 var variables = context.EnvironmentVariables;
                 if (variables.ContainsKey($"ConnectionStrings__{from}") && variables.ContainsKey($"ConnectionStrings__{to}"))

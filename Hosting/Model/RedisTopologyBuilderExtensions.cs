@@ -22,7 +22,7 @@ public static partial class RedisTopologyBuilderExtensions
         where T : RedisTopologyResource
     {
         builder.Services.TryAddEventingSubscriber<TopologyPreparation>();
-        var resource = builder.ExecutionContext.IsPublishMode ? TopologyPublishing.Add(builder, topology) : AddForRun(builder, topology);
+        var resource = builder.ExecutionContext.IsPublishMode ? PublishModeRegistration.Add(builder, topology) : AddForRun(builder, topology);
         OrleansProvider.SetToRedis(resource);
         return resource;
     }
@@ -43,8 +43,8 @@ public static partial class RedisTopologyBuilderExtensions
             services.GetService<TimeProvider>() ?? TimeProvider.System));
         topology.FindDeveloperCertificate = () => DeveloperCertificate.Find(builder);
         topology.NodesInModel = new TopologyNodes(builder, topology);
-        builder.Services.TryAddEventingSubscriber<SecondStart>();
-        RuntimeAnnouncement.AddOnce(builder);
+        builder.Services.TryAddEventingSubscriber<DashboardPortCheck>();
+        RuntimeDecisionLog.AddOnce(builder);
         TopologyHealthChecks.AddChecks(builder, topology);
         var resource = builder.AddResource(topology)
             .WithInitialState(new CustomResourceSnapshot

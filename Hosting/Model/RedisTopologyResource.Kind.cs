@@ -26,10 +26,10 @@ public abstract partial class RedisTopologyResource
     /// <summary>Gets the command that displays the status reported by each node.</summary>
     internal virtual NodeTable NodeTable => ReplicationTable.Instance;
 
-    internal virtual RoleNames RoleNames => RoleNames.OfRedis;
+    internal virtual RoleNames RoleNames => RoleNames.Default;
 
     /// <summary>Gets the name and display text of the topology's failover command.</summary>
-    internal virtual FailoverCommand Failover => FailoverCommand.OfRedis;
+    internal virtual FailoverCommand Failover => FailoverCommand.Default;
 
     /// <summary>Gets the name of the endpoint used for node-to-node communication, if the topology has one.</summary>
     internal virtual string BusEndpointName => "bus";
@@ -38,10 +38,10 @@ public abstract partial class RedisTopologyResource
     internal virtual string LagUnit => "By";
 
     /// <summary>Gets a value indicating whether the nodes can run either Redis or RaftNode.</summary>
-    internal virtual bool RunsOnEitherServer => false;
+    internal virtual bool SupportsBothServers => false;
 
     /// <summary>Gets a value indicating whether non-TLS clients can still discover the nodes when TLS ports are also enabled.</summary>
-    internal virtual bool ServesClearAndTlsClients => true;
+    internal virtual bool SupportsMixedTls => true;
 
     /// <summary>Gets the shared secret that nodes use to authenticate to each other, or null if there is none.</summary>
     internal virtual ParameterResource? PeerSecret => null;
@@ -49,7 +49,7 @@ public abstract partial class RedisTopologyResource
     /// <summary>
     /// Gets a value indicating whether the nodes persist their own roles instead of being assigned a role on every start.
     /// </summary>
-    internal virtual bool RemembersItsRoles => false;
+    internal virtual bool PersistsRoles => false;
 
     /// <summary>
     /// Gets a value indicating whether the servers automatically demote a second master to a replica, discarding any writes that it
@@ -58,15 +58,15 @@ public abstract partial class RedisTopologyResource
     internal virtual bool DemotesSecondMaster => false;
 
     /// <summary>Gets a value indicating whether a repair is delayed to give the servers time to recover on their own.</summary>
-    internal virtual bool SettlesByItself => true;
+    internal virtual bool IsSelfHealing => true;
 
     /// <summary>
     /// Gets a sentence that describes what data is lost when a node crashes. It is shown in the confirmation for the kill command.
     /// </summary>
-    internal virtual string LossInCrash => "Any data that it hasn't written to disk or replicated will be lost.";
+    internal virtual string CrashWarning => "Any data that it hasn't written to disk or replicated will be lost.";
 
     /// <summary>Gets an error message if a configured setting isn't supported by this type of topology; otherwise, null.</summary>
-    internal virtual string? SettingsProblem => null;
+    internal virtual string? SettingsError => null;
 
     /// <summary>
     /// Gets a value indicating whether the nodes write every change to disk before replying and take snapshots automatically.
@@ -87,21 +87,21 @@ public abstract partial class RedisTopologyResource
     internal virtual string? ImportAdvice => null;
 
     /// <summary>Returns the command-line arguments that are passed to a node's server after the configuration file path.</summary>
-    internal virtual IReadOnlyList<string> ArgumentsOf(IRedisNodeResource node) => [];
+    internal virtual IReadOnlyList<string> GetArguments(IRedisNodeResource node) => [];
 
-    internal abstract string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration);
+    internal abstract string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration);
 
     /// <summary>Returns the shell functions that a published node uses to form, repair and leave the topology.</summary>
-    internal virtual NodeScript ScriptOf(IRedisNodeResource node) => NodeScript.OfServer;
+    internal virtual NodeScript GetScript(IRedisNodeResource node) => NodeScript.Standalone;
 
     /// <summary>Gets the Azure Managed Redis configuration that is equivalent to this topology, or null if there is none.</summary>
     internal virtual ManagedRedis? ManagedRedis => null;
 
     /// <summary>Gets an error message that explains why the nodes can't be deployed to Azure Container Apps, or null if they can.</summary>
-    internal virtual string? ContainerAppsProblem => null;
+    internal virtual string? ContainerAppsError => null;
 
     /// <summary>Adds the mode-specific settings to the specification that is passed to the topology administrator.</summary>
-    internal virtual TopologySpecification Specify(TopologySpecification common) => common;
+    internal virtual TopologySpecification CompleteSpecification(TopologySpecification common) => common;
 
     /// <summary>
     /// Finds nodes that have lost required files and therefore must not restart at their previous address. Returns the missing files, keyed
@@ -109,7 +109,7 @@ public abstract partial class RedisTopologyResource
     /// </summary>
     /// <param name="directory">The persistent directory of the topology.</param>
     /// <param name="ports">The ports that the nodes used in the previous run.</param>
-    internal virtual IReadOnlyDictionary<string, string> LostFiles(
+    internal virtual IReadOnlyDictionary<string, string> FindLostFiles(
         TopologyDirectory directory, IReadOnlyDictionary<string, NodePorts> ports) =>
         ImmutableDictionary<string, string>.Empty;
 
@@ -119,7 +119,7 @@ public abstract partial class RedisTopologyResource
     internal virtual bool NeedsRepair(TopologyDescription description) => description.Nodes.All(node => node.Role != NodeRole.Unknown);
 
     /// <summary>Returns the role of a responding node as shown in the dashboard.</summary>
-    internal virtual string RoleOf(NodeDescription node) => node.Role switch
+    internal virtual string GetRoleText(NodeDescription node) => node.Role switch
     {
         NodeRole.Master => RoleNames.Master,
         NodeRole.Replica => RoleNames.Replica,
@@ -127,10 +127,10 @@ public abstract partial class RedisTopologyResource
     };
 
     /// <summary>Returns additional text to append to the topology's summary in the dashboard, or an empty string.</summary>
-    internal virtual string SummaryOf(TopologyDescription description) => string.Empty;
+    internal virtual string GetSummarySuffix(TopologyDescription description) => string.Empty;
 
     /// <summary>Returns the topology-specific statistics to show for a node in the dashboard, keyed by property name.</summary>
-    internal virtual IReadOnlyDictionary<string, string> FiguresOf(NodeDescription node) => ImmutableDictionary<string, string>.Empty;
+    internal virtual IReadOnlyDictionary<string, string> GetStatistics(NodeDescription node) => ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Adds the commands that are specific to this type of topology.</summary>
     internal virtual void AddCommands(IResourceBuilder<RedisTopologyResource> topology)

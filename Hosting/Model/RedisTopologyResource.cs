@@ -78,7 +78,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <remarks>
     /// Use this property to skip <c>WaitFor</c> in an app that can run without the topology. Read it after applying all settings.
     /// </remarks>
-    public string? StartProblem => NodesInModel?.Runtime.Decision.Problem;
+    public string? StartProblem => NodesInModel?.Runtime.Decision.Error;
 
     internal ClientTls? ClientTls => (NodesInModel, Plan?.Tls?.Client) switch
     {
@@ -93,7 +93,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     internal string Scheme => Settings.Tls == true ? "rediss" : "redis";
 
     /// <summary>Gets the name of the endpoint that nodes announce to each other and that the connection string uses.</summary>
-    internal string AnnouncedEndpointName => Plan?.Tls is { KeepsClearPorts: true } ? TlsEndpointName : EndpointName;
+    internal string AnnouncedEndpointName => Plan?.Tls is { HasPlaintextPorts: true } ? TlsEndpointName : EndpointName;
 
     /// <summary>Gets or sets the publishing configuration of the topology. The value is null in run mode.</summary>
     internal Publication? Publication { get; set; }
@@ -131,7 +131,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// Gets the contents of each node's certificate and key files, keyed by file name. The nodes also trust the certificate of a migration
     /// partner.
     /// </summary>
-    internal IReadOnlyDictionary<string, string> TlsFiles => Plan!.Tls?.FilesTrusting(MigrationPartner?.Plan!.Tls) ?? [];
+    internal IReadOnlyDictionary<string, string> TlsFiles => Plan!.Tls?.GetFiles(MigrationPartner?.Plan!.Tls) ?? [];
 
     internal TopologySettings Settings { get; } = new();
 
@@ -173,31 +173,31 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
             : ConnectionExpressions.Properties(this, user: null, forHandle: true);
 
     /// <summary>Enables or disables RaftNode as the server that the nodes run.</summary>
-    /// <param name="isWanted">Whether to use RaftNode.</param>
+    /// <param name="useRaftNode">Whether to use RaftNode.</param>
     /// <param name="setting">The name of the method or configuration key that made the request, for use in error messages.</param>
     /// <exception cref="DistributedApplicationException">This type of topology doesn't support the requested server.</exception>
-    internal void ChooseRaftNode(bool isWanted, string setting)
+    internal void ChooseRaftNode(bool useRaftNode, string setting)
     {
-        if (!RunsOnEitherServer && isWanted != (Settings.RaftNode == true))
+        if (!SupportsBothServers && useRaftNode != (Settings.RaftNode == true))
         {
-            throw new DistributedApplicationException(isWanted
+            throw new DistributedApplicationException(useRaftNode
                 ? $"{setting}: {Name} requires Redis or Valkey because RaftNode has no {ModeNames.Of(Mode)} mode. Remove the setting, "
                     + "or use AddRedisRaft, which provides automatic failover."
                 : $"{setting}: {Name} requires RaftNode. Remove the setting, or use AddRedisServer or AddRedisSentinel.");
         }
 
-        if (isWanted)
+        if (useRaftNode)
         {
-            RaftNodeServer.RunIn(Settings);
+            RaftNodeServer.Enable(Settings);
         }
         else
         {
-            RaftNodeServer.KeepFrom(Settings);
+            RaftNodeServer.Disable(Settings);
         }
     }
 
     /// <summary>Allocates free ports for a node. The ports are cached so that they don't change when the nodes are recreated.</summary>
-    internal NodePorts ChosenPorts(string node, int index)
+    internal NodePorts GetOrAllocatePorts(string node, int index)
     {
         if (!_chosenPorts.TryGetValue(node, out var ports))
         {

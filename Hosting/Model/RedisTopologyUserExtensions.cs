@@ -38,14 +38,14 @@ public static class RedisTopologyUserExtensions
         ArgumentException.ThrowIfNullOrWhiteSpace(rules);
         var topology = builder.Resource;
         var words = rules.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
-        if (ProblemOf(name, words, topology.Settings.Users) is { } problem)
+        if (Validate(name, words, topology.Settings.Users) is { } error)
         {
-            throw new DistributedApplicationException($"{topology.Name}: {nameof(WithUser)}(\"{name}\"): {problem}.");
+            throw new DistributedApplicationException($"{topology.Name}: {nameof(WithUser)}(\"{name}\"): {error}.");
         }
 
         var parameter = password?.Resource ?? ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(
-            builder.ApplicationBuilder, $"{topology.Name}-{InParameter(name)}-user-password", special: false);
-        topology.Settings.Users.Add(new TopologyUser(name, string.Join(' ', words.Select(ConfigurationText.Quote)), parameter));
+            builder.ApplicationBuilder, $"{topology.Name}-{ToParameterName(name)}-user-password", special: false);
+        topology.Settings.Users.Add(new TopologyUser(name, string.Join(' ', words.Select(ConfigFileBuilder.Quote)), parameter));
         return builder;
     }
 
@@ -66,13 +66,13 @@ public static class RedisTopologyUserExtensions
         return builder.ApplicationBuilder.CreateResourceBuilder(new UserConnection(builder.Resource, user));
     }
 
-    private static string InParameter(string name) => name.Replace('_', '-').ToLowerInvariant();
+    private static string ToParameterName(string name) => name.Replace('_', '-').ToLowerInvariant();
 
-    private static string? ProblemOf(string name, string[] rules, List<TopologyUser> others) =>
+    private static string? Validate(string name, string[] rules, List<TopologyUser> others) =>
         !name.Split('-', '_').All(part => part.Length > 0 && part.All(char.IsAsciiLetterOrDigit))
             ? "the name must consist of ASCII letters and digits, optionally separated by single hyphens or underscores"
         : name == "default" ? "this user is reserved for the nodes and the AppHost. Choose another name"
-        : others.Find(other => InParameter(other.Name) == InParameter(name)) is { } same
+        : others.Find(other => ToParameterName(other.Name) == ToParameterName(name)) is { } same
             ? $"the user '{same.Name}' already exists. Choose another name"
         : rules.Any(rule => rule[0] is '>' or '<' or '#' or '!' || PasswordRules.Contains(rule, StringComparer.OrdinalIgnoreCase))
             ? "rules must not set or remove passwords. Pass the password as a parameter instead"

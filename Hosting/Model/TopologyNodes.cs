@@ -25,7 +25,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     private RuntimePlan? _runtime;
 
     /// <summary>Gets the nodes, or null if they haven't been created yet.</summary>
-    public PlacedNodes? Created { get; private set; }
+    public CreatedNodes? Created { get; private set; }
 
     /// <summary>
     /// Gets the plan for running the nodes on this machine with the current settings. The first access may probe for installed software.
@@ -37,24 +37,24 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
             if (Created is null)
             {
                 topology.Handle?.ApplyChanges();
-                if (NodeLifetime.IsPersistent(topology) && !topology.Settings.KeepsData)
+                if (NodeLifetime.IsPersistent(topology) && !topology.Settings.PersistsData)
                 {
                     topology.Settings.UseDefaultStorage(builder.AppHostDirectory, topology.Name);
                 }
             }
 
-            return _runtime ??= RuntimePlan.Make(topology);
+            return _runtime ??= RuntimePlan.Create(topology);
         }
     }
 
     /// <summary>Creates the nodes if they don't already exist, and returns them.</summary>
-    public PlacedNodes Create()
+    public CreatedNodes Create()
     {
         if (Created is null)
         {
-            var plan = TopologyPlan.Make(topology, Runtime);
+            var plan = TopologyPlan.Create(topology, Runtime);
             var names = topology.Shape.NodeNames(topology.Name);
-            Created = new PlacedNodes(plan, [.. names.Select((name, index) => Add(plan, name, index))]);
+            Created = new CreatedNodes(plan, [.. names.Select((name, index) => Add(plan, name, index))]);
         }
 
         return Created;
@@ -82,7 +82,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
 
         var inherited = topology.Annotations
             .Where(annotation => annotation is ExplicitStartupAnnotation or HiddenAnnotation { Behavior: HiddenBehavior.Always }
-                || AnnotationRules.NameOf(annotation) == "ExcludeFromMcp" || annotation == NodeLifetime.AnnotationOf(topology))
+                || AnnotationRules.GetName(annotation) == "ExcludeFromMcp" || annotation == NodeLifetime.GetAnnotation(topology))
             .ToList();
         foreach (var node in Create().All)
         {
@@ -90,7 +90,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
             _customizations.ForEach(customize => customize(builder.CreateResourceBuilder(node)));
         }
 
-        LifecycleCommands.AddStandardNames(builder.CreateResourceBuilder(topology));
+        LifecycleCommands.AddStandardCommands(builder.CreateResourceBuilder(topology));
     }
 
     /// <summary>Discards the cached runtime plan, unless nodes have already been created from it.</summary>
@@ -113,25 +113,25 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         return plan.Decision.IsContainer
             ? AddContainer(plan, new RedisNodeContainerResource(name, plan.ContainerCommand, topology, isSentinel))
             : AddProcess(plan, new RedisNodeProcessResource(
-                name, CommandLineOf(plan)[0], plan.Directory.OfNode(name), topology, isSentinel));
+                name, GetCommandLine(plan)[0], plan.Directory.GetNodePath(name), topology, isSentinel));
     }
 
-    private string[] CommandLineOf(TopologyPlan plan) => Machine.CommandLineOf(plan.Decision.ExecutableOf(topology.Settings));
+    private string[] GetCommandLine(TopologyPlan plan) => Machine.GetCommandLine(plan.Decision.GetExecutable(topology.Settings));
 
     private RedisNodeProcessResource AddProcess(TopologyPlan plan, RedisNodeProcessResource node)
     {
         var resource = builder.AddResource(node);
-        Describe(resource, plan, plan.AnnounceAddress.ToString());
-        resource.WithArgs([.. CommandLineOf(plan)[1..], plan.Directory.ConfigurationOf(node.Name)]);
+        ConfigureNode(resource, plan, plan.AnnounceAddress.ToString());
+        resource.WithArgs([.. GetCommandLine(plan)[1..], plan.Directory.GetConfigurationPath(node.Name)]);
         // Skip telemetry for persistent nodes. The dashboard's address changes between runs, which would restart them.
-        if (!plan.IsPersistent && (topology.Settings.RaftNode == true || plan.Decision.Substitute is not null))
+        if (!plan.IsPersistent && (topology.Settings.RaftNode == true || plan.Decision.FallbackExecutable is not null))
         {
             resource.WithOtlpExporter();
         }
 
-        resource.WithArgs([.. topology.ArgumentsOf(node)]);
+        resource.WithArgs([.. topology.GetArguments(node)]);
         resource.OnBeforeResourceStarted((started, e, cancellationToken) =>
-            Controller(e.Services).PrepareProcessAsync(started, cancellationToken));
+            GetController(e.Services).PrepareProcessAsync(started, cancellationToken));
         return node;
     }
 
@@ -140,48 +140,48 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         // A node without an image is never started, but the application model still requires an image name.
         var image = topology.Settings.PublishedImage;
         var resource = builder.AddResource(node).WithImage($"{image}");
-        Describe(resource, plan, AnnounceAddresses.PublishedOn(plan.AnnounceAddress));
+        ConfigureNode(resource, plan, AnnounceAddresses.GetPublishAddress(plan.AnnounceAddress));
         resource.WithArgs($"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
-        resource.WithArgs([.. topology.ArgumentsOf(node)]);
+        resource.WithArgs([.. topology.GetArguments(node)]);
         resource.WithContainerFiles(NodeConfiguration.ContainerConfigurationDirectory, async (context, cancellationToken) =>
         {
-            var text = await Controller(context.Services).ContainerConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
+            var text = await GetController(context.Services).PrepareContainerAsync(node, cancellationToken).ConfigureAwait(false);
             return topology.TlsFiles.Prepend(new(TopologyDirectory.ConfigurationFile, text))
                 .Select(file => new ContainerFile { Name = file.Key, Contents = file.Value, Mode = PrivateFiles.FileMode });
         }, defaultOwner: topology.Settings.ContainerUser, defaultGroup: topology.Settings.ContainerUser);
         // Disable the image's health check, which starts a process every few seconds and probes the default port instead of the node's.
         resource.WithContainerRuntimeArgs("--no-healthcheck");
-        if (topology.Settings is { KeepsData: true, UseDataVolumes: false })
+        if (topology.Settings is { PersistsData: true, UseDataVolumes: false })
         {
-            resource.WithBindMount(plan.Directory.OfNode(node.Name), NodeConfiguration.ContainerDataDirectory);
+            resource.WithBindMount(plan.Directory.GetNodePath(node.Name), NodeConfiguration.ContainerDataDirectory);
         }
         else
         {
             // Aspire recreates a container when it restarts, so even temporary data needs a volume to survive a node restart.
-            resource.WithVolume(plan.VolumeOf(resource, topology.Settings.VolumeName), NodeConfiguration.ContainerDataDirectory);
+            resource.WithVolume(plan.GetVolumeName(resource, topology.Settings.VolumeName), NodeConfiguration.ContainerDataDirectory);
         }
 
         return node;
     }
 
     /// <summary>Adds the annotations that are common to process nodes and container nodes.</summary>
-    private void Describe<T>(IResourceBuilder<T> node, TopologyPlan plan, string host)
+    private void ConfigureNode<T>(IResourceBuilder<T> node, TopologyPlan plan, string host)
         where T : class, IRedisNodeResource, IResourceWithEnvironment
     {
-        var ports = plan.PortsOf(node.Resource.Name);
+        var ports = plan.GetPorts(node.Resource.Name);
         node.WithParentRelationship(topology)
             .WithIconName(node.Resource.IsSentinel ? "Eye" : "Database")
             .WithHealthCheck(TopologyHealthChecks.NodeKey(node.Resource.Name))
-            .OnBeforeResourceStarted((_, e, cancellationToken) => Controller(e.Services).StartGate.PassAsync(cancellationToken));
+            .OnBeforeResourceStarted((_, e, cancellationToken) => GetController(e.Services).StartGate.PassAsync(cancellationToken));
         if (plan.IsPersistent)
         {
             node.WithEnvironment(async context => context.EnvironmentVariables[FingerprintVariable] =
-                await Controller(context.ExecutionContext.Services).FingerprintAsync(node.Resource, context.CancellationToken)
+                await GetController(context.ExecutionContext.Services).FingerprintAsync(node.Resource, context.CancellationToken)
                     .ConfigureAwait(false));
         }
 
         WithPort(node, RedisTopologyResource.EndpointName, topology.Scheme, ports.Port, host);
-        if (plan.Tls is { KeepsClearPorts: true })
+        if (plan.Tls is { HasPlaintextPorts: true })
         {
             WithPort(node, RedisTopologyResource.TlsEndpointName, "rediss", ports.TlsPort, host);
         }
@@ -192,7 +192,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
             node.WithUrlForEndpoint(topology.BusEndpointName, url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly);
         }
 
-        if (plan.Decision.Problem is not null || !plan.Membership.Includes(node.Resource.Name))
+        if (plan.Decision.Error is not null || !plan.Membership.Includes(node.Resource.Name))
         {
             node.WithExplicitStart();
         }
@@ -210,14 +210,14 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         node.WithEndpoint(name, endpoint => (endpoint.TargetHost, endpoint.TlsEnabled) = (host, scheme == "rediss"));
     }
 
-    private TopologyController Controller(IServiceProvider services) =>
+    private TopologyController GetController(IServiceProvider services) =>
         services.GetRequiredKeyedService<TopologyController>(topology.Name);
 }
 
 /// <summary>Holds the nodes of a topology that have been added to the application model.</summary>
 /// <param name="Plan">The plan that the nodes were created from.</param>
 /// <param name="All">The data nodes followed by the sentinels, each in name order.</param>
-internal sealed record PlacedNodes(TopologyPlan Plan, IReadOnlyList<IRedisNodeResource> All)
+internal sealed record CreatedNodes(TopologyPlan Plan, IReadOnlyList<IRedisNodeResource> All)
 {
     public IReadOnlyList<IRedisNodeResource> DataNodes { get; } = [.. All.Where(node => !node.IsSentinel)];
 

@@ -39,7 +39,7 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
             topology.Handle?.ImportData(logger);
             if (topology.Plan!.Tls is { IsGenerated: true } tls)
             {
-                ProgramTrust.Add(model, topology.Name, tls.Server);
+                CertificateTrust.Add(model, topology.Name, tls.Server);
             }
         }
 

@@ -12,45 +12,45 @@ namespace RedisTopologies.Hosting.Planning;
 /// </summary>
 /// <param name="Decision">Whether the nodes run as containers or processes.</param>
 /// <param name="Directory">The directory of the topology.</param>
-/// <param name="Kept">The state that the previous run saved, or null.</param>
+/// <param name="SavedState">The state that the previous run saved, or null.</param>
 /// <param name="AnnounceAddress">The address that the nodes announce to each other and to clients.</param>
 /// <param name="Tls">
 /// The TLS configuration, or null if TLS is disabled. It is evaluated lazily because probing for TLS support starts a server.
 /// </param>
 internal sealed record RuntimePlan(
-    RuntimeDecision Decision, TopologyDirectory Directory, KeptState? Kept, IPAddress AnnounceAddress, Lazy<TlsPlan?> Tls)
+    RuntimeDecision Decision, TopologyDirectory Directory, PersistedState? SavedState, IPAddress AnnounceAddress, Lazy<TlsPlan?> Tls)
 {
     /// <summary>Gets a value indicating whether the nodes keep running after the AppHost exits.</summary>
     public bool IsPersistent { get; private init; }
 
     /// <summary>Creates a runtime plan from the current settings of a topology.</summary>
     /// <exception cref="DistributedApplicationException">The settings conflict with each other or with the saved state.</exception>
-    public static RuntimePlan Make(RedisTopologyResource topology)
+    public static RuntimePlan Create(RedisTopologyResource topology)
     {
         var settings = topology.Settings;
-        if (topology.SettingsProblem is { } problem)
+        if (topology.SettingsError is { } error)
         {
-            throw new DistributedApplicationException($"{topology.Name}: {problem}");
+            throw new DistributedApplicationException($"{topology.Name}: {error}");
         }
 
-        var directory = new TopologyDirectory(settings.DataDirectory ?? topology.TemporaryPath, topology.Name, settings.KeepsData);
-        var kept = directory.ReadState(topology.Mode);
-        var decision = RuntimeDecision.Decide(settings, kept?.Runtime);
-        if (topology.RunsOnEitherServer && settings.Modules.Count == 0)
+        var directory = new TopologyDirectory(settings.DataDirectory ?? topology.TemporaryPath, topology.Name, settings.PersistsData);
+        var saved = directory.ReadState(topology.Mode);
+        var decision = RuntimeDecision.Decide(settings, saved?.Runtime);
+        if (topology.SupportsBothServers && settings.Modules.Count == 0)
         {
-            decision = decision.OrRaftNode(settings, program => Machine.ServerProgram(program).Problem);
+            decision = decision.WithRaftNodeFallback(settings, executable => Machine.ServerProgram(executable).Error);
         }
 
         var announced = settings.AnnounceAddress
             ?? (decision.IsContainer ? AnnounceAddresses.ForContainers() : AnnounceAddresses.ForProcesses);
-        decision = decision with { Problem = decision.Problem ?? ProblemOf(topology, decision, announced) };
-        return new RuntimePlan(decision, directory, kept, announced, new(() => TlsPlan.Decide(topology, decision, announced)))
+        decision = decision with { Error = decision.Error ?? Validate(topology, decision, announced) };
+        return new RuntimePlan(decision, directory, saved, announced, new(() => TlsPlan.Decide(topology, decision, announced)))
         {
             IsPersistent = NodeLifetime.IsPersistent(topology),
         };
     }
 
-    private static string? ProblemOf(RedisTopologyResource topology, RuntimeDecision decision, IPAddress announced)
+    private static string? Validate(RedisTopologyResource topology, RuntimeDecision decision, IPAddress announced)
     {
         if (decision.IsContainer)
         {

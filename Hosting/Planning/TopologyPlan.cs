@@ -18,7 +18,7 @@ internal sealed class TopologyPlan
     private TopologyPlan(
         RuntimeDecision decision,
         TopologyDirectory directory,
-        KeptState? kept,
+        PersistedState? saved,
         IPAddress announceAddress,
         IReadOnlyDictionary<string, NodePorts> ports,
         string containerCommand,
@@ -26,7 +26,7 @@ internal sealed class TopologyPlan
     {
         Decision = decision;
         Directory = directory;
-        Kept = kept;
+        SavedState = saved;
         AnnounceAddress = announceAddress;
         ContainerCommand = containerCommand;
         Membership = membership;
@@ -38,7 +38,7 @@ internal sealed class TopologyPlan
     public TopologyDirectory Directory { get; }
 
     /// <summary>Gets the state that the previous run saved, or null if there is none.</summary>
-    public KeptState? Kept { get; }
+    public PersistedState? SavedState { get; }
 
     /// <summary>Gets the address that the nodes announce to each other and to clients.</summary>
     public IPAddress AnnounceAddress { get; }
@@ -69,72 +69,72 @@ internal sealed class TopologyPlan
 
     /// <summary>Creates a topology plan from a runtime plan and reserves the ports of the nodes.</summary>
     /// <exception cref="DistributedApplicationException">The settings conflict with the persisted data.</exception>
-    public static TopologyPlan Make(RedisTopologyResource topology, RuntimePlan runtime)
+    public static TopologyPlan Create(RedisTopologyResource topology, RuntimePlan runtime)
     {
         var settings = topology.Settings;
-        var (decision, directory, kept, announced, _) = runtime;
+        var (decision, directory, saved, announced, _) = runtime;
         var server = decision.IsContainer
-            ? ServerRelease.OfImage(settings.Image)
-            : Machine.ServerProgram(decision.ExecutableOf(settings)).Release;
+            ? ServerRelease.FromImage(settings.Image)
+            : Machine.ServerProgram(decision.GetExecutable(settings)).Release;
         var tls = runtime.Tls.Value;
-        var ports = Ports(topology, directory, kept, decision);
+        var ports = AssignPorts(topology, directory, saved, decision);
         var plan = new TopologyPlan(
             decision,
             directory,
-            kept,
+            saved,
             announced,
-            tls is { KeepsClearPorts: true } ? WithTlsPorts(ports, kept) : ports,
+            tls is { HasPlaintextPorts: true } ? WithTlsPorts(ports, saved) : ports,
             settings.CommandInContainer,
-            Membership.Of(topology.Shape, topology.Name, kept))
+            Membership.Create(topology.Shape, topology.Name, saved))
         {
             Server = server,
             Tls = tls,
-            RelayPort = topology.Shape.HasMovingPrimary ? settings.RelayPort ?? RelayPortOf(kept, ports) : null,
+            RelayPort = topology.Shape.HasMovingPrimary ? settings.RelayPort ?? SelectRelayPort(saved, ports) : null,
             IsPersistent = runtime.IsPersistent,
-            KeyDirectory = runtime.IsPersistent ? new(PersistentKeys.DirectoryOf(directory.Path), topology.Name, isKept: true)
-                : directory.IsKept && tls is not null ? new(topology.TemporaryPath, topology.Name, isKept: false)
+            KeyDirectory = runtime.IsPersistent ? new(PersistentKeys.GetDirectory(directory.Path), topology.Name, isPersistent: true)
+                : directory.IsPersistent && tls is not null ? new(topology.TemporaryPath, topology.Name, isPersistent: false)
                 : directory,
         };
-        return plan.FormatProblem(settings) is { } unfit ? throw new DistributedApplicationException($"{topology.Name}: {unfit}") : plan;
+        return plan.ValidateRdbVersion(settings) is { } error ? throw new DistributedApplicationException($"{topology.Name}: {error}") : plan;
     }
 
-    public NodePorts PortsOf(string node) => _ports[node];
+    public NodePorts GetPorts(string node) => _ports[node];
 
     /// <summary>
     /// Returns the name of a container node's data volume. The volume is temporary unless the topology persists its data.
     /// </summary>
     /// <param name="node">The container node.</param>
     /// <param name="name">The name prefix for a persistent volume, or null to generate the name.</param>
-    public string VolumeOf<T>(IResourceBuilder<T> node, string? name)
+    public string GetVolumeName<T>(IResourceBuilder<T> node, string? name)
         where T : IResource =>
-        !Directory.IsKept ? TemporaryVolumeOf(node.Resource.Name)
+        !Directory.IsPersistent ? GetTemporaryVolumeName(node.Resource.Name)
         : name is not null ? $"{name}-{node.Resource.Name}"
         : VolumeNameGenerator.Generate(node, "data");
 
     /// <summary>Returns the name of a node's temporary volume, which is deleted when this process exits.</summary>
-    public string TemporaryVolumeOf(string node) => TemporaryVolumes.NameOf(Directory.Path, node);
+    public string GetTemporaryVolumeName(string node) => TemporaryVolumes.GetName(Directory.Path, node);
 
     /// <summary>Writes the CA certificates that a local client must trust to a file, and returns the directory that contains it.</summary>
-    public string WriteAuthority(RedisTopologyResource topology)
+    public string WriteCaBundle(RedisTopologyResource topology)
     {
-        KeyDirectory.Hold();
-        Remover.Shared.RemoveDirectoryAtExit(KeyDirectory);
-        PrivateFiles.Write(Path.Combine(KeyDirectory.Path, TlsFiles.Authority), topology.TlsFiles[TlsFiles.Authority]);
+        KeyDirectory.Acquire();
+        ExitCleanup.Shared.RemoveDirectoryAtExit(KeyDirectory);
+        PrivateFiles.Write(Path.Combine(KeyDirectory.Path, TlsFiles.CaBundle), topology.TlsFiles[TlsFiles.CaBundle]);
         return KeyDirectory.Path;
     }
 
     /// <summary>
     /// Selects the relay's port. The port from the previous run is reused if it is free, so that persistent apps can keep the same address.
     /// </summary>
-    private static int RelayPortOf(KeptState? kept, Dictionary<string, NodePorts> nodes)
+    private static int SelectRelayPort(PersistedState? saved, Dictionary<string, NodePorts> nodes)
     {
         int[] taken = [.. nodes.Values.SelectMany(node => node.All)];
-        FreePorts.LeaveOut(taken);
-        var port = kept?.RelayPort is > 0 and <= IPEndPoint.MaxPort and var previous && !taken.Contains(previous)
+        FreePorts.Reserve(taken);
+        var port = saved?.RelayPort is > 0 and <= IPEndPoint.MaxPort and var previous && !taken.Contains(previous)
             && FreePorts.IsFree(previous)
             ? previous
             : FreePorts.Take(1)[0];
-        FreePorts.LeaveOut([port]);
+        FreePorts.Reserve([port]);
         return port;
     }
 
@@ -142,25 +142,25 @@ internal sealed class TopologyPlan
     /// Assigns a TLS port to each node, reusing the saved port or selecting a free one. Consecutive ports aren't used because the ports
     /// after a fixed range may belong to another topology.
     /// </summary>
-    private static Dictionary<string, NodePorts> WithTlsPorts(Dictionary<string, NodePorts> ports, KeptState? kept)
+    private static Dictionary<string, NodePorts> WithTlsPorts(Dictionary<string, NodePorts> ports, PersistedState? saved)
     {
-        FreePorts.LeaveOut(ports.Values.SelectMany(node => node.All));
+        FreePorts.Reserve(ports.Values.SelectMany(node => node.All));
         return ports.ToDictionary(
             node => node.Key,
             node => node.Value with
             {
-                TlsPort = kept?.Ports.GetValueOrDefault(node.Key) is { TlsPort: { } port } had && had.Port == node.Value.Port
+                TlsPort = saved?.Ports.GetValueOrDefault(node.Key) is { TlsPort: { } port } savedPorts && savedPorts.Port == node.Value.Port
                     ? port
                     : FreePorts.Take(1)[0],
             },
             StringComparer.Ordinal);
     }
 
-    private string? FormatProblem(TopologySettings settings)
+    private string? ValidateRdbVersion(TopologySettings settings)
     {
-        var files = Decision.IsContainer && settings.UseDataVolumes ? [] : Membership.Members.Select(Directory.OfNode);
-        var noted = Decision.IsContainer ? Kept?.ContainerFormat : null;
-        return Directory.IsKept && Server is { } server ? KeptFormats.ProblemOf(server, settings, files, noted) : null;
+        var files = Decision.IsContainer && settings.UseDataVolumes ? [] : Membership.Members.Select(Directory.GetNodePath);
+        var recorded = Decision.IsContainer ? SavedState?.ContainerFormat : null;
+        return Directory.IsPersistent && Server is { } server ? RdbCompatibility.Validate(server, settings, files, recorded) : null;
     }
 
     /// <summary>
@@ -168,15 +168,15 @@ internal sealed class TopologyPlan
     /// ports.
     /// </summary>
     /// <exception cref="DistributedApplicationException">A node has lost required files, but its port is fixed.</exception>
-    private static Dictionary<string, NodePorts> Ports(
-        RedisTopologyResource topology, TopologyDirectory directory, KeptState? kept, RuntimeDecision decision)
+    private static Dictionary<string, NodePorts> AssignPorts(
+        RedisTopologyResource topology, TopologyDirectory directory, PersistedState? saved, RuntimeDecision decision)
     {
-        var had = kept?.Ports ?? new Dictionary<string, NodePorts>();
-        FreePorts.LeaveOut(had.Values.SelectMany(node => node.All));
+        var savedPorts = saved?.Ports ?? new Dictionary<string, NodePorts>();
+        FreePorts.Reserve(savedPorts.Values.SelectMany(node => node.All));
 
         // Files in volumes can't be inspected, so skip the check for lost files.
-        var isSeen = !(decision.IsContainer && topology.Settings.UseDataVolumes);
-        var lost = isSeen ? topology.LostFiles(directory, had) : ImmutableDictionary<string, string>.Empty;
+        var canInspect = !(decision.IsContainer && topology.Settings.UseDataVolumes);
+        var lost = canInspect ? topology.FindLostFiles(directory, savedPorts) : ImmutableDictionary<string, string>.Empty;
         var names = topology.Shape.NodeNames(topology.Name);
         if (topology.Settings.FirstPort is { } first)
         {
@@ -192,7 +192,7 @@ internal sealed class TopologyPlan
 
         return names.Index().ToDictionary(
             node => node.Item,
-            node => (lost.ContainsKey(node.Item) ? null : had.GetValueOrDefault(node.Item)) ?? topology.ChosenPorts(node.Item, node.Index),
+            node => (lost.ContainsKey(node.Item) ? null : savedPorts.GetValueOrDefault(node.Item)) ?? topology.GetOrAllocatePorts(node.Item, node.Index),
             StringComparer.Ordinal);
     }
 }

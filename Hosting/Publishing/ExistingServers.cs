@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Publishing;
 internal static class ExistingServers
 {
     /// <summary>Returns the name of the parameter that holds the topology's connection string.</summary>
-    public static string ParameterOf(RedisTopologyResource topology) => $"{topology.Name}-connectionstring";
+    public static string GetParameterName(RedisTopologyResource topology) => $"{topology.Name}-connectionstring";
 
     /// <summary>
     /// Returns the reason for assuming that a topology uses existing servers, or null if there is no such reason. The text is inserted into
@@ -18,10 +18,10 @@ internal static class ExistingServers
     /// </summary>
     public static string? FindReason(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
-        var parameter = ParameterOf(topology);
-        var isForAzure = PublishingSteps.WriteManifest(builder);
+        var parameter = GetParameterName(topology);
+        var isForAzure = PublishingSteps.IsWritingManifest(builder);
         string[] settings =
-            [.. SecretParameter.KeysOf(parameter), .. isForAzure ? [AzdParameters.VariableOf(parameter)] : Array.Empty<string>()];
+            [.. SecretParameter.GetKeys(parameter), .. isForAzure ? [AzdParameters.GetVariableName(parameter)] : Array.Empty<string>()];
         if (settings.FirstOrDefault(setting => !string.IsNullOrEmpty(builder.Configuration[setting])) is { } setting)
         {
             return $"{setting} is set";
@@ -34,7 +34,7 @@ internal static class ExistingServers
 
         // A compute environment may store the connection string where the AppHost can't see it, so assume that one exists.
         // This doesn't apply to an upgraded AddRedis resource, which never had a connection string parameter.
-        return topology.UpgradedFrom is null && !topology.IsExcludedFromPublish() && ComputeEnvironments.Of(builder) is [var first, ..]
+        return topology.UpgradedFrom is null && !topology.IsExcludedFromPublish() && ComputeEnvironments.GetAll(builder) is [var first, ..]
             ? $"that is the default when the application has a compute environment ({first.Name})"
             : null;
     }

@@ -25,20 +25,20 @@ internal sealed record NodeScript(params string[] Parts)
     public const string Alive = "alive";
     public const string Leave = "leave";
 
-    private const string Common = "node.sh";
+    private const string CommonFile = "node.sh";
 
     /// <summary>
     /// Shell code that reruns the script without carriage returns if the file has CRLF line endings. This code works with both kinds of
     /// line endings, so it must come before all other code, including blank lines.
     /// </summary>
-    private const string LineEndRepair = """
+    private const string CrlfWorkaround = """
         # If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
         line_end=
         [ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
         """;
 
     /// <summary>Gets the script for a standalone server.</summary>
-    public static NodeScript OfServer { get; } = new();
+    public static NodeScript Standalone { get; } = new();
 
     /// <summary>Gets the topology-specific shell variables to define at the top of the script.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -49,12 +49,12 @@ internal sealed record NodeScript(params string[] Parts)
     public IReadOnlyDictionary<string, string> Imports { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>Generates the complete script for a group of nodes.</summary>
-    /// <param name="remark">The comment to put at the top of the script.</param>
+    /// <param name="header">The comment to put at the top of the script.</param>
     /// <param name="variables">The shell variables that are common to all topologies.</param>
     /// <param name="settings">The contents of the server's configuration file. The shell expands variables in this text.</param>
-    public string Write(string remark, IEnumerable<KeyValuePair<string, string>> variables, string settings)
+    public string Write(string header, IEnumerable<KeyValuePair<string, string>> variables, string settings)
     {
-        var text = new StringBuilder($"#!/bin/sh\n# {remark}\n{LineEndRepair}\n\n");
+        var text = new StringBuilder($"#!/bin/sh\n# {header}\n{CrlfWorkaround}\n\n");
         foreach (var (name, value) in variables.Concat(Variables))
         {
             var word = Imports.TryGetValue(name, out var variable)
@@ -63,7 +63,7 @@ internal sealed record NodeScript(params string[] Parts)
             text.Append(CultureInfo.InvariantCulture, $"{name}={word}\n");
         }
 
-        text.Append('\n').Append(Read(Common));
+        text.Append('\n').Append(Read(CommonFile));
         text.Append(CultureInfo.InvariantCulture, $"\nsettings() {{\n  cat <<END\n{settings}END\n}}\n");
         foreach (var part in Parts)
         {
@@ -74,7 +74,7 @@ internal sealed record NodeScript(params string[] Parts)
     }
 
     /// <summary>Escapes user-supplied text so that the shell doesn't expand it when writing the configuration file.</summary>
-    public static string Literal(string text) =>
+    public static string Escape(string text) =>
         string.Concat(text.Select(character => character is '$' or '`' or '\\' ? $"\\{character}" : $"{character}"));
 
     private static string Read(string file)

@@ -15,8 +15,8 @@ namespace RedisTopologies.Hosting.Publishing;
 /// <param name="topology">The topology to publish.</param>
 internal sealed class Publication(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
-    private readonly bool _isForAzure = PublishingSteps.WriteManifest(builder);
-    private readonly ParameterResource _connectionString = SecretParameter.Create(builder, ExistingServers.ParameterOf(topology));
+    private readonly bool _isForAzure = PublishingSteps.IsWritingManifest(builder);
+    private readonly ParameterResource _connectionString = SecretParameter.Create(builder, ExistingServers.GetParameterName(topology));
     private bool _isExistingRequested;
     private bool _isComplete;
     private string? _finalReason;
@@ -36,12 +36,12 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// Gets the parameter that holds the connection string of existing servers, or null if the topology is published with new servers.
     /// </summary>
     public ParameterResource? Existing =>
-        _isExistingRequested || topology.IsExcludedFromPublish() || ReasonOfExisting is not null ? _connectionString : null;
+        _isExistingRequested || topology.IsExcludedFromPublish() || ExistingServersReason is not null ? _connectionString : null;
 
     /// <summary>
     /// Gets the reason why existing servers are used even though the AppHost didn't request them, or null if that isn't the case.
     /// </summary>
-    public string? ReasonOfExisting =>
+    public string? ExistingServersReason =>
         _isExistingRequested || HasOwnServersOnAzure is not null ? null
         : _isComplete ? _finalReason
         : ExistingServers.FindReason(builder, topology);
@@ -65,20 +65,20 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     public ReferenceExpression ConnectionString => Defer(() => CurrentConnectionString);
 
     public IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties =>
-        CurrentProperties.Select(property => KeyValuePair.Create(property.Key, Defer(() => CurrentProperty(property.Key))));
+        CurrentProperties.Select(property => KeyValuePair.Create(property.Key, Defer(() => GetCurrentProperty(property.Key))));
 
     /// <summary>Gets the server addresses that are listed in the connection string.</summary>
-    public IReadOnlyList<SeedAddress> SeedAddresses => AddressesOf(TopologyDeployment.Of(topology).Seeds);
+    public IReadOnlyList<SeedAddress> SeedAddresses => GetAddresses(TopologyDeployment.Create(topology).Seeds);
 
     /// <summary>Gets the address of the first data node.</summary>
-    public SeedAddress FirstServerAddress => AddressesOf(TopologyDeployment.Of(topology).Groups[0])[0];
+    public SeedAddress FirstServerAddress => GetAddresses(TopologyDeployment.Create(topology).Groups[0])[0];
 
     /// <summary>
     /// Gets a value indicating whether an upgraded <c>AddRedis</c> resource defaults to containers. Compute environments publish
     /// <c>AddRedis</c> as a container, and upgrading it to a topology shouldn't change that.
     /// </summary>
     private bool DefaultsToContainers =>
-        HasOwnServersOnAzure is null && topology.UpgradedFrom is not null && ComputeEnvironments.Of(builder).Count > 0;
+        HasOwnServersOnAzure is null && topology.UpgradedFrom is not null && ComputeEnvironments.GetAll(builder).Count > 0;
 
     private ReferenceExpression CurrentConnectionString =>
         Existing is { } parameter ? ReferenceExpression.Create($"{parameter}")
@@ -87,7 +87,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
 
     private IEnumerable<KeyValuePair<string, ReferenceExpression>> CurrentProperties =>
         Existing is not null ? []
-        : Managed is { } managed ? PropertiesOf(managed)
+        : Managed is { } managed ? GetProperties(managed)
         : ConnectionExpressions.Properties(topology);
 
     /// <summary>Configures the topology to use existing servers instead of publishing new ones.</summary>
@@ -114,7 +114,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// </remarks>
     public void UpdateParameter()
     {
-        if (!_isExistingRequested && ReasonOfExisting is null)
+        if (!_isExistingRequested && ExistingServersReason is null)
         {
             builder.Resources.Remove(_connectionString);
         }
@@ -131,7 +131,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// <exception cref="DistributedApplicationException">The environment can't run the nodes.</exception>
     public void Complete(PublicationLog log)
     {
-        _finalReason = ReasonOfExisting;
+        _finalReason = ExistingServersReason;
         _isComplete = true;
         UpdateParameter();
         if (PublishingSteps.UsesEnvironments(builder))
@@ -153,15 +153,15 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     private ReferenceExpression Defer(Func<ReferenceExpression> resolve) =>
         _isComplete || _isForAzure ? resolve() : ReferenceExpression.Create($"{new DeferredExpression(topology, resolve)}");
 
-    private ReferenceExpression CurrentProperty(string name) =>
+    private ReferenceExpression GetCurrentProperty(string name) =>
         CurrentProperties.FirstOrDefault(property => property.Key == name).Value ?? throw new DistributedApplicationException(
             $"{topology.Name}: the connection property {name} isn't available in the published application. "
             + "Use the connection string instead, or call PublishAsContainer() if the topology uses existing servers.");
 
-    private SeedAddress[] AddressesOf(NodeGroup group) =>
-        [.. group.Nodes.Select(SeedAddress (node) => property => Defer(() => AddressOf(node, group.Ports.Port, property)))];
+    private SeedAddress[] GetAddresses(NodeGroup group) =>
+        [.. group.Nodes.Select(SeedAddress (node) => property => Defer(() => GetAddress(node, group.Ports.Port, property)))];
 
-    private ReferenceExpression AddressOf(string node, int port, EndpointProperty property) => _nodes.TryGetValue(node, out var resource)
+    private ReferenceExpression GetAddress(string node, int port, EndpointProperty property) => _nodes.TryGetValue(node, out var resource)
         ? ReferenceExpression.Create($"{resource.GetEndpoint(RedisTopologyResource.EndpointName).Property(property)}")
         : ReferenceExpression.Create($"{property switch
         {
@@ -170,7 +170,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
             _ => $"{node}:{port}",
         }}");
 
-    private IEnumerable<KeyValuePair<string, ReferenceExpression>> PropertiesOf(ManagedRedis managed)
+    private IEnumerable<KeyValuePair<string, ReferenceExpression>> GetProperties(ManagedRedis managed)
     {
         var host = new ManagedRedisValue(topology, ManagedRedisValue.HostName);
         yield return new("Host", ReferenceExpression.Create($"{host}"));

@@ -18,11 +18,11 @@ internal sealed partial class PublicationLog(ILogger logger, PublishingTargets t
     public bool IsDeployment { get; init; }
 
     /// <summary>Logs a warning that a resource's setting isn't published to the target, followed by advice for the user.</summary>
-    public void LeftOut(string resource, string setting, string advice) => Warn(resource, $"{setting} is ignored. {advice}");
+    public void WarnIgnored(string resource, string setting, string advice) => Warn(resource, $"{setting} is ignored. {advice}");
 
     public void Warn(string subject, string text) => WriteOnce(LogLevel.Warning, subject, text);
 
-    public void Inform(string subject, string text) => WriteOnce(LogLevel.Information, subject, text);
+    public void Info(string subject, string text) => WriteOnce(LogLevel.Information, subject, text);
 
     private void WriteOnce(LogLevel level, string subject, string text)
     {

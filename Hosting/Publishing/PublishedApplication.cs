@@ -25,15 +25,15 @@ internal sealed record PublishedApplication(
         DistributedApplicationModel model, IServiceProvider services, PublicationLog log, CancellationToken cancellationToken)
     {
         var topologies = model.Resources.OfType<RedisTopologyResource>().Where(one => one.Publication!.HasOwnServers)
-            .Select(topology => TopologyDeployment.Of(topology));
-        var mounts = model.Resources.Where(ProgramReader.IsProgram)
+            .Select(topology => TopologyDeployment.Create(topology));
+        var mounts = model.Resources.Where(ServiceReader.IsService)
             .SelectMany(program => program.Annotations.OfType<ContainerMountAnnotation>());
         var application = new PublishedApplication(
-            PublishedName.Of(services.GetRequiredService<IHostEnvironment>().ApplicationName),
+            PublishedName.Normalize(services.GetRequiredService<IHostEnvironment>().ApplicationName),
             [.. topologies],
-            await new ProgramReader(services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false));
+            await new ServiceReader(services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false));
         foreach (var volume in mounts.Select(mount => mount.Source).OfType<string>().Distinct(StringComparer.Ordinal)
-            .GroupBy(PublishedName.Of, StringComparer.Ordinal).Where(names => names.Skip(1).Any()))
+            .GroupBy(PublishedName.Normalize, StringComparer.Ordinal).Where(names => names.Skip(1).Any()))
         {
             log.Warn(
                 volume.Key, $"The volumes {string.Join(" and ", volume)} are merged under this name. Rename one to keep them separate.");
@@ -43,5 +43,5 @@ internal sealed record PublishedApplication(
     }
 
     /// <summary>Converts a parameter or resource name to an environment variable name, such as <c>CACHE_PASSWORD</c>.</summary>
-    public static string VariableOf(string name) => name.Replace('-', '_').ToUpperInvariant();
+    public static string GetVariableName(string name) => name.Replace('-', '_').ToUpperInvariant();
 }

@@ -11,22 +11,22 @@ internal sealed class PublishedCertificates(IDistributedApplicationBuilder build
     /// <summary>The directory where tls.sh writes the PEM files inside the container.</summary>
     public const string Directory = "/tmp/tls";
 
-    private const string AuthorityVariable = "TLS_AUTHORITY";
+    private const string CaVariable = "TLS_AUTHORITY";
 
     /// <summary>Gets the certificate parameters, keyed by the environment variable that passes each one to the nodes.</summary>
     public Dictionary<string, ParameterResource> Secrets { get; } = new(StringComparer.Ordinal)
     {
         ["TLS_CERTIFICATE"] =
-            Parameter(builder, $"{topology}-tls-certificate", $"The node certificate, issued for the host name {HostOf(topology)}"),
-        ["TLS_KEY"] = Parameter(builder, $"{topology}-tls-key", "The private key of the node certificate"),
-        [AuthorityVariable] = Parameter(builder, $"{topology}-tls-authority", "The CA certificates that nodes and apps trust"),
+            CreateParameter(builder, $"{topology}-tls-certificate", $"The node certificate, issued for the host name {GetHostName(topology)}"),
+        ["TLS_KEY"] = CreateParameter(builder, $"{topology}-tls-key", "The private key of the node certificate"),
+        [CaVariable] = CreateParameter(builder, $"{topology}-tls-authority", "The CA certificates that nodes and apps trust"),
     };
 
-    public ClientTls Client => new(HostOf(topology), ReferenceExpression.Create($"{Secrets[AuthorityVariable]}"));
+    public ClientTls Client => new(GetHostName(topology), ReferenceExpression.Create($"{Secrets[CaVariable]}"));
 
-    private static string HostOf(string topology) => topology.ToLowerInvariant();
+    private static string GetHostName(string topology) => topology.ToLowerInvariant();
 
-    private static ParameterResource Parameter(IDistributedApplicationBuilder builder, string name, string description)
+    private static ParameterResource CreateParameter(IDistributedApplicationBuilder builder, string name, string description)
     {
         var parameter = SecretParameter.Create(builder, name);
         parameter.Description = $"{description}. Provide a Base64-encoded PEM file on a single line.";

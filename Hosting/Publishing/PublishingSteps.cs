@@ -28,17 +28,17 @@ internal static class PublishingSteps
     };
 
     /// <summary>Returns whether the AppHost is running only to generate the manifest for azd.</summary>
-    public static bool WriteManifest(IDistributedApplicationBuilder builder) => builder.Configuration[StepSetting] is "publish-manifest";
+    public static bool IsWritingManifest(IDistributedApplicationBuilder builder) => builder.Configuration[StepSetting] is "publish-manifest";
 
     /// <summary>Returns whether the application is published by Aspire compute environments rather than by this package.</summary>
-    public static bool UsesEnvironments(IDistributedApplicationBuilder builder) => !ActiveTargets(builder).Any();
+    public static bool UsesEnvironments(IDistributedApplicationBuilder builder) => !GetActiveTargets(builder).Any();
 
     /// <summary>Registers the publishing steps. Call this method for each topology before adding the topology to the model.</summary>
     public static void Add(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
-        AddApplicationSteps(topology, () => ActiveTargets(builder).Select(name => new PipelineStep
+        AddApplicationSteps(topology, () => GetActiveTargets(builder).Select(name => new PipelineStep
         {
-            Name = StepOf(name),
+            Name = GetStepName(name),
             Action = context => RunAsync(context, name, Targets[name]),
             RequiredBySteps = [WellKnownPipelineSteps.Publish],
         }));
@@ -50,11 +50,11 @@ internal static class PublishingSteps
         // Select the publisher's step explicitly. Otherwise, Aspire runs every step, including deploy and destroy.
         if (builder.Configuration["Publishing:Publisher"] is { } publisher && Targets.ContainsKey(publisher))
         {
-            builder.Configuration[StepSetting] ??= StepOf(publisher);
+            builder.Configuration[StepSetting] ??= GetStepName(publisher);
         }
 
         builder.OnBeforeStart((starting, _) => AspireEnvironments.RejectManagedRedisAsync(starting));
-        if (WriteManifest(builder))
+        if (IsWritingManifest(builder))
         {
             builder.OnBeforeStart(AzureManifest.PrepareAsync);
         }
@@ -74,14 +74,14 @@ internal static class PublishingSteps
     /// Returns the targets that this package publishes. If the application has compute environments, a target is included only when it's
     /// requested by name and no environment has the same name.
     /// </summary>
-    private static IEnumerable<string> ActiveTargets(IDistributedApplicationBuilder builder)
+    private static IEnumerable<string> GetActiveTargets(IDistributedApplicationBuilder builder)
     {
-        var environments = ComputeEnvironments.Of(builder);
+        var environments = ComputeEnvironments.GetAll(builder);
         return Targets.Keys.Where(name => environments.Count == 0
-            || (builder.Configuration[StepSetting] == StepOf(name) && environments.All(environment => environment.Name != name)));
+            || (builder.Configuration[StepSetting] == GetStepName(name) && environments.All(environment => environment.Name != name)));
     }
 
-    private static string StepOf(string target) => $"publish-{target.ToLowerInvariant()}";
+    private static string GetStepName(string target) => $"publish-{target.ToLowerInvariant()}";
 
     private static async Task RunAsync(PipelineStepContext context, string name, Target target)
     {
@@ -90,7 +90,7 @@ internal static class PublishingSteps
         var application = await PublishedApplication.ReadAsync(context.Model, context.Services, log, context.CancellationToken)
             .ConfigureAwait(false);
         var folder = Path.Combine(context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), name);
-        PublishedFolder.Write(folder, target.Write(application, log), log);
+        OutputDirectory.Write(folder, target.Write(application, log), log);
         HostingLog.Published(context.Logger, folder);
     }
 

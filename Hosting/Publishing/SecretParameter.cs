@@ -17,9 +17,9 @@ internal static class SecretParameter
     /// Returns the configuration keys for a parameter. The second key uses underscores because most shells don't allow hyphens in variable
     /// names.
     /// </summary>
-    public static string[] KeysOf(string name) => [$"Parameters:{name}", $"Parameters:{name.Replace('-', '_')}"];
+    public static string[] GetKeys(string name) => [$"Parameters:{name}", $"Parameters:{name.Replace('-', '_')}"];
 
     /// <summary>Returns the configured value of a parameter, or null if it's missing or empty.</summary>
     public static string? FindValue(IConfiguration configuration, string name) =>
-        KeysOf(name).Select(key => configuration[key]).FirstOrDefault(value => !string.IsNullOrEmpty(value));
+        GetKeys(name).Select(key => configuration[key]).FirstOrDefault(value => !string.IsNullOrEmpty(value));
 }

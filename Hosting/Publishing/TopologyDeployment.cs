@@ -40,7 +40,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     };
 
     /// <summary>Gets the secret parameters that every node needs, keyed by environment variable name.</summary>
-    public IReadOnlyDictionary<string, ParameterResource> Secrets { get; } = SecretsOf(Topology);
+    public IReadOnlyDictionary<string, ParameterResource> Secrets { get; } = GetSecrets(Topology);
 
     /// <summary>Gets the group of nodes that are listed in the connection string.</summary>
     public NodeGroup Seeds => Groups[^1];
@@ -48,7 +48,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     /// <summary>Creates the deployment description for a topology.</summary>
     /// <param name="topology">The topology resource.</param>
     /// <param name="readsPeersFromVariables">Whether the scripts read the nodes' host names from environment variables.</param>
-    public static TopologyDeployment Of(RedisTopologyResource topology, bool readsPeersFromVariables = false)
+    public static TopologyDeployment Create(RedisTopologyResource topology, bool readsPeersFromVariables = false)
     {
         var shape = topology.Shape;
 
@@ -61,7 +61,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         {
             var node = new RedisNodeContainerResource(nodes[0], topology.Settings.CommandInContainer, topology, isSentinel);
             var ports = new NodePorts(isSentinel ? SentinelPort : ServerPort, shape.HasBus && !isSentinel ? ServerPort + BusOffset : null);
-            var script = ScriptOf(node, nodes, ports, servers, sentinels, readsPeersFromVariables);
+            var script = BuildScript(node, nodes, ports, servers, sentinels, readsPeersFromVariables);
             return new NodeGroup(group, nodes, ports, topology.Settings.PublishedImage.ToString(), User, script);
         }
 
@@ -72,7 +72,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 : [Group(name, servers, isSentinel: false), Group($"{name}-sentinel", sentinels, isSentinel: true)]);
     }
 
-    private static string ScriptOf(
+    private static string BuildScript(
         RedisNodeContainerResource node, string[] nodes, NodePorts ports, string[] servers, string[] sentinels, bool importsPeers)
     {
         var topology = node.Topology;
@@ -86,15 +86,15 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             IsContainer = true,
             Password = topology.PasswordParameter is null ? null : "$password",
             Users = [.. topology.Settings.Users.Select(
-                user => new NodeUser(user.Name, NodeScript.Literal(user.Rules), $"$(secret {VariableOf(user)})"))],
+                user => new NodeUser(user.Name, NodeScript.Escape(user.Rules), $"$(secret {GetPasswordVariable(user)})"))],
             TlsDirectory = topology.Settings.Tls == true ? PublishedCertificates.Directory : null,
             PeerSecret = topology.PeerSecret is null ? null : "$peer_secret",
             Master = node.IsSentinel ? null : new NodeAddress("$(believed_master)", idlePort),
             Snapshots = topology.Settings.Snapshots,
-            Extra = [.. topology.Settings.ExtraLines().Select(
-                line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
+            Extra = [.. topology.Settings.GetExtraLines().Select(
+                line => KeyValuePair.Create(NodeScript.Escape(line.Key), NodeScript.Escape(line.Value)))],
         };
-        var script = importsPeers ? topology.ScriptOf(node) with { Imports = PeerVariables } : topology.ScriptOf(node);
+        var script = importsPeers ? topology.GetScript(node) with { Imports = PeerVariables } : topology.GetScript(node);
         string[] server = topology.Settings.RaftNode == true ? [NodeScript.RaftNode] : [];
         string[] tls = configuration.TlsDirectory is null ? [] : [NodeScript.Tls];
         return (script with { Parts = [.. server, .. script.Parts, .. tls] }).Write(
@@ -104,18 +104,18 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 new("nodes", string.Join(' ', nodes)),
                 new("port", $"{ports.Port}"),
                 new("server", node.Entrypoint!),
-                new("arguments", string.Join(' ', topology.ArgumentsOf(node))),
+                new("arguments", string.Join(' ', topology.GetArguments(node))),
                 new("servers", string.Join(' ', servers)),
                 new("server_port", $"{ServerPort}"),
                 new("idle_port", $"{idlePort}"),
                 new("sentinels", string.Join(' ', sentinels)),
                 new("sentinel_port", $"{SentinelPort}"),
-                new("user_passwords", string.Join(' ', topology.Settings.Users.Select(VariableOf))),
+                new("user_passwords", string.Join(' ', topology.Settings.Users.Select(GetPasswordVariable))),
             ],
-            topology.ConfigurationOf(node, configuration));
+            topology.BuildConfiguration(node, configuration));
     }
 
-    private static Dictionary<string, ParameterResource> SecretsOf(RedisTopologyResource topology)
+    private static Dictionary<string, ParameterResource> GetSecrets(RedisTopologyResource topology)
     {
         var secrets = new Dictionary<string, ParameterResource>(StringComparer.Ordinal);
         if (topology.PasswordParameter is { } password)
@@ -128,12 +128,12 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             secrets.Add(PeerSecretVariable, secret);
         }
 
-        return secrets.Concat(topology.Settings.Users.Select(user => KeyValuePair.Create(VariableOf(user), user.Password)))
+        return secrets.Concat(topology.Settings.Users.Select(user => KeyValuePair.Create(GetPasswordVariable(user), user.Password)))
             .Concat(topology.Publication?.Certificates?.Secrets.AsEnumerable() ?? [])
             .ToDictionary(StringComparer.Ordinal);
     }
 
-    private static string VariableOf(TopologyUser user) => $"PASSWORD_OF_{PublishedApplication.VariableOf(user.Name)}";
+    private static string GetPasswordVariable(TopologyUser user) => $"PASSWORD_OF_{PublishedApplication.GetVariableName(user.Name)}";
 }
 
 /// <summary>Represents a group of nodes that are identical except for their names.</summary>

@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Publishing;
 internal static class Yaml
 {
     private static readonly ISerializer Serializer = new SerializerBuilder()
-        .WithEventEmitter(next => new TextQuoter(next), where => where.OnBottom())
+        .WithEventEmitter(next => new StringQuoter(next), where => where.OnBottom())
         .WithNewLine("\n").DisableAliases().WithIndentedSequences().Build();
 
     /// <summary>Gets a value that is serialized as an empty mapping (<c>{}</c>) instead of being omitted.</summary>
@@ -42,7 +42,7 @@ internal static class Yaml
     /// Quotes every string that a YAML parser might read as another type. Parsers disagree on whether values such as <c>80412e7</c>,
     /// <c>0o17</c>, <c>22:22</c> and <c>no</c> are strings, numbers, dates or Booleans.
     /// </summary>
-    private sealed class TextQuoter(IEventEmitter next) : ChainedEventEmitter(next)
+    private sealed class StringQuoter(IEventEmitter next) : ChainedEventEmitter(next)
     {
         private static readonly HashSet<string> Keywords = new(StringComparer.OrdinalIgnoreCase)
         {

@@ -32,8 +32,8 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
         var plan = topology.Plan!;
         var isLocal = IPAddress.IsLoopback(plan.AnnounceAddress);
         var primary = new PrimaryEndpoint(
-            plan.RelayPort ?? plan.PortsOf(topology.Members[0].Name).Port,
-            containers.Count == 0 ? null : !isLocal ? plan.AnnounceAddress : AddressOfHost(topology, containers));
+            plan.RelayPort ?? plan.GetPorts(topology.Members[0].Name).Port,
+            containers.Count == 0 ? null : !isLocal ? plan.AnnounceAddress : GetHostAddress(topology, containers));
         var host = isLocal || plan.RelayPort is not null ? LocalHost : plan.AnnounceAddress.ToString();
         var endpoints = handle?.Annotations.OfType<EndpointAnnotation>() ?? [];
         foreach (var endpoint in endpoints.Append(topology.PrimaryReference.EndpointAnnotation).ToArray())
@@ -70,13 +70,13 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
     /// <summary>
     /// Returns the address at which containers reach the host, or null if they should use a host name that maps to loopback.
     /// </summary>
-    private static IPAddress? AddressOfHost(RedisTopologyResource topology, IEnumerable<IResource> containers)
+    private static IPAddress? GetHostAddress(RedisTopologyResource topology, IEnumerable<IResource> containers)
     {
         // Without the Docker bridge, only the machine's network address works. Listening there exposes the relay to the network,
         // so do it only if a container references the topology.
         var isReferenced = containers.SelectMany(container => container.Annotations.OfType<ResourceRelationshipAnnotation>())
             .Any(relation => relation.Resource.Name == topology.Name);
-        var address = AnnounceAddresses.OfBridge()
+        var address = AnnounceAddresses.GetBridgeAddress()
             ?? (Platform.HasNativeContainers && isReferenced ? AnnounceAddresses.ForContainers() : null);
         return address is null || IPAddress.IsLoopback(address) ? null : address;
     }

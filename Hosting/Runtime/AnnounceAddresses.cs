@@ -23,11 +23,11 @@ internal static class AnnounceAddresses
     /// <summary>
     /// Returns the address that container nodes announce: the Docker bridge gateway on Linux, or the machine's network address otherwise.
     /// </summary>
-    public static IPAddress ForContainers() => ForContainers(Adapters(), Platform.HasNativeContainers);
+    public static IPAddress ForContainers() => ForContainers(GetAdapters(), Platform.HasNativeContainers);
 
     /// <summary>Returns the host's address on the Docker bridge, or null if there is no bridge.</summary>
-    public static IPAddress? OfBridge() =>
-        Platform.HasNativeContainers ? Array.Find(Adapters(), adapter => adapter.Name == DockerBridge)?.Address : null;
+    public static IPAddress? GetBridgeAddress() =>
+        Platform.HasNativeContainers ? Array.Find(GetAdapters(), adapter => adapter.Name == DockerBridge)?.Address : null;
 
     /// <summary>
     /// Selects the address that container nodes announce from the given network adapters. Falls back to the loopback address.
@@ -53,13 +53,13 @@ internal static class AnnounceAddresses
     /// Bridge and loopback addresses are local to this machine and are used as is. For any other address, the ports are published on all
     /// interfaces.
     /// </remarks>
-    public static string PublishedOn(IPAddress announced)
+    public static string GetPublishAddress(IPAddress announced)
     {
-        var isBridge = Adapters().Any(one => one.Name == DockerBridge && announced.Equals(one.Address));
+        var isBridge = GetAdapters().Any(one => one.Name == DockerBridge && announced.Equals(one.Address));
         return isBridge || IPAddress.IsLoopback(announced) ? announced.ToString() : IPAddress.Any.ToString();
     }
 
-    private static Adapter[] Adapters() =>
+    private static Adapter[] GetAdapters() =>
     [
         .. from one in NetworkInterface.GetAllNetworkInterfaces()
            let properties = one.GetIPProperties()

@@ -19,13 +19,13 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
 
     /// <summary>Returns the name of a running container that has the volume or directory mounted, or null if there is none.</summary>
     /// <inheritdoc cref="Exists"/>
-    public static string? FindUser(string name) => Run("ps", "--format", "{{.Names}}", "--filter", $"volume={name}")
+    public static string? FindRunningContainer(string name) => Run("ps", "--format", "{{.Names}}", "--filter", $"volume={name}")
         .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault();
 
     /// <summary>Reads a file from the newest running or stopped container that has the volume or directory mounted.</summary>
     /// <returns>The lines of the file, or an empty array if there is no such container.</returns>
     /// <inheritdoc cref="Exists"/>
-    public static string[] ReadFromUser(string name, string path)
+    public static string[] ReadFromContainer(string name, string path)
     {
         if (Run("ps", "--all", "--quiet", "--filter", $"volume={name}").Split('\n')[0].Trim() is not { Length: > 0 } container)
         {
@@ -62,8 +62,8 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     private static string Run(params string[] arguments)
     {
         var command = Machine.ContainerRuntime.Command;
-        var result = BoundedProcess.Run(CommandTimeout, command, arguments);
-        return result.Succeeded ? result.Output : throw new IOException($"'{command} {arguments[0]}' failed: {result.Problem}");
+        var result = ProcessRunner.Run(CommandTimeout, command, arguments);
+        return result.Succeeded ? result.Output : throw new IOException($"'{command} {arguments[0]}' failed: {result.Error}");
     }
 
     private void WithContainer(Action<string> use)

@@ -11,8 +11,8 @@ namespace RedisTopologies.Hosting.Runtime;
 internal static class FreePorts
 {
     private static readonly Lock Gate = new();
-    private static readonly Queue<int> Left = [];
-    private static readonly HashSet<int> LeftOut = [];
+    private static readonly Queue<int> Available = [];
+    private static readonly HashSet<int> Reserved = [];
 
     /// <summary>Allocates free ports. A port is never allocated twice in this process, or to two running AppHosts.</summary>
     /// <exception cref="DistributedApplicationException">Not enough ports are available.</exception>
@@ -23,16 +23,16 @@ internal static class FreePorts
             var ports = new List<int>(count);
             while (ports.Count < count)
             {
-                if (Left.Count == 0)
+                if (Available.Count == 0)
                 {
-                    foreach (var next in PortBlocks.OfThisUser.Take())
+                    foreach (var next in PortBlocks.ForCurrentUser.Take())
                     {
-                        Left.Enqueue(next);
+                        Available.Enqueue(next);
                     }
                 }
 
-                var port = Left.Dequeue();
-                if (!LeftOut.Contains(port) && IsFree(port))
+                var port = Available.Dequeue();
+                if (!Reserved.Contains(port) && IsFree(port))
                 {
                     ports.Add(port);
                 }
@@ -50,21 +50,21 @@ internal static class FreePorts
     {
         lock (Gate)
         {
-            return IsFree(port) && PortBlocks.OfThisUser.TryHold(port);
+            return IsFree(port) && PortBlocks.ForCurrentUser.TryReserve(port);
         }
     }
 
     /// <summary>
     /// Reserves the given ports for the lifetime of this process so that neither this nor another AppHost allocates them.
     /// </summary>
-    public static void LeaveOut(IEnumerable<int> ports)
+    public static void Reserve(IEnumerable<int> ports)
     {
         lock (Gate)
         {
             foreach (var port in ports)
             {
-                LeftOut.Add(port);
-                PortBlocks.OfThisUser.Hold(port);
+                Reserved.Add(port);
+                PortBlocks.ForCurrentUser.Reserve(port);
             }
         }
     }

@@ -10,36 +10,36 @@ internal static class Machine
 {
     /// <summary>The timeout for probing the container runtime, so that a hung runtime doesn't block the AppHost.</summary>
     /// <remarks>A running engine responds in about 100 ms, but Docker Desktop may have to resume its virtual machine first.</remarks>
-    private static readonly TimeSpan RuntimeProbeLimit = TimeSpan.FromSeconds(Platform.HasNativeContainers ? 3 : 20);
+    private static readonly TimeSpan RuntimeProbeTimeout = TimeSpan.FromSeconds(Platform.HasNativeContainers ? 3 : 20);
 
     /// <summary>
     /// The timeout for looking up an image in a registry, which normally takes about a second. On timeout, the image is treated as
     /// unavailable.
     /// </summary>
-    private static readonly TimeSpan RegistryProbeLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RegistryProbeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The timeout for probing a server executable. It is long because antivirus scanning can delay the first launch on Windows and macOS.
     /// </summary>
-    private static readonly TimeSpan VersionProbeLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan VersionProbeTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly Lazy<ContainerRuntime> RuntimeFound = new(FindRuntime);
     private static readonly ConcurrentDictionary<string, string?> Images = new(StringComparer.Ordinal);
     private static readonly ConcurrentDictionary<string, ServerProgram> Programs = new(StringComparer.Ordinal);
-    private static readonly ConcurrentDictionary<string, bool> TlsOfPrograms = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, bool> TlsSupport = new(StringComparer.Ordinal);
 
     /// <summary>Gets the detected container runtime, including an error message if it can't be used.</summary>
     public static ContainerRuntime ContainerRuntime => RuntimeFound.Value;
 
     /// <summary>Returns an error message if an image is unavailable, or null if it exists locally or can be pulled.</summary>
-    public static string? WhyNoImage(ContainerRuntime runtime, ContainerImage image) =>
+    public static string? GetImageError(ContainerRuntime runtime, ContainerImage image) =>
         Images.GetOrAdd(image.ToString(), name => ProbeImage(runtime, name));
 
     /// <summary>Probes a server executable and returns its version, or the reason it can't be used.</summary>
     public static ServerProgram ServerProgram(string command) => Programs.GetOrAdd(command, ProbeProgram);
 
     /// <summary>Determines whether a server executable was built with TLS support, which is optional when building Redis.</summary>
-    public static bool HasTls(string command) => TlsOfPrograms.GetOrAdd(command, ProbeTls);
+    public static bool HasTls(string command) => TlsSupport.GetOrAdd(command, ProbeTls);
 
     /// <summary>Determines whether a command is on the PATH.</summary>
     public static bool IsInstalled(string command) => (Environment.GetEnvironmentVariable("PATH") ?? string.Empty)
@@ -47,7 +47,7 @@ internal static class Machine
         .Any(directory => File.Exists(Path.Combine(directory, OperatingSystem.IsWindows() ? $"{command}.exe" : command)));
 
     /// <summary>Returns the command line that starts an executable. A .NET assembly is started with <c>dotnet exec</c>.</summary>
-    public static string[] CommandLineOf(string executable) =>
+    public static string[] GetCommandLine(string executable) =>
         executable.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) ? ["dotnet", "exec", Path.GetFullPath(executable)] : [executable];
 
     private static ContainerRuntime FindRuntime()
@@ -55,32 +55,32 @@ internal static class Machine
         // Use the same environment variable as Aspire's orchestrator to select the runtime.
         var chosen = Environment.GetEnvironmentVariable("ASPIRE_CONTAINER_RUNTIME");
         string[] candidates = string.IsNullOrEmpty(chosen) ? ["docker", "podman"] : [chosen];
-        var problems = new List<string>();
+        var errors = new List<string>();
         foreach (var command in candidates)
         {
             var system = command == "docker" && OperatingSystem.IsWindows() ? " {{.Server.Os}}" : "";
             var format = "{{.Client.Version}} {{.Server.Version}}" + system;
-            var result = BoundedProcess.Run(RuntimeProbeLimit, command, "version", "--format", format);
-            var problem = RuntimeDecision.WhyRuntimeIsUnfit(command, result);
-            if (problem is null)
+            var result = ProcessRunner.Run(RuntimeProbeTimeout, command, "version", "--format", format);
+            var error = RuntimeDecision.ValidateRuntime(command, result);
+            if (error is null)
             {
-                return new ContainerRuntime(command, Problem: null);
+                return new ContainerRuntime(command, Error: null);
             }
 
-            problems.Add(problem);
+            errors.Add(error);
         }
 
-        return new ContainerRuntime(candidates[0], string.Join(" and ", problems)) { IsInstalled = candidates.Any(IsInstalled) };
+        return new ContainerRuntime(candidates[0], string.Join(" and ", errors)) { IsInstalled = candidates.Any(IsInstalled) };
     }
 
     private static string? ProbeImage(ContainerRuntime runtime, string image)
     {
-        if (BoundedProcess.Run(RuntimeProbeLimit, runtime.Command, "image", "inspect", image).Succeeded)
+        if (ProcessRunner.Run(RuntimeProbeTimeout, runtime.Command, "image", "inspect", image).Succeeded)
         {
             return null;
         }
 
-        return BoundedProcess.Run(RegistryProbeLimit, runtime.Command, "manifest", "inspect", image).Succeeded
+        return ProcessRunner.Run(RegistryProbeTimeout, runtime.Command, "manifest", "inspect", image).Succeeded
             ? null
             : $"the image {image} isn't available locally and can't be pulled";
     }
@@ -91,24 +91,24 @@ internal static class Machine
     /// </summary>
     private static bool ProbeTls(string command)
     {
-        var line = CommandLineOf(command);
-        var result = BoundedProcess.Run(
-            VersionProbeLimit, line[0], [.. line[1..], "--bind", "127.0.0.1", "--port", "0", "--tls-port", $"{FreePorts.Take(1)[0]}"]);
-        return (result.Output + result.Problem).Contains("tls-cert-file", StringComparison.Ordinal);
+        var line = GetCommandLine(command);
+        var result = ProcessRunner.Run(
+            VersionProbeTimeout, line[0], [.. line[1..], "--bind", "127.0.0.1", "--port", "0", "--tls-port", $"{FreePorts.Take(1)[0]}"]);
+        return (result.Output + result.Error).Contains("tls-cert-file", StringComparison.Ordinal);
     }
 
     private static ServerProgram ProbeProgram(string command)
     {
-        var line = CommandLineOf(command);
-        var result = BoundedProcess.Run(VersionProbeLimit, line[0], [.. line[1..], "--version"]);
-        return new ServerProgram(command, RuntimeDecision.WhyServerIsUnfit(command, result), ServerRelease.OfProgram(result.Output));
+        var line = GetCommandLine(command);
+        var result = ProcessRunner.Run(VersionProbeTimeout, line[0], [.. line[1..], "--version"]);
+        return new ServerProgram(command, RuntimeDecision.ValidateServer(command, result), ServerRelease.FromVersionOutput(result.Output));
     }
 }
 
 /// <summary>Describes the command-line tool of a container runtime.</summary>
 /// <param name="Command">The command name, such as <c>docker</c>.</param>
-/// <param name="Problem">The reason the runtime can't be used, or null if it is available.</param>
-internal sealed record ContainerRuntime(string Command, string? Problem)
+/// <param name="Error">The reason the runtime can't be used, or null if it is available.</param>
+internal sealed record ContainerRuntime(string Command, string? Error)
 {
     /// <summary>Gets a value indicating whether the command is installed, even if its engine isn't running.</summary>
     public bool IsInstalled { get; init; } = true;
@@ -116,6 +116,6 @@ internal sealed record ContainerRuntime(string Command, string? Problem)
 
 /// <summary>Describes a Redis server executable on this machine.</summary>
 /// <param name="Command">The command name, such as <c>redis-server</c>.</param>
-/// <param name="Problem">The reason the executable can't be used, or null if it is usable.</param>
+/// <param name="Error">The reason the executable can't be used, or null if it is usable.</param>
 /// <param name="Release">The server version, or null if the executable is neither Redis nor Valkey.</param>
-internal sealed record ServerProgram(string Command, string? Problem, ServerRelease? Release);
+internal sealed record ServerProgram(string Command, string? Error, ServerRelease? Release);

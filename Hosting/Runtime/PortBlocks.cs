@@ -13,7 +13,7 @@ internal sealed class PortBlocks(string directory) : IDisposable
     /// <summary>
     /// The first port of the range. Aspire allocates from the same range, which is below the ephemeral port range of Linux.
     /// </summary>
-    public const int Lowest = 10_000;
+    public const int MinPort = 10_000;
 
     /// <summary>
     /// The number of ports in a block. One block is enough for a 50-node cluster, or for all topologies of a typical AppHost.
@@ -23,11 +23,11 @@ internal sealed class PortBlocks(string directory) : IDisposable
     /// <summary>The number of blocks that fit below port 32768, which is also the maximum number of lock files.</summary>
     public const int Count = 227;
 
-    private readonly List<FileStream> _held = [];
+    private readonly List<FileStream> _lockFiles = [];
     private int _next = Random.Shared.Next(Count);
 
     /// <summary>Gets the instance that coordinates ports between the processes of the current user.</summary>
-    public static PortBlocks OfThisUser { get; } = new(UserState.Find("ports"));
+    public static PortBlocks ForCurrentUser { get; } = new(UserState.Find("ports"));
 
     /// <summary>Reserves a free block and returns its ports.</summary>
     /// <exception cref="DistributedApplicationException">All blocks are reserved.</exception>
@@ -36,37 +36,37 @@ internal sealed class PortBlocks(string directory) : IDisposable
         for (var tried = 0; tried < Count; tried++)
         {
             _next = (_next + 1) % Count;
-            var first = Lowest + (_next * Size);
-            if (TryHold(first))
+            var first = MinPort + (_next * Size);
+            if (TryReserve(first))
             {
                 return Enumerable.Range(first, Size);
             }
         }
 
         throw new DistributedApplicationException(
-            $"All ports from {Lowest} to {Lowest + (Count * Size) - 1} are reserved by running AppHosts, or the lock files in "
+            $"All ports from {MinPort} to {MinPort + (Count * Size) - 1} are reserved by running AppHosts, or the lock files in "
             + $"{directory} aren't writable. Stop some AppHosts, or assign fixed ports with WithPorts.");
     }
 
     /// <summary>Reserves the block that contains a port, unless the block is already reserved.</summary>
-    public void Hold(int port)
+    public void Reserve(int port)
     {
-        if (port is >= Lowest and < Lowest + (Count * Size))
+        if (port is >= MinPort and < MinPort + (Count * Size))
         {
-            TryHold(port - (port % Size));
+            TryReserve(port - (port % Size));
         }
     }
 
-    public void Dispose() => _held.ForEach(file => file.Dispose());
+    public void Dispose() => _lockFiles.ForEach(file => file.Dispose());
 
     /// <summary>Tries to reserve the block that starts at the given port. Returns false if the block is already reserved.</summary>
-    public bool TryHold(int first)
+    public bool TryReserve(int first)
     {
         PrivateFiles.CreateDirectory(directory);
-        var file = LockFile.TryHold(Path.Combine(directory, $"{first}"), FileMode.OpenOrCreate);
+        var file = LockFile.TryAcquire(Path.Combine(directory, $"{first}"), FileMode.OpenOrCreate);
         if (file is not null)
         {
-            _held.Add(file);
+            _lockFiles.Add(file);
         }
 
         return file is not null;

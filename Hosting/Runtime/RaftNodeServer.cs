@@ -5,7 +5,7 @@ namespace RedisTopologies.Hosting.Runtime;
 /// <summary>Locates the RaftNode executable and configures topologies to use it.</summary>
 internal static class RaftNodeServer
 {
-    public const string Installation = "install it with 'dotnet tool install --global RaftNode', or specify its path with WithExecutable";
+    public const string InstallInstructions = "install it with 'dotnet tool install --global RaftNode', or specify its path with WithExecutable";
 
     /// <summary>The file name of the RaftNode assembly included in this package. It runs on any platform through <c>dotnet</c>.</summary>
     private const string PackagedAssembly = "RaftNode.dll";
@@ -17,7 +17,7 @@ internal static class RaftNodeServer
     public static readonly string PackagedDirectory =
         FindPackagedDirectory(AppContext.BaseDirectory, typeof(RaftNodeServer).Assembly.Location);
 
-    public static readonly string Found =
+    public static readonly string ExecutablePath =
         Find(AppContext.BaseDirectory, PackagedDirectory, Environment.GetEnvironmentVariable("PATH") ?? "");
 
     /// <summary>Finds the directory that contains the packaged RaftNode build.</summary>
@@ -25,12 +25,12 @@ internal static class RaftNodeServer
     /// Building a C# AppHost copies RaftNode to the output directory. A TypeScript AppHost loads this library from the extracted NuGet
     /// package instead, so the package's <c>tools</c> directory is used.
     /// </remarks>
-    /// <param name="folder">The base directory of the AppHost.</param>
+    /// <param name="baseDirectory">The base directory of the AppHost.</param>
     /// <param name="library">The path of this assembly, which is empty in a single-file app.</param>
-    internal static string FindPackagedDirectory(string folder, string library)
+    internal static string FindPackagedDirectory(string baseDirectory, string library)
     {
-        var copied = Path.Combine(folder, "raftnode-server");
-        string[] candidates = [copied, Path.GetFullPath(Path.Combine(Path.GetDirectoryName(library) ?? folder, "../../tools"))];
+        var copied = Path.Combine(baseDirectory, "raftnode-server");
+        string[] candidates = [copied, Path.GetFullPath(Path.Combine(Path.GetDirectoryName(library) ?? baseDirectory, "../../tools"))];
         return candidates.FirstOrDefault(directory => File.Exists(Path.Combine(directory, PackagedAssembly))) ?? copied;
     }
 
@@ -38,33 +38,33 @@ internal static class RaftNodeServer
     /// Finds the RaftNode executable. Looks in the AppHost's output directory first, then for the build included in this package, and
     /// finally on the PATH.
     /// </summary>
-    /// <param name="folder">The base directory of the AppHost.</param>
+    /// <param name="baseDirectory">The base directory of the AppHost.</param>
     /// <param name="packaged">The directory of the build included in this package.</param>
     /// <param name="path">The value of the PATH environment variable.</param>
-    internal static string Find(string folder, string packaged, string path)
+    internal static string Find(string baseDirectory, string packaged, string path)
     {
-        var ending = OperatingSystem.IsWindows() ? ".exe" : "";
-        string[] beside = [Path.Combine(folder, Names[0] + ending), Path.Combine(packaged, PackagedAssembly)];
-        var folders = path.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
-        return beside.FirstOrDefault(File.Exists)
-            ?? Names.FirstOrDefault(name => folders.Any(one => File.Exists(Path.Combine(one, name + ending))))
+        var extension = OperatingSystem.IsWindows() ? ".exe" : "";
+        string[] candidates = [Path.Combine(baseDirectory, Names[0] + extension), Path.Combine(packaged, PackagedAssembly)];
+        var directories = path.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+        return candidates.FirstOrDefault(File.Exists)
+            ?? Names.FirstOrDefault(name => directories.Any(one => File.Exists(Path.Combine(one, name + extension))))
             ?? Names[0];
     }
 
     /// <summary>
     /// Configures a topology to run RaftNode. Standard Redis and Valkey executables and images are replaced, but custom ones are kept.
     /// </summary>
-    public static void RunIn(TopologySettings settings)
+    public static void Enable(TopologySettings settings)
     {
         settings.RaftNode = true;
-        settings.Executable = IsOfRedis(settings.Executable) ? Found : settings.Executable;
-        settings.Image = settings.Image is { } image && IsOfRedis(image.Name) ? null : settings.Image;
+        settings.Executable = IsStandardServer(settings.Executable) ? ExecutablePath : settings.Executable;
+        settings.Image = settings.Image is { } image && IsStandardServer(image.Name) ? null : settings.Image;
     }
 
     /// <summary>
     /// Prevents a topology from using RaftNode. If RaftNode was already selected, the default Redis executable and image are restored.
     /// </summary>
-    public static void KeepFrom(TopologySettings settings)
+    public static void Disable(TopologySettings settings)
     {
         if (settings.RaftNode == true)
         {
@@ -75,6 +75,6 @@ internal static class RaftNodeServer
     }
 
     /// <summary>Determines whether a name refers to a standard Redis or Valkey executable or image.</summary>
-    public static bool IsOfRedis(string path) => Path.GetFileNameWithoutExtension(path)
+    public static bool IsStandardServer(string path) => Path.GetFileNameWithoutExtension(path)
         is "redis" or "valkey" or TopologySettings.RedisExecutable or TopologySettings.ValkeyExecutable;
 }

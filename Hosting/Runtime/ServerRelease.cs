@@ -24,12 +24,12 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
     /// <summary>
     /// Gets the RDB version that this release writes. If the minor version is unknown, this is the lowest RDB version that it might write.
     /// </summary>
-    public int Format => FormatOf(new Version(Major, Minor ?? 0));
+    public int Format => GetFormat(new Version(Major, Minor ?? 0));
 
     private (Version Since, int Format)[] Formats => IsValkey ? ValkeyFormats : RedisFormats;
 
     /// <summary>Parses the output of <c>--version</c>. Returns null for servers other than Redis and Valkey, such as RaftNode.</summary>
-    public static ServerRelease? OfProgram(string answer) => answer.Split(' ') switch
+    public static ServerRelease? FromVersionOutput(string output) => output.Split(' ') switch
     {
         [.., var last] when last.StartsWith("RaftNode=", StringComparison.Ordinal) => null,
         ["Redis", "server", ['v', '=', .. var version], ..] => Parse(isValkey: false, version),
@@ -41,7 +41,7 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
     /// <summary>
     /// Determines the server version from an image name and tag. Returns null for an unknown image or a tag such as <c>latest</c>.
     /// </summary>
-    public static ServerRelease? OfImage(ContainerImage? image) => image?.Name.Split('/')[^1] switch
+    public static ServerRelease? FromImage(ContainerImage? image) => image?.Name.Split('/')[^1] switch
     {
         "redis" => Parse(isValkey: false, image.Tag),
         "valkey" => Parse(isValkey: true, image.Tag),
@@ -49,20 +49,20 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
     };
 
     /// <summary>Returns text that describes the minimum server version needed to load an RDB version.</summary>
-    public static string NeededFor(int format)
+    public static string DescribeRequiredVersion(int format)
     {
         var (name, formats) = format >= FirstValkeyFormat ? ("Valkey", ValkeyFormats) : ("Redis", RedisFormats);
-        return formats.FirstOrDefault(row => row.Format >= format).Since is { } since
+        return formats.FirstOrDefault(entry => entry.Format >= format).Since is { } since
             ? $"{name} {since} or newer"
             : $"a {name} newer than {formats[^1].Since}";
     }
 
     /// <summary>Determines whether this release is known to be unable to load an RDB version.</summary>
-    public bool Refuses(int format)
+    public bool Rejects(int format)
     {
         var newest = new Version(Major, Minor ?? int.MaxValue);
         var isForeign = format > LastSharedFormat && IsValkey != (format >= FirstValkeyFormat);
-        return isForeign || (newest <= Formats[^1].Since && format > FormatOf(newest));
+        return isForeign || (newest <= Formats[^1].Since && format > GetFormat(newest));
     }
 
     public override string ToString() => $"{(IsValkey ? "Valkey" : "Redis")} {Major}{(Minor is null ? "" : ".")}{Minor}";
@@ -77,5 +77,5 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
     [GeneratedRegex(@"^(?<major>[0-9]{1,2})(\.(?<minor>[0-9]{1,2}))?\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Numbers();
 
-    private int FormatOf(Version version) => Formats.LastOrDefault(row => row.Since <= version).Format;
+    private int GetFormat(Version version) => Formats.LastOrDefault(entry => entry.Since <= version).Format;
 }

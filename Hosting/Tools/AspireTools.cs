@@ -25,7 +25,7 @@ internal static class AspireTools
         {
             Link(insight, "Manage (RedisInsight)", topologies);
             insight.Annotations.Add(new EnvironmentCallbackAnnotation(
-                (Dictionary<string, object> variables) => ToolConnections.OfRedisInsight(variables, topologies, plainServers + 1)));
+                (Dictionary<string, object> variables) => ToolConnections.ConfigureRedisInsight(variables, topologies, plainServers + 1)));
         }
 
         foreach (var commander in model.Resources.OfType<RedisCommanderResource>())
@@ -46,7 +46,7 @@ internal static class AspireTools
         new((Dictionary<string, object> variables) =>
         {
             var others = variables.GetValueOrDefault(CommanderHosts) as string;
-            ToolConnections.OfRedisCommander(variables, topologies);
+            ToolConnections.ConfigureRedisCommander(variables, topologies);
             if (others is not null)
             {
                 variables[CommanderHosts] = ReferenceExpression.Create($"{others},{(ReferenceExpression)variables[CommanderHosts]}");

@@ -6,16 +6,16 @@ namespace RedisTopologies.Hosting.Tools;
 internal static class ToolConnections
 {
     /// <summary>Adds the numbered environment variables that RedisInsight reads for each server, starting at 1.</summary>
-    public static void OfRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies) =>
-        OfRedisInsight(variables, topologies, firstNumber: 1);
+    public static void ConfigureRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies) =>
+        ConfigureRedisInsight(variables, topologies, firstNumber: 1);
 
     /// <summary>
     /// Adds the RedisInsight environment variables for each server, numbered from <paramref name="firstNumber"/> so that they follow any
     /// existing servers.
     /// </summary>
-    public static void OfRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies, int firstNumber)
+    public static void ConfigureRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies, int firstNumber)
     {
-        foreach (var (index, server) in Servers(topologies).Index())
+        foreach (var (index, server) in GetServers(topologies).Index())
         {
             var number = (index + firstNumber).ToString(CultureInfo.InvariantCulture);
             var endpoint = server.GetEndpoint(RedisTopologyResource.EndpointName);
@@ -38,10 +38,10 @@ internal static class ToolConnections
     /// <summary>
     /// Sets the <c>REDIS_HOSTS</c> variable for Redis Commander, in the format <c>label:host:port:database:password,...</c>.
     /// </summary>
-    public static void OfRedisCommander(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies)
+    public static void ConfigureRedisCommander(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies)
     {
         var hosts = new ReferenceExpressionBuilder();
-        foreach (var (index, server) in Servers(topologies).Index())
+        foreach (var (index, server) in GetServers(topologies).Index())
         {
             var endpoint = server.GetEndpoint(RedisTopologyResource.EndpointName);
             if (endpoint.TlsEnabled)
@@ -66,6 +66,6 @@ internal static class ToolConnections
     }
 
     /// <summary>Returns the data nodes of the topologies. Sentinels are excluded because they have no data to browse.</summary>
-    private static IEnumerable<IRedisNodeResource> Servers(IEnumerable<RedisTopologyResource> topologies) =>
+    private static IEnumerable<IRedisNodeResource> GetServers(IEnumerable<RedisTopologyResource> topologies) =>
         topologies.SelectMany(topology => topology.Members).Where(node => !node.IsSentinel);
 }

@@ -46,7 +46,7 @@ internal sealed class AzureStore : IObjectStore
             return;
         }
 
-        var url = UrlOf(container, variables);
+        var url = GetContainerUrl(container, variables);
         if (variables.Find(StoreVariables.AccountKey) is { } key)
         {
             var sharedKey = Parse(
@@ -75,7 +75,7 @@ internal sealed class AzureStore : IObjectStore
         }
     }
 
-    public string? DetailOf(Exception problem) => problem switch
+    public string? GetErrorDetail(Exception exception) => exception switch
     {
         RequestFailedException { Status: > 0 } failed => $"HTTP {failed.Status} {failed.ErrorCode}",
         AuthenticationException => "for a private CA, add its certificate to the system's trust store or set SSL_CERT_FILE",
@@ -89,7 +89,7 @@ internal sealed class AzureStore : IObjectStore
         {
             await _container.GetBlockBlobClient(name).UploadAsync(content, new BlobUploadOptions(), token);
         }
-        catch (RequestFailedException problem) when (problem.ErrorCode is "BlobImmutableDueToPolicy" or "BlobImmutableDueToLegalHold")
+        catch (RequestFailedException exception) when (exception.ErrorCode is "BlobImmutableDueToPolicy" or "BlobImmutableDueToLegalHold")
         {
             // An earlier attempt stored the blob, but the response was lost. Verification checks the content later.
         }
@@ -101,14 +101,14 @@ internal sealed class AzureStore : IObjectStore
         {
             return (await _container.GetBlobClient(name).DownloadStreamingAsync(cancellationToken: token)).Value.Content;
         }
-        catch (RequestFailedException problem) when (problem.ErrorCode is "BlobNotFound")
+        catch (RequestFailedException exception) when (exception.ErrorCode is "BlobNotFound")
         {
             return null;
         }
     }
 
-    public IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken token) =>
-        _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, folder, token).AsPages(pageSizeHint: PageSize)
+    public IAsyncEnumerable<StoredObject> ListAsync(string prefix, CancellationToken token) =>
+        _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, prefix, token).AsPages(pageSizeHint: PageSize)
             .SelectMany(page => page.Values.Select(blob => new StoredObject(blob.Name, blob.Properties.LastModified)));
 
     public Task DeleteAsync(string name, CancellationToken token) => _container.DeleteBlobIfExistsAsync(name, cancellationToken: token);
@@ -135,7 +135,7 @@ internal sealed class AzureStore : IObjectStore
         return new ChainedTokenCredential(new DefaultAzureCredential(options), new ManagedIdentityCredential(id));
     }
 
-    private static Uri UrlOf(string container, StoreVariables variables)
+    private static Uri GetContainerUrl(string container, StoreVariables variables)
     {
         var service = variables.FindUrl(Endpoint) ?? variables.Find(Account) switch
         {
@@ -155,7 +155,7 @@ internal sealed class AzureStore : IObjectStore
         {
             return parse();
         }
-        catch (Exception problem) when (problem is FormatException or ArgumentException)
+        catch (Exception exception) when (exception is FormatException or ArgumentException)
         {
             // A new exception is thrown below, deliberately without the original as its inner exception.
         }

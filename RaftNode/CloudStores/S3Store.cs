@@ -50,8 +50,8 @@ internal sealed class S3Store : IObjectStore
 
     public Task AuthenticateAsync(CancellationToken token) => _credentials.GetCredentialsAsync().WaitAsync(token);
 
-    public string? DetailOf(Exception problem) =>
-        problem is AmazonServiceException { StatusCode: >= HttpStatusCode.OK } failed
+    public string? GetErrorDetail(Exception exception) =>
+        exception is AmazonServiceException { StatusCode: >= HttpStatusCode.OK } failed
             ? $"HTTP {(int)failed.StatusCode} {failed.ErrorCode}"
             : null;
 
@@ -81,15 +81,15 @@ internal sealed class S3Store : IObjectStore
         {
             return (await SendAsync(client => client.GetObjectAsync(_bucket, name, token))).ResponseStream;
         }
-        catch (AmazonS3Exception problem) when (problem.ErrorCode == "NoSuchKey")
+        catch (AmazonS3Exception exception) when (exception.ErrorCode == "NoSuchKey")
         {
             return null;
         }
     }
 
-    public async IAsyncEnumerable<StoredObject> ListAsync(string folder, [EnumeratorCancellation] CancellationToken token)
+    public async IAsyncEnumerable<StoredObject> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken token)
     {
-        var page = await ListFirstPageAsync(folder, token);
+        var page = await ListFirstPageAsync(prefix, token);
         while (true)
         {
             foreach (var found in page.Objects)
@@ -117,15 +117,15 @@ internal sealed class S3Store : IObjectStore
         }
     }
 
-    private async Task<Page> ListFirstPageAsync(string folder, CancellationToken token)
+    private async Task<Page> ListFirstPageAsync(string prefix, CancellationToken token)
     {
         try
         {
-            return await ListV2Async(folder, continuation: null, token);
+            return await ListV2Async(prefix, continuation: null, token);
         }
-        catch (AmazonS3Exception problem) when (problem.StatusCode == HttpStatusCode.NotImplemented)
+        catch (AmazonS3Exception exception) when (exception.StatusCode == HttpStatusCode.NotImplemented)
         {
-            return await ListV1Async(folder, marker: null, token);
+            return await ListV1Async(prefix, marker: null, token);
         }
     }
 
@@ -133,26 +133,26 @@ internal sealed class S3Store : IObjectStore
     /// Lists one page with ListObjectsV2. A provider that doesn't support V2 can reply in the V1 format, which has no continuation token,
     /// so the next page then uses V1.
     /// </summary>
-    private async Task<Page> ListV2Async(string folder, string? continuation, CancellationToken token)
+    private async Task<Page> ListV2Async(string prefix, string? continuation, CancellationToken token)
     {
-        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = folder, ContinuationToken = continuation };
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = prefix, ContinuationToken = continuation };
         var response = await SendAsync(client => client.ListObjectsV2Async(request, token));
         return new Page(response.S3Objects ?? [], response switch
         {
-            { NextContinuationToken: [_, ..] next, IsTruncated: not false } => () => ListV2Async(folder, next, token),
-            { IsTruncated: true } => () => ListV1Async(folder, response.S3Objects?.LastOrDefault()?.Key, token),
+            { NextContinuationToken: [_, ..] next, IsTruncated: not false } => () => ListV2Async(prefix, next, token),
+            { IsTruncated: true } => () => ListV1Async(prefix, response.S3Objects?.LastOrDefault()?.Key, token),
             _ => null,
         });
     }
 
-    private async Task<Page> ListV1Async(string folder, string? marker, CancellationToken token)
+    private async Task<Page> ListV1Async(string prefix, string? marker, CancellationToken token)
     {
-        var request = new ListObjectsRequest { BucketName = _bucket, Prefix = folder, Marker = marker };
+        var request = new ListObjectsRequest { BucketName = _bucket, Prefix = prefix, Marker = marker };
         var response = await SendAsync(client => client.ListObjectsAsync(request, token));
         return new Page(response.S3Objects ?? [], response switch
         {
             { IsTruncated: not true } => null,
-            { NextMarker: [_, ..] next } when next != marker => () => ListV1Async(folder, next, token),
+            { NextMarker: [_, ..] next } when next != marker => () => ListV1Async(prefix, next, token),
             _ => throw new IOException("The store returned a truncated listing without a continuation token or marker"),
         });
     }
@@ -163,7 +163,7 @@ internal sealed class S3Store : IObjectStore
         {
             return await send(_virtualHosted.IsValueCreated ? _virtualHosted.Value : _configured);
         }
-        catch (AmazonS3Exception problem) when (_options.ForcePathStyle is null && PathStyleErrors.Contains(problem.ErrorCode))
+        catch (AmazonS3Exception exception) when (_options.ForcePathStyle is null && PathStyleErrors.Contains(exception.ErrorCode))
         {
             return await send(_virtualHosted.Value);
         }

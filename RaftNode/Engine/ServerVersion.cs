@@ -25,10 +25,10 @@ internal static class ServerVersion
     public const int ModuleVersion = 1;
 
     /// <summary>Gets the RaftNode version.</summary>
-    public static string Own { get; } = typeof(ServerVersion).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
+    public static string Current { get; } = typeof(ServerVersion).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
 
     /// <summary>
     /// Gets the output of <c>--version</c>. It uses the same format as redis-server, so that scripts recognize the server.
     /// </summary>
-    public static string Line { get; } = $"Redis server v={Redis} RaftNode={Own}";
+    public static string VersionLine { get; } = $"Redis server v={Redis} RaftNode={Current}";
 }

@@ -14,7 +14,7 @@ namespace RaftNode.Otlp;
 
 /// <summary>
 /// Exports metrics, traces and logs over OTLP, as configured by the standard OpenTelemetry environment variables. The OpenTelemetry SDK
-/// isn't loaded if <see cref="IsWanted"/> is false.
+/// isn't loaded if <see cref="IsEnabled"/> is false.
 /// </summary>
 internal sealed class TelemetryExport : IDisposable
 {
@@ -31,7 +31,7 @@ internal sealed class TelemetryExport : IDisposable
     /// <summary>
     /// The maximum time to wait for pending telemetry to be exported on shutdown, in milliseconds, in case the collector is unavailable.
     /// </summary>
-    private const int EndPatienceMilliseconds = 1000;
+    private const int ShutdownTimeoutMilliseconds = 1000;
 
     private readonly ServerMeter _meter;
     private readonly MeterProvider? _metrics;
@@ -45,61 +45,61 @@ internal sealed class TelemetryExport : IDisposable
     public TelemetryExport(MetricsCache cache, ServerLogger log)
     {
         _meter = new ServerMeter(cache, TimeProvider.System);
-        _metrics = !IsSent("METRICS") ? null : Sdk.CreateMeterProviderBuilder()
-            .SetResourceBuilder(Resource())
+        _metrics = !IsExported("METRICS") ? null : Sdk.CreateMeterProviderBuilder()
+            .SetResourceBuilder(CreateResource())
             .AddMeter(RaftNodeTelemetry.MeterName, "System.Runtime")
-            .AddOtlpExporter(options => Direct(options, "METRICS"))
+            .AddOtlpExporter(options => Configure(options, "METRICS"))
             .Build();
-        _traces = !IsSent("TRACES") ? null : Sdk.CreateTracerProviderBuilder()
-            .SetResourceBuilder(Resource())
+        _traces = !IsExported("TRACES") ? null : Sdk.CreateTracerProviderBuilder()
+            .SetResourceBuilder(CreateResource())
             .AddSource(RaftNodeTelemetry.ActivitySourceName)
-            .AddOtlpExporter(options => Direct(options, "TRACES"))
+            .AddOtlpExporter(options => Configure(options, "TRACES"))
             .Build();
-        _logs = !IsSent("LOGS") ? null : LoggerFactory.Create(static logging => logging
+        _logs = !IsExported("LOGS") ? null : LoggerFactory.Create(static logging => logging
             .SetMinimumLevel(LogLevel.Trace)
             .AddOpenTelemetry(static options =>
             {
                 options.IncludeFormattedMessage = true;
-                options.SetResourceBuilder(Resource());
-                options.AddOtlpExporter(static options => Direct(options, "LOGS"));
+                options.SetResourceBuilder(CreateResource());
+                options.AddOtlpExporter(static options => Configure(options, "LOGS"));
             }));
         _log = log;
-        _log.Also = _logs?.CreateLogger(RaftNodeTelemetry.LogCategory);
+        _log.Secondary = _logs?.CreateLogger(RaftNodeTelemetry.LogCategory);
     }
 
-    public static bool IsWanted => Array.Exists(Signals, IsSent);
+    public static bool IsEnabled => Array.Exists(Signals, IsExported);
 
     public void Dispose()
     {
-        _log.Also = null;
+        _log.Secondary = null;
         _logs?.Dispose();
-        _traces?.Shutdown(EndPatienceMilliseconds);
-        _metrics?.Shutdown(EndPatienceMilliseconds);
+        _traces?.Shutdown(ShutdownTimeoutMilliseconds);
+        _metrics?.Shutdown(ShutdownTimeoutMilliseconds);
         _traces?.Dispose();
         _metrics?.Dispose();
         _meter.Dispose();
     }
 
-    private static string? Variable(string signal, string name) => Variable($"OTEL_EXPORTER_OTLP_{signal}_{name}");
+    private static string? GetVariable(string signal, string name) => GetVariable($"OTEL_EXPORTER_OTLP_{signal}_{name}");
 
-    private static bool IsSent(string signal) => (Variable(signal, "ENDPOINT") ?? Variable(EndpointVariable)) is not null;
+    private static bool IsExported(string signal) => (GetVariable(signal, "ENDPOINT") ?? GetVariable(EndpointVariable)) is not null;
 
-    private static string? Variable(string name) =>
+    private static string? GetVariable(string name) =>
         Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
 
     /// <summary>
     /// Applies the signal-specific OTLP environment variables, because the exporter reads only the general ones. Invalid values are
     /// ignored.
     /// </summary>
-    private static void Direct(OtlpExporterOptions options, string signal)
+    private static void Configure(OtlpExporterOptions options, string signal)
     {
-        if (Uri.TryCreate(Variable(signal, "ENDPOINT"), UriKind.Absolute, out var endpoint))
+        if (Uri.TryCreate(GetVariable(signal, "ENDPOINT"), UriKind.Absolute, out var endpoint))
         {
             options.Endpoint = endpoint;
         }
 
-        options.Headers = Variable(signal, "HEADERS") ?? options.Headers;
-        options.Protocol = Variable(signal, "PROTOCOL") switch
+        options.Headers = GetVariable(signal, "HEADERS") ?? options.Headers;
+        options.Protocol = GetVariable(signal, "PROTOCOL") switch
         {
             "grpc" => OtlpExportProtocol.Grpc,
             "http/protobuf" => OtlpExportProtocol.HttpProtobuf,
@@ -110,6 +110,6 @@ internal sealed class TelemetryExport : IDisposable
     /// <summary>
     /// Creates the OpenTelemetry resource. A service name set through an OpenTelemetry environment variable overrides the default name.
     /// </summary>
-    private static ResourceBuilder Resource() =>
+    private static ResourceBuilder CreateResource() =>
         ResourceBuilder.CreateEmpty().AddService(DefaultServiceName).AddTelemetrySdk().AddEnvironmentVariableDetector();
 }

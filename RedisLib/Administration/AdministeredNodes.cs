@@ -13,7 +13,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     /// <summary>
     /// The timeout for a node to report its role. It is short so that an unresponsive node doesn't delay results from the others.
     /// </summary>
-    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
     /// The timeout for each step of forming a topology. The slowest step is the initial synchronization of a large dataset.
@@ -74,7 +74,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         if (!dataNodes.SequenceEqual(_dataNodes))
         {
             _dataNodes = [.. dataNodes];
-            _pool.Keep(dataNodes.Concat(Sentinels).ToHashSet());
+            _pool.CloseAllExcept(dataNodes.Concat(Sentinels).ToHashSet());
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     public RoleReader Roles { get; }
 
     public Task<DataNodeReport[]> ReadRolesAsync(CancellationToken cancellationToken) =>
-        Roles.ReadAsync(DataConnections, AnswerTimeout, cancellationToken);
+        Roles.ReadAsync(DataConnections, ReplyTimeout, cancellationToken);
 
     /// <summary>
     /// Returns the data nodes that must not be promoted because their <c>replica-priority</c> is 0. Unresponsive nodes are omitted.
@@ -93,9 +93,9 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         var priorities = await NodeQuery.RunAsync(
             DataConnections,
             [RedisCommand.Create("INFO", "replication")],
-            (endpoint, answer) => (endpoint, IsNever: answer.Problem is null
-                && InfoReply.Parse(answer.Replies[0].AsString()).Number("slave_priority", absent: 1) == 0),
-            AnswerTimeout,
+            (endpoint, response) => (endpoint, IsNever: response.Error is null
+                && InfoReply.Parse(response.Replies[0].AsString()).GetNumber("slave_priority", defaultValue: 1) == 0),
+            ReplyTimeout,
             cancellationToken).ConfigureAwait(false);
         return priorities.Where(priority => priority.IsNever).Select(priority => priority.endpoint).ToHashSet();
     }
@@ -104,7 +104,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     /// <exception cref="RedisAdministrationException">The node rejected the command or didn't respond.</exception>
     public Task<RespValue> RunAsync(RedisEndpoint endpoint, RedisCommand command, CancellationToken cancellationToken)
     {
-        Logger.Step(endpoint, StepName(command));
+        Logger.Step(endpoint, GetStepName(command));
         return RunAsync(this[endpoint], command, cancellationToken);
     }
 
@@ -117,11 +117,11 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         }
         catch (RedisServerException exception)
         {
-            throw new RedisAdministrationException($"{node.Endpoint} rejected {StepName(command)}: {exception.ServerMessage}", exception);
+            throw new RedisAdministrationException($"{node.Endpoint} rejected {GetStepName(command)}: {exception.ServerMessage}", exception);
         }
         catch (RedisConnectionException exception)
         {
-            throw new RedisAdministrationException($"{StepName(command)} failed with a connection error: {exception.Message}", exception);
+            throw new RedisAdministrationException($"{GetStepName(command)} failed with a connection error: {exception.Message}", exception);
         }
     }
 
@@ -146,28 +146,28 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     /// <summary>Waits until all the given nodes accept commands. A node that has just started may still be loading its data.</summary>
     /// <exception cref="RedisAdministrationException">A node didn't become ready in time, or authentication failed.</exception>
-    public Task WaitUntilAnsweringAsync(IEnumerable<RedisEndpoint> endpoints, CancellationToken cancellationToken) =>
-        Task.WhenAll(endpoints.Select(endpoint => UntilAsync(
-            async token => await AnswerProblemAsync(endpoint, token).ConfigureAwait(false),
+    public Task WaitUntilReadyAsync(IEnumerable<RedisEndpoint> endpoints, CancellationToken cancellationToken) =>
+        Task.WhenAll(endpoints.Select(endpoint => PollAsync(
+            async token => await CheckReadyAsync(endpoint, token).ConfigureAwait(false),
             StepTimeout,
             "waiting for a node",
             cancellationToken)));
 
     /// <summary>Polls a check until it succeeds or the timeout elapses.</summary>
-    /// <param name="findProblem">The check, which returns an error message, or null on success.</param>
+    /// <param name="check">The check, which returns an error message, or null on success.</param>
     /// <param name="timeout">The maximum time to wait.</param>
     /// <param name="step">The name of the step, for the error message.</param>
     /// <param name="cancellationToken">A token to cancel the wait.</param>
     /// <exception cref="RedisAdministrationException">The timeout elapsed. The message includes the last error.</exception>
-    public static async Task UntilAsync(
-        Func<CancellationToken, Task<string?>> findProblem, TimeSpan timeout, string step, CancellationToken cancellationToken)
+    public static async Task PollAsync(
+        Func<CancellationToken, Task<string?>> check, TimeSpan timeout, string step, CancellationToken cancellationToken)
     {
         var deadline = new Deadline(TimeProvider.System, timeout);
-        while (await findProblem(cancellationToken).ConfigureAwait(false) is { } problem)
+        while (await check(cancellationToken).ConfigureAwait(false) is { } error)
         {
             if (deadline.HasPassed)
             {
-                throw new RedisAdministrationException($"Timed out after {timeout.TotalSeconds:F0} s ({step}): {problem}");
+                throw new RedisAdministrationException($"Timed out after {timeout.TotalSeconds:F0} s ({step}): {error}");
             }
 
             await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
@@ -176,7 +176,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _pool.DisposeAsync();
 
-    private async Task<string?> AnswerProblemAsync(RedisEndpoint endpoint, CancellationToken cancellationToken)
+    private async Task<string?> CheckReadyAsync(RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         try
         {
@@ -184,7 +184,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
             var reply = await this[endpoint].SendAsync(Handshake.Ping, cancellationToken).ConfigureAwait(false);
             return reply.IsError && reply.ErrorCode != "MASTERDOWN" ? $"{endpoint}: {reply.AsString()}" : null;
         }
-        catch (RedisConnectionException exception) when (FailureText.IsRefusal(exception.InnerException))
+        catch (RedisConnectionException exception) when (ConnectFailureMessage.IsAuthFailure(exception.InnerException))
         {
             throw new RedisAdministrationException(exception.Message, exception);
         }
@@ -197,7 +197,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     /// <summary>
     /// Returns the command name and subcommand for logging. Other arguments are omitted because they may contain secrets.
     /// </summary>
-    private static string StepName(RedisCommand command) =>
+    private static string GetStepName(RedisCommand command) =>
         command.Name is "CLUSTER" or "SENTINEL" or "CONFIG" or "CLIENT" or "RAFT.CLUSTER" or "RAFT.NODE"
             ? $"{command.Name} {System.Text.Encoding.UTF8.GetString(command.Argument(0))}"
             : command.Name;

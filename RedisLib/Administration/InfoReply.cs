@@ -23,9 +23,9 @@ internal static class InfoReply
         return fields;
     }
 
-    /// <summary>Returns a field as an integer, or <paramref name="absent"/> if the field is missing or not an integer.</summary>
-    public static long Number(this IReadOnlyDictionary<string, string> fields, string name, long absent = 0) =>
+    /// <summary>Returns a field as an integer, or <paramref name="defaultValue"/> if the field is missing or not an integer.</summary>
+    public static long GetNumber(this IReadOnlyDictionary<string, string> fields, string name, long defaultValue = 0) =>
         long.TryParse(fields.GetValueOrDefault(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? number
-            : absent;
+            : defaultValue;
 }

@@ -17,7 +17,7 @@ internal readonly record struct CacheExpiration(DateTimeOffset? Absolute, TimeSp
 
     /// <summary>Creates the expiration for a new entry from its options.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The absolute expiration is not in the future.</exception>
-    public static CacheExpiration Of(DistributedCacheEntryOptions options, DateTimeOffset now)
+    public static CacheExpiration FromOptions(DistributedCacheEntryOptions options, DateTimeOffset now)
     {
         // The relative expiration takes precedence, as in other IDistributedCache implementations.
         var absolute = options.AbsoluteExpirationRelativeToNow is { } relative ? now + relative : options.AbsoluteExpiration;

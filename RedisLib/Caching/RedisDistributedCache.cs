@@ -28,7 +28,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     /// The duration above which a renewal is assumed to have waited for a failover. Such a renewal may have been applied to a newer entry,
     /// so that entry's own TTL is restored.
     /// </summary>
-    private static readonly TimeSpan LateProlonging = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SlowRenewalThreshold = TimeSpan.FromMilliseconds(100);
 
     private readonly bool _hasNearCache = connection.NearCacheStatistics is not null;
     private readonly BackgroundRenewals _renewals = new();
@@ -40,13 +40,13 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     /// Returns whether an error indicates that the server doesn't support <c>PEXPIRE ... GT</c>. The cache then falls back to plain
     /// <c>PEXPIRE</c>.
     /// </summary>
-    public static bool LacksOptions(RedisServerException error) =>
+    public static bool IsUnsupportedOptionError(RedisServerException error) =>
         error.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal);
 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
-        await ReadAsync(key, token).ConfigureAwait(false) is { IsNull: false } data ? Owned(data.AsBytes()) : null;
+        await ReadAsync(key, token).ConfigureAwait(false) is { IsNull: false } data ? CopyIfShared(data.AsBytes()) : null;
 
     public bool TryGet(string key, IBufferWriter<byte> destination) => TryGetAsync(key, destination).AsTask().GetAwaiter().GetResult();
 
@@ -81,7 +81,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         ArgumentNullException.ThrowIfNull(options);
         var redisKey = RedisKey(key);
         var now = clock.GetUtcNow();
-        var expiration = CacheExpiration.Of(options, now);
+        var expiration = CacheExpiration.FromOptions(options, now);
 
         // Delete the old entry first so that the new entry doesn't inherit its TTL.
         var remove = RedisCommand.Create("UNLINK", redisKey);
@@ -101,12 +101,12 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         var expiration = await ReadExpirationAsync(redisKey, token).ConfigureAwait(false);
         try
         {
-            await ProlongAsync(redisKey, expiration, token).ConfigureAwait(false);
+            await RenewAsync(redisKey, expiration, token).ConfigureAwait(false);
         }
         catch (RedisUnavailableException failure) when (failure.MayHaveBeenApplied)
         {
             // The master failed before it replied. The renewal is idempotent, so retry it.
-            await ProlongAsync(redisKey, expiration, token).ConfigureAwait(false);
+            await RenewAsync(redisKey, expiration, token).ConfigureAwait(false);
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     /// <summary>
     /// Returns an array that the caller can safely modify. The data is copied if the near cache also holds a reference to it.
     /// </summary>
-    private byte[] Owned(byte[] data) => _hasNearCache ? [.. data] : data;
+    private byte[] CopyIfShared(byte[] data) => _hasNearCache ? [.. data] : data;
 
     private string RedisKey(string key)
     {
@@ -140,7 +140,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         {
             _renewals.Start(
                 (Cache: this, Key: redisKey, Expiration: expiration),
-                static read => read.Cache.ProlongAsync(read.Key, read.Expiration, CancellationToken.None));
+                static read => read.Cache.RenewAsync(read.Key, read.Expiration, CancellationToken.None));
         }
 
         return fields[2];
@@ -149,7 +149,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     /// <summary>
     /// Renews an entry's sliding expiration. On Redis 7 and later, the TTL is only extended, because the reader's clock may be ahead.
     /// </summary>
-    private async Task ProlongAsync(string redisKey, CacheExpiration expiration, CancellationToken token)
+    private async Task RenewAsync(string redisKey, CacheExpiration expiration, CancellationToken token)
     {
         var now = clock.GetUtcNow();
         if (expiration.Sliding is null || expiration.Absolute <= now)
@@ -161,24 +161,24 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         var remaining = expiration.RemainingMilliseconds(now)!.Value;
         try
         {
-            await RaiseExpiryAsync(redisKey, remaining, token).ConfigureAwait(false);
+            await ExtendTtlAsync(redisKey, remaining, token).ConfigureAwait(false);
         }
-        catch (RedisServerException refusal) when (LacksOptions(refusal))
+        catch (RedisServerException error) when (IsUnsupportedOptionError(error))
         {
             _lacksExpiryOptions = true;
-            await RaiseExpiryAsync(redisKey, remaining, token).ConfigureAwait(false);
+            await ExtendTtlAsync(redisKey, remaining, token).ConfigureAwait(false);
         }
 
-        if (clock.GetElapsedTime(start) > LateProlonging
-            && await ReadExpirationAsync(redisKey, token).ConfigureAwait(false) is var present
-            && present != expiration
-            && present.RemainingMilliseconds(clock.GetUtcNow()) is { } milliseconds)
+        if (clock.GetElapsedTime(start) > SlowRenewalThreshold
+            && await ReadExpirationAsync(redisKey, token).ConfigureAwait(false) is var current
+            && current != expiration
+            && current.RemainingMilliseconds(clock.GetUtcNow()) is { } milliseconds)
         {
             await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds), token).ConfigureAwait(false);
         }
     }
 
-    private ValueTask<RespValue> RaiseExpiryAsync(string redisKey, long milliseconds, CancellationToken token) => _lacksExpiryOptions
+    private ValueTask<RespValue> ExtendTtlAsync(string redisKey, long milliseconds, CancellationToken token) => _lacksExpiryOptions
         ? connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds), token)
         : connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds, "GT"), token);
 

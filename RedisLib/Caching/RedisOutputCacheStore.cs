@@ -17,10 +17,10 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
     /// <summary>
     /// The number of responses to evict concurrently. The batch is large enough to keep all shards busy without starving other callers.
     /// </summary>
-    private const int EvictedAtOnce = 256;
+    private const int EvictionBatchSize = 256;
 
     /// <summary>The extra time that a response stays in its tags after it expires, to allow for clock skew between nodes.</summary>
-    private static readonly TimeSpan ClockDifference = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The Redis server's clock. A web server whose local clock is ahead would otherwise remove unexpired responses from their tags.
@@ -70,9 +70,9 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
     {
         ArgumentNullException.ThrowIfNull(tag);
         var keys = await connection.QueryAsync(RedisCommand.Create("ZRANGE", TagKey(tag), 0, -1), cancellationToken).ConfigureAwait(false);
-        foreach (var some in keys.AsArray().Chunk(EvictedAtOnce))
+        foreach (var batch in keys.AsArray().Chunk(EvictionBatchSize))
         {
-            await Task.WhenAll(some.Select(key => RemoveAsync(key.AsString(), cancellationToken))).ConfigureAwait(false);
+            await Task.WhenAll(batch.Select(key => RemoveAsync(key.AsString(), cancellationToken))).ConfigureAwait(false);
         }
     }
 
@@ -96,15 +96,15 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
     {
         var tagKey = TagKey(tag);
         var now = await _serverClock.NowAsync(cancellationToken).ConfigureAwait(false);
-        var known = Milliseconds(validFor + ClockDifference);
+        var ttl = Milliseconds(validFor + MaxClockSkew);
 
         // A tag must live as long as its longest-lived response. NX sets the TTL of a new tag and GT extends it. Both need Redis 7.
         await connection.ExecuteTransactionAsync(
             [
-                RedisCommand.Create("ZADD", tagKey, "GT", now.ToUnixTimeMilliseconds() + known, key),
+                RedisCommand.Create("ZADD", tagKey, "GT", now.ToUnixTimeMilliseconds() + ttl, key),
                 RedisCommand.Create("ZREMRANGEBYSCORE", tagKey, "-inf", now.ToUnixTimeMilliseconds()),
-                RedisCommand.Create("PEXPIRE", tagKey, known, "NX"),
-                RedisCommand.Create("PEXPIRE", tagKey, known, "GT"),
+                RedisCommand.Create("PEXPIRE", tagKey, ttl, "NX"),
+                RedisCommand.Create("PEXPIRE", tagKey, ttl, "GT"),
             ],
             isRepeatable: true,
             cancellationToken).ConfigureAwait(false);

@@ -6,9 +6,9 @@ namespace RedisLib.Caching;
 internal sealed class ServerClock(IRedisConnection connection, TimeProvider clock)
 {
     /// <summary>The interval after which the server time is sampled again, to account for clock drift and failovers.</summary>
-    private static readonly TimeSpan ReadingLife = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromMinutes(1);
 
-    private Reading? _last;
+    private Sample? _last;
 
     /// <summary>Gets the <c>TIME</c> command. If Redis rejects it, the local clock is used instead.</summary>
     public static RedisCommand Time { get; } = RedisCommand.Create("TIME");
@@ -16,15 +16,15 @@ internal sealed class ServerClock(IRedisConnection connection, TimeProvider cloc
     /// <summary>Returns the current server time, accurate to about one second.</summary>
     public async ValueTask<DateTimeOffset> NowAsync(CancellationToken cancellationToken)
     {
-        if (_last is not { } reading || clock.GetElapsedTime(reading.Timestamp) > ReadingLife)
+        if (_last is not { } sample || clock.GetElapsedTime(sample.Timestamp) > SampleInterval)
         {
-            _last = reading = new Reading(await AskAsync(cancellationToken).ConfigureAwait(false), clock.GetTimestamp());
+            _last = sample = new Sample(await QueryTimeAsync(cancellationToken).ConfigureAwait(false), clock.GetTimestamp());
         }
 
-        return reading.Moment + clock.GetElapsedTime(reading.Timestamp);
+        return sample.ServerTime + clock.GetElapsedTime(sample.Timestamp);
     }
 
-    private async Task<DateTimeOffset> AskAsync(CancellationToken cancellationToken)
+    private async Task<DateTimeOffset> QueryTimeAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -37,5 +37,5 @@ internal sealed class ServerClock(IRedisConnection connection, TimeProvider cloc
         }
     }
 
-    private sealed record Reading(DateTimeOffset Moment, long Timestamp);
+    private sealed record Sample(DateTimeOffset ServerTime, long Timestamp);
 }

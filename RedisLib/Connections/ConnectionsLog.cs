@@ -9,7 +9,7 @@ internal static partial class ConnectionsLog
     /// The number of consecutive failed attempts after which a connection failure is no longer considered transient. With backoff, this is
     /// about two seconds after the first attempt.
     /// </summary>
-    private const int LastingAttempt = 8;
+    private const int PersistentFailureThreshold = 8;
 
     /// <summary>Returns the log level for a failed connection attempt.</summary>
     /// <remarks>
@@ -17,12 +17,12 @@ internal static partial class ConnectionsLog
     /// exponentially increasing intervals. An authentication failure is a warning immediately, because retrying won't fix it.
     /// </remarks>
     /// <param name="attempt">The number of consecutive failed attempts, at least 1.</param>
-    /// <param name="isNews">Whether the reason differs from that of the previous failure.</param>
-    /// <param name="isRefusal">Whether the server rejected the credentials.</param>
-    public static LogLevel LevelOf(int attempt, bool isNews, bool isRefusal) =>
-        isNews && isRefusal ? LogLevel.Warning
-        : attempt >= LastingAttempt && int.IsPow2(attempt) ? LogLevel.Warning
-        : isNews ? LogLevel.Information
+    /// <param name="isNewReason">Whether the reason differs from that of the previous failure.</param>
+    /// <param name="isAuthFailure">Whether the server rejected the credentials.</param>
+    public static LogLevel GetLevel(int attempt, bool isNewReason, bool isAuthFailure) =>
+        isNewReason && isAuthFailure ? LogLevel.Warning
+        : attempt >= PersistentFailureThreshold && int.IsPow2(attempt) ? LogLevel.Warning
+        : isNewReason ? LogLevel.Information
         : LogLevel.Debug;
 
     [LoggerMessage(100, LogLevel.Information, "{Topology}: connected to {Node}, RESP{Protocol}")]

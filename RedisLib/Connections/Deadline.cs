@@ -16,7 +16,7 @@ internal readonly struct Deadline(TimeProvider clock, TimeSpan timeout)
     }
 
     /// <summary>Returns a new deadline that starts now and allows the remaining time divided by <paramref name="parts"/>.</summary>
-    public Deadline Share(int parts) => new(clock, Remaining / parts);
+    public Deadline Divide(int parts) => new(clock, Remaining / parts);
 
     public bool HasPassed => Remaining == TimeSpan.Zero;
 }

@@ -14,7 +14,7 @@ internal sealed class Handshake(
     private const int ReceiveBytes = 4096;
 
     private readonly byte[] _received = new byte[ReceiveBytes];
-    private readonly List<string> _withheld = [];
+    private readonly List<string> _unavailableCommands = [];
 
     public static RedisCommand Ping { get; } = RedisCommand.Create("PING");
 
@@ -27,12 +27,12 @@ internal sealed class Handshake(
     public bool HasSubscribed { get; private set; }
 
     /// <summary>Gets a value indicating whether the server accepts trace context for distributed tracing.</summary>
-    public bool TakesTraces { get; private set; }
+    public bool SupportsTracing { get; private set; }
 
     /// <summary>
     /// Gets the names of the optional setup commands that the server doesn't support or that the user isn't permitted to run.
     /// </summary>
-    public IReadOnlyList<string> Withheld => _withheld;
+    public IReadOnlyList<string> UnavailableCommands => _unavailableCommands;
 
     /// <summary>Gets the bytes that were received after the last reply and haven't been parsed yet.</summary>
     public ReadOnlyMemory<byte> Unread { get; private set; }
@@ -46,24 +46,24 @@ internal sealed class Handshake(
     {
         if (options.Protocol != RespVersion.Resp3 || !TryHello(options.User))
         {
-            IntroduceInResp2();
+            RunResp2Handshake();
         }
 
         foreach (var command in options.SetupCommands)
         {
-            _ = Demand(Ask(command));
+            _ = ThrowIfError(Send(command));
         }
 
         foreach (var command in options.OptionalSetupCommands)
         {
-            var reply = Ask(command);
-            if (WithheldCommand.Is(reply))
+            var reply = Send(command);
+            if (UnavailableCommand.Matches(reply))
             {
-                _withheld.Add(command.Name);
+                _unavailableCommands.Add(command.Name);
             }
             else
             {
-                _ = Demand(reply);
+                _ = ThrowIfError(reply);
             }
         }
     }
@@ -81,29 +81,29 @@ internal sealed class Handshake(
             arguments.AddRange(["SETNAME", options.ClientName]);
         }
 
-        var reply = Ask(RedisCommand.Create("HELLO", [.. arguments]));
+        var reply = Send(RedisCommand.Create("HELLO", [.. arguments]));
         if (reply.IsError && IsHelloUnknown(reply))
         {
             return false;
         }
 
-        if (reply.ErrorCode == "WRONGPASS" && options.SecondUser is { } second && second != user)
+        if (reply.ErrorCode == "WRONGPASS" && options.FallbackUser is { } second && second != user)
         {
             return TryHello(second);
         }
 
-        TakesTraces = TraceCommand.IsTakenBy(Demand(reply));
+        SupportsTracing = TraceCommand.IsSupportedBy(ThrowIfError(reply));
         Protocol = RespVersion.Resp3;
         return true;
     }
 
-    private static bool IsHelloUnknown(RespValue error) => error.ErrorCode == "NOPROTO" || WithheldCommand.Is(error);
+    private static bool IsHelloUnknown(RespValue error) => error.ErrorCode == "NOPROTO" || UnavailableCommand.Matches(error);
 
-    private void IntroduceInResp2()
+    private void RunResp2Handshake()
     {
         if (options.Password is not null)
         {
-            _ = Demand(Ask(options.User is null
+            _ = ThrowIfError(Send(options.User is null
                 ? RedisCommand.Create("AUTH", options.Password)
                 : RedisCommand.Create("AUTH", options.User, options.Password)));
         }
@@ -111,24 +111,24 @@ internal sealed class Handshake(
         if (options.ClientName is not null)
         {
             // Ignore errors: the connection works without a client name.
-            _ = Ask(RedisCommand.Create("CLIENT", "SETNAME", options.ClientName));
+            _ = Send(RedisCommand.Create("CLIENT", "SETNAME", options.ClientName));
         }
 
         // Send PING to detect a missing password now rather than on the first command. LOADING and MASTERDOWN are temporary, so ignore
         // them.
-        var pong = Ask(Ping);
-        if (pong.ErrorCode is not ("LOADING" or "MASTERDOWN") && !WithheldCommand.Is(pong))
+        var pong = Send(Ping);
+        if (pong.ErrorCode is not ("LOADING" or "MASTERDOWN") && !UnavailableCommand.Matches(pong))
         {
-            _ = Demand(pong);
+            _ = ThrowIfError(pong);
         }
     }
 
-    private RespValue Demand(RespValue reply) =>
+    private RespValue ThrowIfError(RespValue reply) =>
         reply.IsError ? throw new RedisServerException(reply.ErrorCode, reply.AsString(), options.Endpoint) : reply;
 
-    private RespValue Ask(RedisCommand command)
+    private RespValue Send(RedisCommand command)
     {
-        var subscription = PushMessages.SubscriptionOf(command);
+        var subscription = PushMessages.GetSubscriptionKind(command);
         HasSubscribed |= subscription is not null;
         var rest = command.Wire.AsSpan();
         while (!rest.IsEmpty)

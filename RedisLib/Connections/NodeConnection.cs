@@ -30,7 +30,7 @@ public sealed class NodeConnection : IAsyncDisposable
 
     private readonly NodeConnectionOptions _options;
     private readonly NodeTelemetry _telemetry;
-    private readonly LinkKeeper _keeper;
+    private readonly LinkManager _linkManager;
 
     /// <summary>Initializes a new connection and starts connecting in the background.</summary>
     /// <param name="options">The connection options.</param>
@@ -42,58 +42,58 @@ public sealed class NodeConnection : IAsyncDisposable
         options.Validate();
         _options = options;
         _telemetry = new NodeTelemetry(options.Endpoint, options.Database, options.TopologyName, options.Mode);
-        _keeper = new LinkKeeper(this, options, _telemetry, logger ?? NullLogger<NodeConnection>.Instance);
+        _linkManager = new LinkManager(this, options, _telemetry, logger ?? NullLogger<NodeConnection>.Instance);
         RedisTelemetry.Register(_telemetry, () => PendingCommands);
-        _keeper.Start();
+        _linkManager.Start();
     }
 
     /// <summary>Gets the endpoint of the node.</summary>
     public RedisEndpoint Endpoint => _options.Endpoint;
 
     /// <summary>Gets a value indicating whether the connection is currently established.</summary>
-    public bool IsConnected => _keeper.Link is { BreakReason: null };
+    public bool IsConnected => _linkManager.Link is { BreakReason: null };
 
     /// <summary>Gets the negotiated RESP version, or <see langword="null"/> while the connection is down.</summary>
-    public RespVersion? Protocol => _keeper.Link?.Protocol;
+    public RespVersion? Protocol => _linkManager.Link?.Protocol;
 
     /// <summary>
     /// Gets or sets the reason that this server was replaced by another, or null if it wasn't. Writes that a replaced server acknowledges
     /// may be lost.
     /// </summary>
-    internal string? WhyReplaced { get; set; }
+    internal string? ReplacedReason { get; set; }
 
     /// <summary>
     /// Gets or sets the latest write epoch that this replica is known to have replicated, or 0 if there is none. It is used for
     /// read-your-writes consistency.
     /// </summary>
-    internal long ConfirmedRound
+    internal long ConfirmedEpoch
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
 
     /// <summary>Gets a value indicating whether the last connection attempt failed with an authentication or permission error.</summary>
-    internal bool IsRefused => FailureText.IsRefusal(_keeper.Failure);
+    internal bool HasAuthFailure => ConnectFailureMessage.IsAuthFailure(_linkManager.Failure);
 
     /// <summary>Gets the number of commands that are waiting for a reply.</summary>
-    public int PendingCommands => _keeper.Link?.PendingCount ?? 0;
+    public int PendingCommands => _linkManager.Link?.PendingCount ?? 0;
 
     /// <summary>Gets a message that names the node and explains why it isn't connected, or null if it is connected.</summary>
-    internal string? WhyNotConnected => IsConnected ? null : $"{Endpoint}: {Absence()}";
+    internal string? DisconnectedReason => IsConnected ? null : $"{Endpoint}: {DescribeDisconnect()}";
 
     /// <summary>
     /// Gets the names of the optional setup commands that the server doesn't support or that the user isn't permitted to run. The list is
     /// empty while the connection is down.
     /// </summary>
-    internal IReadOnlyList<string> Withheld => _keeper.Link?.Withheld ?? [];
+    internal IReadOnlyList<string> UnavailableCommands => _linkManager.Link?.UnavailableCommands ?? [];
 
     /// <summary>Gets the time since a large request or reply last made progress, or null while the connection is down.</summary>
-    internal TimeSpan? SinceTransfer => _keeper.Link?.SinceTransfer;
+    internal TimeSpan? TimeSinceTransfer => _linkManager.Link?.TimeSinceTransfer;
 
     /// <summary>
     /// Gets a value indicating whether a large request or reply is being transferred, which delays the replies to later commands.
     /// </summary>
-    internal bool IsTransferring => IsConnected && SinceTransfer < _options.CommandTimeout;
+    internal bool IsTransferring => IsConnected && TimeSinceTransfer < _options.CommandTimeout;
 
     /// <summary>Waits until the connection is established.</summary>
     /// <param name="cancellationToken">A token to cancel the wait. Connection attempts continue in the background.</param>
@@ -105,13 +105,13 @@ public sealed class NodeConnection : IAsyncDisposable
         var deadline = new Deadline(_options.TimeProvider, _options.ConnectTimeout);
         while (true)
         {
-            var change = _keeper.NextChange;
+            var change = _linkManager.NextChange;
             if (IsConnected)
             {
                 return;
             }
 
-            if (deadline.HasPassed || _keeper.IsClosed || IsRefused)
+            if (deadline.HasPassed || _linkManager.IsClosed || HasAuthFailure)
             {
                 throw NotConnected();
             }
@@ -146,7 +146,7 @@ public sealed class NodeConnection : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(commands);
         ArgumentOutOfRangeException.ThrowIfZero(commands.Count, nameof(commands));
-        if (commands.Any(command => PushMessages.SubscriptionOf(command) is not null))
+        if (commands.Any(command => PushMessages.GetSubscriptionKind(command) is not null))
         {
             throw new ArgumentException("A batch cannot contain a subscription command. Send it separately.", nameof(commands));
         }
@@ -158,10 +158,10 @@ public sealed class NodeConnection : IAsyncDisposable
 
     /// <summary>Drops the current TCP connection and reconnects. Pending commands fail.</summary>
     /// <param name="reason">The reason to log and to include in the exceptions of pending commands.</param>
-    public void Drop(string reason) => _keeper.Link?.Break(reason);
+    public void Drop(string reason) => _linkManager.Link?.Break(reason);
 
     /// <summary>Closes the connection permanently. Pending commands fail immediately.</summary>
-    public ValueTask DisposeAsync() => CloseAsync(LinkKeeper.ClosedByOwner);
+    public ValueTask DisposeAsync() => CloseAsync(LinkManager.ClosedByOwner);
 
     /// <summary>Executes an internal command without creating a trace span or recording duration metrics.</summary>
     /// <inheritdoc cref="ExecuteAsync"/>
@@ -171,14 +171,14 @@ public sealed class NodeConnection : IAsyncDisposable
     /// <summary>Closes the connection permanently and fails pending commands with the specified reason.</summary>
     internal async ValueTask CloseAsync(string reason)
     {
-        await _keeper.CloseAsync(reason).ConfigureAwait(false);
+        await _linkManager.CloseAsync(reason).ConfigureAwait(false);
         RedisTelemetry.Unregister(_telemetry);
     }
 
     private ValueTask<RespValue> SendAsync(RedisCommand command, bool throwsErrors, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(command);
-        var subscription = PushMessages.SubscriptionOf(command);
+        var subscription = PushMessages.GetSubscriptionKind(command);
         if (subscription is not null && command.ArgumentCount == 0)
         {
             throw new ArgumentException(
@@ -202,15 +202,15 @@ public sealed class NodeConnection : IAsyncDisposable
             return ValueTask.FromCanceled<RespValue>(cancellationToken);
         }
 
-        reply.CancelWith(cancellationToken);
-        return _keeper.Link?.TrySend(reply, commands) == NodeLink.SendOutcome.Sent
+        reply.RegisterCancellation(cancellationToken);
+        return _linkManager.Link?.TrySend(reply, commands) == NodeLink.SendOutcome.Sent
             ? reply.Task
             : SendWhenPossibleAsync(reply, commands.ToArray(), cancellationToken);
     }
 
     private async ValueTask<RespValue> SendObservedAsync(PendingReply reply, RedisCommand[] commands, CancellationToken cancellationToken)
     {
-        var operation = OperationNames.Of(commands, out var batchSize);
+        var operation = OperationNames.GetName(commands, out var batchSize);
         using var activity = _telemetry.StartActivity(operation, batchSize);
         reply.Span = activity is { Recorded: true } && reply.Subscription is null ? activity : null;
         string? statusCode = null;
@@ -243,7 +243,7 @@ public sealed class NodeConnection : IAsyncDisposable
         }
         catch
         {
-            reply.IgnoreCancellation();
+            reply.UnregisterCancellation();
             throw;
         }
 
@@ -257,8 +257,8 @@ public sealed class NodeConnection : IAsyncDisposable
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var change = _keeper.NextChange;
-            var link = _keeper.Link;
+            var change = _linkManager.NextChange;
+            var link = _linkManager.Link;
             switch (link?.TrySend(reply, commands) ?? NodeLink.SendOutcome.Broken)
             {
                 case NodeLink.SendOutcome.Sent:
@@ -270,11 +270,11 @@ public sealed class NodeConnection : IAsyncDisposable
                         Endpoint,
                         mayHaveBeenApplied: false);
                 case NodeLink.SendOutcome.Full:
-                    await WaitAsync(link!.WaitForRoomAsync(), deadline, cancellationToken).ConfigureAwait(false);
+                    await WaitAsync(link!.WaitForSpaceAsync(), deadline, cancellationToken).ConfigureAwait(false);
                     break;
                 default:
                     grace ??= new Deadline(_options.TimeProvider, ReconnectGrace);
-                    if (grace.Value.HasPassed || _keeper.IsClosed || _keeper.Failure is not null)
+                    if (grace.Value.HasPassed || _linkManager.IsClosed || _linkManager.Failure is not null)
                     {
                         throw NotConnected();
                     }
@@ -302,13 +302,13 @@ public sealed class NodeConnection : IAsyncDisposable
     }
 
     private RedisConnectionException NotConnected() =>
-        new($"{Endpoint}: {Absence()}", Endpoint, mayHaveBeenApplied: false, _keeper.Failure);
+        new($"{Endpoint}: {DescribeDisconnect()}", Endpoint, mayHaveBeenApplied: false, _linkManager.Failure);
 
-    private string Absence() => _keeper switch
+    private string DescribeDisconnect() => _linkManager switch
     {
-        { IsClosed: true } => LinkKeeper.ClosedByOwner,
-        { Failure: { } failure } => FailureText.Of(failure, _options),
-        { LastBreak: { } reason } => $"{reason}, and the client has not reconnected yet",
+        { IsClosed: true } => LinkManager.ClosedByOwner,
+        { Failure: { } failure } => ConnectFailureMessage.Format(failure, _options),
+        { LastBreakReason: { } reason } => $"{reason}, and the client has not reconnected yet",
         _ => "not connected yet",
     };
 }

@@ -9,7 +9,7 @@ public sealed record NodeConnectionOptions
     /// <summary>
     /// The upper limit for <see cref="MaxPendingCommands"/>. The queue of pending commands is preallocated at 8 bytes per entry.
     /// </summary>
-    private const int HighestMaxPendingCommands = 1024 * 1024;
+    private const int MaxPendingCommandsLimit = 1024 * 1024;
 
     /// <summary>Gets the endpoint of the node to connect to.</summary>
     public required RedisEndpoint Endpoint { get; init; }
@@ -20,7 +20,7 @@ public sealed record NodeConnectionOptions
     /// <summary>
     /// Gets the fallback user name to try with the same password if the node rejects <see cref="User"/>, or null for no fallback.
     /// </summary>
-    internal string? SecondUser { get; init; }
+    internal string? FallbackUser { get; init; }
 
     /// <summary>Gets the password, or <see langword="null"/> if the node doesn't require authentication.</summary>
     public string? Password { get; init; }
@@ -114,15 +114,15 @@ public sealed record NodeConnectionOptions
 
     internal void Validate()
     {
-        Require(Endpoint.Problem is null, nameof(Endpoint), $"'{Endpoint}' {Endpoint.Problem}");
+        Require(Endpoint.ValidationError is null, nameof(Endpoint), $"'{Endpoint}' {Endpoint.ValidationError}");
         Require(ConnectTimeout > TimeSpan.Zero, nameof(ConnectTimeout), "the value must be greater than zero");
         Require(CommandTimeout > TimeSpan.Zero, nameof(CommandTimeout), "the value must be greater than zero");
         Require(TransferTimeout > TimeSpan.Zero, nameof(TransferTimeout), "the value must be greater than zero");
         Require(HeartbeatInterval > TimeSpan.Zero, nameof(HeartbeatInterval), "the value must be greater than zero");
         Require(
-            MaxPendingCommands is >= 1 and <= HighestMaxPendingCommands,
+            MaxPendingCommands is >= 1 and <= MaxPendingCommandsLimit,
             nameof(MaxPendingCommands),
-            $"the value must be between 1 and {HighestMaxPendingCommands}");
+            $"the value must be between 1 and {MaxPendingCommandsLimit}");
         Require(User is null || Password is not null, nameof(Password), "a password is required when User is set");
         if (ClientName.AsSpan().IndexOfAnyExceptInRange('!', '~') is >= 0 and var index)
         {
@@ -138,11 +138,11 @@ public sealed record NodeConnectionOptions
         }
     }
 
-    private static void Require(bool isMet, string setting, string problem)
+    private static void Require(bool isMet, string setting, string error)
     {
         if (!isMet)
         {
-            throw new RedisConfigurationException(setting, problem);
+            throw new RedisConfigurationException(setting, error);
         }
     }
 }

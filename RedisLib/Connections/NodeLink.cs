@@ -20,28 +20,28 @@ internal sealed class NodeLink : IDisposable
     /// The maximum number of bytes that a calling thread sends before it hands the remaining work to the thread pool. Sending this much
     /// takes about a millisecond.
     /// </summary>
-    private const int MostBytesOfOneCaller = 1024 * 1024;
+    private const int MaxBytesPerCaller = 1024 * 1024;
 
     private readonly NodeConnectionOptions _options;
     private readonly NodeSocket _socket;
     private readonly RespReader _reader;
     private readonly byte[] _received = GC.AllocateUninitializedArray<byte>(ReceiveBytes);
     private readonly ReadOnlyMemory<byte> _unread;
-    private readonly PendingLine _pending;
+    private readonly PendingQueue _pending;
     private readonly SendBuffer _buffer = new();
     private readonly ReplyPublisher _publisher;
     private readonly Lock _lock = new();
     private List<SendBuffer.Segment> _sending = [];
     private int _sendIndex;
     private int _sendOffset;
-    private TaskCompletionSource? _room;
+    private TaskCompletionSource? _spaceAvailable;
     private bool _isSending;
-    private bool _hasReaderGone;
+    private bool _hasReaderExited;
     private bool _hasSubscribed;
-    private readonly bool _takesTraces;
-    private readonly long _upSince;
-    private long _handedToKernel;
-    private long _lastSignOfLifeAt;
+    private readonly bool _supportsTracing;
+    private readonly long _connectedAt;
+    private long _sentCount;
+    private long _lastActivityAt;
     private long _lastTransferAt;
     private string? _breakReason;
 
@@ -51,15 +51,15 @@ internal sealed class NodeLink : IDisposable
         _socket = handshake.Socket;
         _reader = handshake.Reader;
         _unread = handshake.Unread;
-        _pending = new PendingLine(options.MaxPendingCommands);
+        _pending = new PendingQueue(options.MaxPendingCommands);
         _publisher = new ReplyPublisher(options.TimeProvider);
         _hasSubscribed = handshake.HasSubscribed;
-        _takesTraces = handshake.TakesTraces;
-        _upSince = options.TimeProvider.GetTimestamp();
-        _lastSignOfLifeAt = _upSince;
-        _lastTransferAt = _upSince;
+        _supportsTracing = handshake.SupportsTracing;
+        _connectedAt = options.TimeProvider.GetTimestamp();
+        _lastActivityAt = _connectedAt;
+        _lastTransferAt = _connectedAt;
         Protocol = handshake.Protocol;
-        Withheld = handshake.Withheld;
+        UnavailableCommands = handshake.UnavailableCommands;
     }
 
     public enum SendOutcome
@@ -72,12 +72,12 @@ internal sealed class NodeLink : IDisposable
     public RespVersion Protocol { get; }
 
     /// <summary>Gets the names of the optional setup commands that the server rejected.</summary>
-    public IReadOnlyList<string> Withheld { get; }
+    public IReadOnlyList<string> UnavailableCommands { get; }
 
     /// <summary>Gets the reason that the link was disconnected, or null if it is still connected.</summary>
     public string? BreakReason => Volatile.Read(ref _breakReason);
 
-    public TimeSpan Age => _options.TimeProvider.GetElapsedTime(_upSince);
+    public TimeSpan Age => _options.TimeProvider.GetElapsedTime(_connectedAt);
 
     public int PendingCount => _pending.Count;
 
@@ -85,7 +85,7 @@ internal sealed class NodeLink : IDisposable
     /// Gets the time since a large transfer last made progress, that is, since a partial reply arrived or a blocked send resumed. If
     /// neither has happened, this is the age of the link.
     /// </summary>
-    public TimeSpan SinceTransfer => _options.TimeProvider.GetElapsedTime(Volatile.Read(ref _lastTransferAt));
+    public TimeSpan TimeSinceTransfer => _options.TimeProvider.GetElapsedTime(Volatile.Read(ref _lastTransferAt));
 
     /// <summary>
     /// Atomically enqueues the commands and starts sending them. Nothing is enqueued if the queue is full or the link is broken.
@@ -93,8 +93,8 @@ internal sealed class NodeLink : IDisposable
     public SendOutcome TrySend(PendingReply reply, ReadOnlySpan<RedisCommand> commands)
     {
         // The trace context is sent just before the last command, because in a transaction the last command (EXEC) does the work.
-        var trace = _takesTraces && reply.Span is { } span ? TraceCommand.Of(span) : null;
-        bool isToSend;
+        var trace = _supportsTracing && reply.Span is { } span ? TraceCommand.Create(span) : null;
+        bool shouldSend;
         lock (_lock)
         {
             if (_breakReason is not null)
@@ -122,11 +122,11 @@ internal sealed class NodeLink : IDisposable
 
             _buffer.Add(commands[^1].Wire);
 
-            isToSend = !_isSending;
+            shouldSend = !_isSending;
             _isSending = true;
         }
 
-        if (isToSend)
+        if (shouldSend)
         {
             SendAll();
         }
@@ -135,7 +135,7 @@ internal sealed class NodeLink : IDisposable
     }
 
     /// <summary>Returns a task that completes when the send queue may have space again or the link disconnects.</summary>
-    public Task WaitForRoomAsync()
+    public Task WaitForSpaceAsync()
     {
         lock (_lock)
         {
@@ -144,17 +144,17 @@ internal sealed class NodeLink : IDisposable
                 return Task.CompletedTask;
             }
 
-            _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return _room.Task;
+            _spaceAvailable ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _spaceAvailable.Task;
         }
     }
 
     /// <summary>Processes any data that arrived together with the last handshake reply, such as the first pub/sub messages.</summary>
-    public void TakeInRestOfHandshake()
+    public void ProcessBufferedData()
     {
         try
         {
-            TakeIn(_unread.Span);
+            ProcessReceived(_unread.Span);
         }
         catch (RespProtocolException exception)
         {
@@ -177,15 +177,15 @@ internal sealed class NodeLink : IDisposable
                     return true;
                 }
 
-                Volatile.Write(ref _lastSignOfLifeAt, _options.TimeProvider.GetTimestamp());
-                TakeIn(_received.AsSpan(0, count));
+                Volatile.Write(ref _lastActivityAt, _options.TimeProvider.GetTimestamp());
+                ProcessReceived(_received.AsSpan(0, count));
                 if (!_reader.IsBetweenValues)
                 {
-                    Volatile.Write(ref _lastTransferAt, _lastSignOfLifeAt);
+                    Volatile.Write(ref _lastTransferAt, _lastActivityAt);
                 }
 
-                SignalRoom();
-                if (!_publisher.PublishAll(mayStayHere: _pending.IsEmpty))
+                SignalSpace();
+                if (!_publisher.PublishAll(canRunInline: _pending.IsEmpty))
                 {
                     return false;
                 }
@@ -198,7 +198,7 @@ internal sealed class NodeLink : IDisposable
         }
 
         // Deliver the complete replies that arrived before the failure.
-        return _publisher.PublishAll(mayStayHere: false);
+        return _publisher.PublishAll(canRunInline: false);
     }
 
     /// <summary>
@@ -214,7 +214,7 @@ internal sealed class NodeLink : IDisposable
     {
         var clock = _options.TimeProvider;
         var now = clock.GetTimestamp();
-        var silence = clock.GetElapsedTime(Volatile.Read(ref _lastSignOfLifeAt), now);
+        var idleTime = clock.GetElapsedTime(Volatile.Read(ref _lastActivityAt), now);
         var isTransferring = clock.GetElapsedTime(Volatile.Read(ref _lastTransferAt), now) < _options.CommandTimeout;
         var tail = _pending.Tail;
         var isOldest = true;
@@ -228,9 +228,9 @@ internal sealed class NodeLink : IDisposable
             var waited = clock.GetElapsedTime(reply.StartedAt, now);
             if (waited >= _options.CommandTimeout)
             {
-                if (isOldest && silence >= _options.CommandTimeout)
+                if (isOldest && idleTime >= _options.CommandTimeout)
                 {
-                    Break($"the server sent nothing for {silence.TotalMilliseconds:F0} ms while a command was in flight (CommandTimeout)");
+                    Break($"the server sent nothing for {idleTime.TotalMilliseconds:F0} ms while a command was in flight (CommandTimeout)");
                     return;
                 }
 
@@ -245,14 +245,14 @@ internal sealed class NodeLink : IDisposable
 
                     // The link stays open, so the command may still run even if it hasn't been sent yet.
                     _ = reply.TryFail(
-                        Failure($"no reply within {limit.TotalMilliseconds:F0} ms ({setting})", mayHaveBeenApplied: true, null));
+                        CreateException($"no reply within {limit.TotalMilliseconds:F0} ms ({setting})", mayHaveBeenApplied: true, null));
                 }
             }
 
             isOldest = false;
         }
 
-        if (tail == _pending.Head && silence >= _options.HeartbeatInterval)
+        if (tail == _pending.Head && idleTime >= _options.HeartbeatInterval)
         {
             _ = TrySend(new PendingReply(_options.Endpoint, now, 1, isBatch: false, throwsErrors: false), [Handshake.Ping]);
         }
@@ -261,7 +261,7 @@ internal sealed class NodeLink : IDisposable
     /// <summary>Disconnects the link and fails all pending commands. Subsequent calls have no effect.</summary>
     public void Break(string reason, Exception? cause = null)
     {
-        TaskCompletionSource? room;
+        TaskCompletionSource? spaceAvailable;
         lock (_lock)
         {
             if (_breakReason is not null)
@@ -270,15 +270,15 @@ internal sealed class NodeLink : IDisposable
             }
 
             Volatile.Write(ref _breakReason, reason);
-            (room, _room) = (_room, null);
+            (spaceAvailable, _spaceAvailable) = (_spaceAvailable, null);
         }
 
         _socket.Shutdown();
-        room?.SetResult();
-        var handedToKernel = Volatile.Read(ref _handedToKernel);
+        spaceAvailable?.SetResult();
+        var sentCount = Volatile.Read(ref _sentCount);
         for (var index = _pending.Head; index < _pending.Tail; index++)
         {
-            _ = _pending[index]?.TryFail(Failure(reason, mayHaveBeenApplied: index < handedToKernel, cause));
+            _ = _pending[index]?.TryFail(CreateException(reason, mayHaveBeenApplied: index < sentCount, cause));
         }
     }
 
@@ -290,7 +290,7 @@ internal sealed class NodeLink : IDisposable
         bool isLast;
         lock (_lock)
         {
-            _hasReaderGone = true;
+            _hasReaderExited = true;
             isLast = !_isSending;
         }
 
@@ -300,10 +300,10 @@ internal sealed class NodeLink : IDisposable
         }
     }
 
-    private RedisConnectionException Failure(string reason, bool mayHaveBeenApplied, Exception? cause) =>
+    private RedisConnectionException CreateException(string reason, bool mayHaveBeenApplied, Exception? cause) =>
         new($"{_options.Endpoint}: {reason}", _options.Endpoint, mayHaveBeenApplied, cause);
 
-    private void TakeIn(ReadOnlySpan<byte> bytes)
+    private void ProcessReceived(ReadOnlySpan<byte> bytes)
     {
         while (_reader.TryRead(ref bytes, out var value))
         {
@@ -327,23 +327,23 @@ internal sealed class NodeLink : IDisposable
         }
     }
 
-    private void SignalRoom()
+    private void SignalSpace()
     {
-        if (Volatile.Read(ref _room) is null)
+        if (Volatile.Read(ref _spaceAvailable) is null)
         {
             return;
         }
 
-        TaskCompletionSource? room = null;
+        TaskCompletionSource? spaceAvailable = null;
         lock (_lock)
         {
             if (!_pending.IsFull && !_buffer.IsFull)
             {
-                (room, _room) = (_room, null);
+                (spaceAvailable, _spaceAvailable) = (_spaceAvailable, null);
             }
         }
 
-        room?.SetResult();
+        spaceAvailable?.SetResult();
     }
 
     /// <summary>Sends buffered data until the buffer is empty.</summary>
@@ -377,7 +377,7 @@ internal sealed class NodeLink : IDisposable
             }
             else if (hasWaited)
             {
-                NoteThatPeerTookSome();
+                RecordSendProgress();
                 hasWaited = false;
             }
 
@@ -389,7 +389,7 @@ internal sealed class NodeLink : IDisposable
                 _sendOffset = 0;
             }
 
-            if (sent >= MostBytesOfOneCaller && !mayWait)
+            if (sent >= MaxBytesPerCaller && !mayWait)
             {
                 _ = ThreadPool.UnsafeQueueUserWorkItem(static link => link.SendAll(), this, preferLocal: false);
                 return;
@@ -401,10 +401,10 @@ internal sealed class NodeLink : IDisposable
     /// Records that a full socket send buffer has drained, which proves that the server is alive. A successful send alone doesn't prove
     /// this, because the kernel buffers data even when the server is down.
     /// </summary>
-    private void NoteThatPeerTookSome()
+    private void RecordSendProgress()
     {
         var now = _options.TimeProvider.GetTimestamp();
-        Volatile.Write(ref _lastSignOfLifeAt, now);
+        Volatile.Write(ref _lastActivityAt, now);
         Volatile.Write(ref _lastTransferAt, now);
     }
 
@@ -420,10 +420,10 @@ internal sealed class NodeLink : IDisposable
 
             _sending = _buffer.Exchange(_sending);
             _sendIndex = 0;
-            Volatile.Write(ref _handedToKernel, _pending.Tail);
+            Volatile.Write(ref _sentCount, _pending.Tail);
         }
 
-        SignalRoom();
+        SignalSpace();
         return true;
     }
 
@@ -433,7 +433,7 @@ internal sealed class NodeLink : IDisposable
         lock (_lock)
         {
             _isSending = false;
-            isLast = _hasReaderGone;
+            isLast = _hasReaderExited;
         }
 
         if (isLast)

@@ -50,7 +50,7 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
     }
 
     /// <summary>Closes the connections to all nodes that aren't in <paramref name="endpoints"/>.</summary>
-    public void Keep(IReadOnlySet<RedisEndpoint> endpoints)
+    public void CloseAllExcept(IReadOnlySet<RedisEndpoint> endpoints)
     {
         foreach (var node in Nodes)
         {
@@ -80,21 +80,21 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
     /// </summary>
     /// <remarks>
     /// During a manual failover, the old master pauses writes and then rejects them, so waiting gives pending commands a definite result.
-    /// Any write that it still acknowledges may be lost (see <see cref="NodeConnection.WhyReplaced"/>).
+    /// Any write that it still acknowledges may be lost (see <see cref="NodeConnection.ReplacedReason"/>).
     /// </remarks>
     /// <param name="node">The connection to close. The next call to <see cref="Get"/> for its endpoint creates a new connection.</param>
     /// <param name="reason">The reason to include in the exceptions of commands that get no reply.</param>
-    /// <param name="patience">The time to wait for the server to accept a new connection.</param>
-    public async Task RetireAsync(NodeConnection node, string reason, TimeSpan patience)
+    /// <param name="timeout">The time to wait for the server to accept a new connection.</param>
+    public async Task RetireAsync(NodeConnection node, string reason, TimeSpan timeout)
     {
-        node.WhyReplaced = reason;
+        node.ReplacedReason = reason;
         lock (_lock)
         {
             Remove(node);
             _retiring.Add(node);
         }
 
-        using var limit = new CancellationTokenSource(patience);
+        using var limit = new CancellationTokenSource(timeout);
         try
         {
             if (node.PendingCommands > 0)

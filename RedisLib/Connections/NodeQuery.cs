@@ -4,11 +4,11 @@ namespace RedisLib.Connections;
 
 /// <summary>Represents one node's response to a <see cref="NodeQuery"/>.</summary>
 /// <param name="Replies">One reply for each command, or an empty list if the node didn't respond.</param>
-/// <param name="Problem">The connection error or the first error reply, or null if all commands succeeded.</param>
-internal readonly record struct NodeAnswer(IReadOnlyList<RespValue> Replies, string? Problem)
+/// <param name="Error">The connection error or the first error reply, or null if all commands succeeded.</param>
+internal readonly record struct NodeResponse(IReadOnlyList<RespValue> Replies, string? Error)
 {
     /// <summary>Gets a value indicating whether the node rejected the credentials.</summary>
-    public bool IsRefusal { get; init; }
+    public bool IsAuthFailure { get; init; }
 }
 
 /// <summary>Queries multiple nodes in parallel, so that an unresponsive node doesn't delay the queries to the other nodes.</summary>
@@ -24,30 +24,30 @@ internal static class NodeQuery
     public static Task<T[]> RunAsync<T>(
         IEnumerable<NodeConnection> nodes,
         RedisCommand[] commands,
-        Func<RedisEndpoint, NodeAnswer, T> toReport,
+        Func<RedisEndpoint, NodeResponse, T> toReport,
         TimeSpan timeout,
         CancellationToken cancellationToken) =>
         RunAsync(
             nodes,
-            async (node, limit) => toReport(node.Endpoint, await AskAsync(node, commands, timeout, limit).ConfigureAwait(false)),
+            async (node, limit) => toReport(node.Endpoint, await QueryAsync(node, commands, timeout, limit).ConfigureAwait(false)),
             timeout,
             cancellationToken);
 
     /// <summary>Runs a custom query on every node in parallel. Use this overload when later commands depend on earlier replies.</summary>
     /// <param name="nodes">The nodes to query.</param>
-    /// <param name="ask">Queries one node with <see cref="AskAsync"/>. Its token is canceled when the timeout elapses.</param>
+    /// <param name="query">Queries one node with <see cref="QueryAsync"/>. Its token is canceled when the timeout elapses.</param>
     /// <param name="timeout">The time that each node has to respond.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>One result for each node, in the same order as the nodes.</returns>
     public static async Task<T[]> RunAsync<T>(
         IEnumerable<NodeConnection> nodes,
-        Func<NodeConnection, CancellationToken, Task<T>> ask,
+        Func<NodeConnection, CancellationToken, Task<T>> query,
         TimeSpan timeout,
         CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
-        var reports = await Task.WhenAll(nodes.ToArray().Select(node => ask(node, limit.Token))).ConfigureAwait(false);
+        var reports = await Task.WhenAll(nodes.ToArray().Select(node => query(node, limit.Token))).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return reports;
     }
@@ -59,21 +59,21 @@ internal static class NodeQuery
     /// <param name="commands">The commands to run.</param>
     /// <param name="timeout">The timeout to show in the error message.</param>
     /// <param name="limit">A token that is canceled when the timeout elapses.</param>
-    public static async Task<NodeAnswer> AskAsync(NodeConnection node, RedisCommand[] commands, TimeSpan timeout, CancellationToken limit)
+    public static async Task<NodeResponse> QueryAsync(NodeConnection node, RedisCommand[] commands, TimeSpan timeout, CancellationToken limit)
     {
         try
         {
             var replies = await node.SendBatchAsync(commands, limit).ConfigureAwait(false);
-            var refusal = replies.FirstOrDefault(reply => reply.IsError);
-            return new NodeAnswer(replies, refusal.IsError ? $"{node.Endpoint}: {refusal.AsString()}" : null);
+            var error = replies.FirstOrDefault(reply => reply.IsError);
+            return new NodeResponse(replies, error.IsError ? $"{node.Endpoint}: {error.AsString()}" : null);
         }
         catch (RedisException exception)
         {
-            return new NodeAnswer([], exception.Message) { IsRefusal = FailureText.IsRefusal(exception.InnerException) };
+            return new NodeResponse([], exception.Message) { IsAuthFailure = ConnectFailureMessage.IsAuthFailure(exception.InnerException) };
         }
         catch (OperationCanceledException)
         {
-            return new NodeAnswer([], $"{node.Endpoint}: no reply within {timeout.TotalMilliseconds:F0} ms");
+            return new NodeResponse([], $"{node.Endpoint}: no reply within {timeout.TotalMilliseconds:F0} ms");
         }
     }
 }

@@ -11,7 +11,7 @@ namespace RedisLib.Connections;
 internal sealed class NodeSocket : IDisposable
 {
     /// <summary>The interval at which a polling wait checks for cancellation or a timeout.</summary>
-    private static readonly TimeSpan PollSlice = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
     /// The TCP keepalive idle time and the TCP user timeout, in seconds. The command timeout is usually shorter, but the kernel enforces
@@ -50,7 +50,7 @@ internal sealed class NodeSocket : IDisposable
         {
             try
             {
-                return ConnectTo(new IPEndPoint(addresses[^left], endpoint.Port), deadline.Share(left), cancellationToken);
+                return ConnectTo(new IPEndPoint(addresses[^left], endpoint.Port), deadline.Divide(left), cancellationToken);
             }
             catch (Exception exception) when (left > 1 && exception is (SocketException or TimeoutException))
             {
@@ -79,7 +79,7 @@ internal sealed class NodeSocket : IDisposable
     /// <returns>The number of bytes sent, or 0 if the send buffer is full.</returns>
     /// <exception cref="SocketException">The connection was lost.</exception>
     /// <exception cref="IOException">The TLS connection was lost.</exception>
-    public int SendSome(ReadOnlySpan<byte> bytes) => _tls is { } tls ? tls.SendSome(bytes) : SendPlain(bytes);
+    public int SendSome(ReadOnlySpan<byte> bytes) => _tls is { } tls ? tls.SendSome(bytes) : SendRaw(bytes);
 
     /// <summary>
     /// Blocks until data is available and reads it. Returns 0 if the peer closed the connection or <see cref="Shutdown"/> was called.
@@ -90,10 +90,10 @@ internal sealed class NodeSocket : IDisposable
     {
         if (_tls is not { } tls)
         {
-            return ReceivePlain(buffer);
+            return ReceiveRaw(buffer);
         }
 
-        tls.EndLimit();
+        tls.ClearDeadline();
         return tls.Receive(buffer);
     }
 
@@ -104,10 +104,10 @@ internal sealed class NodeSocket : IDisposable
     /// <exception cref="TimeoutException">The deadline passed.</exception>
     /// <exception cref="OperationCanceledException">The token was canceled.</exception>
     public int Receive(Span<byte> buffer, Deadline deadline, CancellationToken cancellationToken) =>
-        _tls is { } tls ? tls.Receive(buffer) : ReceivePlain(buffer, deadline, cancellationToken);
+        _tls is { } tls ? tls.Receive(buffer) : ReceiveRaw(buffer, deadline, cancellationToken);
 
     /// <summary>Sends bytes directly on the socket, bypassing the TLS layer.</summary>
-    internal int SendPlain(ReadOnlySpan<byte> bytes)
+    internal int SendRaw(ReadOnlySpan<byte> bytes)
     {
         var sent = _socket.Send(bytes, SocketFlags.None, out var error);
         return error switch
@@ -118,7 +118,7 @@ internal sealed class NodeSocket : IDisposable
         };
     }
 
-    internal int ReceivePlain(Span<byte> buffer)
+    internal int ReceiveRaw(Span<byte> buffer)
     {
         while (true)
         {
@@ -130,14 +130,14 @@ internal sealed class NodeSocket : IDisposable
         }
     }
 
-    internal int ReceivePlain(Span<byte> buffer, Deadline deadline, CancellationToken cancellationToken)
+    internal int ReceiveRaw(Span<byte> buffer, Deadline deadline, CancellationToken cancellationToken)
     {
         Wait(_socket, SelectMode.SelectRead, deadline, cancellationToken);
-        return TryReceive(buffer, out var count) ? count : ReceivePlain(buffer, deadline, cancellationToken);
+        return TryReceive(buffer, out var count) ? count : ReceiveRaw(buffer, deadline, cancellationToken);
     }
 
     /// <summary>Waits until the socket is writable or the poll interval elapses.</summary>
-    public void WaitUntilWritable() => _ = _socket.Poll(PollSlice, SelectMode.SelectWrite);
+    public void WaitUntilWritable() => _ = _socket.Poll(PollInterval, SelectMode.SelectWrite);
 
     /// <summary>Shuts down the connection and unblocks any pending receive. This method can be called from any thread.</summary>
     public void Shutdown()
@@ -223,7 +223,7 @@ internal sealed class NodeSocket : IDisposable
     private static void Wait(Socket socket, SelectMode mode, Deadline deadline, CancellationToken cancellationToken)
     {
         // On Windows, a failed connect never makes the socket writable, so also poll for errors.
-        while (!socket.Poll(PollSlice, mode) && !(mode == SelectMode.SelectWrite && socket.Poll(TimeSpan.Zero, SelectMode.SelectError)))
+        while (!socket.Poll(PollInterval, mode) && !(mode == SelectMode.SelectWrite && socket.Poll(TimeSpan.Zero, SelectMode.SelectError)))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (deadline.HasPassed)

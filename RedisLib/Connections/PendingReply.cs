@@ -20,7 +20,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     private CancellationTokenRegistration _cancellation;
     private RespValue _reply;
     private int _received;
-    private int _settled;
+    private int _completed;
 
     /// <summary>Initializes a pending reply for a new call.</summary>
     /// <param name="endpoint">The node's endpoint, for error messages.</param>
@@ -54,7 +54,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     /// </summary>
     public bool IsTraced { get; set; }
 
-    public bool IsSettled => Volatile.Read(ref _settled) != 0;
+    public bool IsCompleted => Volatile.Read(ref _completed) != 0;
 
     public ValueTask<RespValue> Task => new(this, _core.Version);
 
@@ -62,7 +62,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     /// Registers a callback that cancels this call when the token is canceled. Call this method before sending the command, so that the
     /// registration exists before the reply arrives.
     /// </summary>
-    public void CancelWith(CancellationToken cancellationToken)
+    public void RegisterCancellation(CancellationToken cancellationToken)
     {
         if (cancellationToken.CanBeCanceled)
         {
@@ -72,7 +72,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     }
 
     /// <summary>Removes the cancellation registration when the call has completed or won't be sent.</summary>
-    public void IgnoreCancellation() => _ = _cancellation.Unregister();
+    public void UnregisterCancellation() => _ = _cancellation.Unregister();
 
     /// <summary>Stores a reply from the server.</summary>
     /// <returns><see langword="true"/> if all expected replies have been received.</returns>
@@ -92,7 +92,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
         }
 
         _replies[_received++] = reply;
-        if (_received < _replies.Length && !EndsSubscription(reply))
+        if (_received < _replies.Length && !IsSubscriptionError(reply))
         {
             return false;
         }
@@ -104,7 +104,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     /// <summary>
     /// Atomically marks the call as completed. Returns false if it has already completed, for example because it timed out or was canceled.
     /// </summary>
-    public bool TrySettle() => Interlocked.Exchange(ref _settled, 1) == 0;
+    public bool TryMarkCompleted() => Interlocked.Exchange(ref _completed, 1) == 0;
 
     /// <summary>Completes the caller's task with the reply. The continuation runs synchronously on the current thread.</summary>
     public void Publish() => _core.SetResult(_reply);
@@ -114,7 +114,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     /// <summary>Fails the call with an exception, unless it has already completed. The continuation runs on the thread pool.</summary>
     public bool TryFail(Exception exception)
     {
-        if (!TrySettle())
+        if (!TryMarkCompleted())
         {
             return false;
         }
@@ -126,7 +126,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
 
     public RespValue GetResult(short token)
     {
-        IgnoreCancellation();
+        UnregisterCancellation();
         var reply = _core.GetResult(token);
         return _throwsErrors && reply.IsError ? throw new RedisServerException(reply.ErrorCode, reply.AsString(), _endpoint) : reply;
     }
@@ -140,5 +140,5 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     /// Returns whether the reply rejects a subscription command. The server sends a single error in that case, instead of one reply per
     /// channel.
     /// </summary>
-    private bool EndsSubscription(RespValue reply) => Subscription is not null && reply.IsError;
+    private bool IsSubscriptionError(RespValue reply) => Subscription is not null && reply.IsError;
 }

@@ -10,7 +10,7 @@ internal static class PushMessages
     /// Returns the type of the confirmation message that a subscribe or unsubscribe command receives for each channel, or null for any
     /// other command.
     /// </summary>
-    public static string? SubscriptionOf(RedisCommand command) => command.Name switch
+    public static string? GetSubscriptionKind(RedisCommand command) => command.Name switch
     {
         "SUBSCRIBE" => "subscribe",
         "PSUBSCRIBE" => "psubscribe",

@@ -11,46 +11,46 @@ internal sealed class ReplyPublisher(TimeProvider clock)
     /// <summary>
     /// The maximum time that an inline continuation can block the reader thread before another thread takes over reading.
     /// </summary>
-    private static readonly TimeSpan MaxStay = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MaxInlineTime = TimeSpan.FromMilliseconds(20);
 
     private const int Reading = 0;
-    private const int Lent = 1;
+    private const int RunningInline = 1;
     private const int TakenOver = 2;
 
-    private readonly List<PendingReply> _settled = [];
-    private long _lentAt;
+    private readonly List<PendingReply> _completed = [];
+    private long _inlineStartedAt;
     private int _thread = Reading;
-    private bool _isLendingOver;
+    private bool _isInliningDisabled;
 
     /// <summary>Adds a received reply to the next batch to publish, unless its call has already completed.</summary>
     public void Add(PendingReply reply)
     {
-        if (reply.TrySettle())
+        if (reply.TryMarkCompleted())
         {
-            _settled.Add(reply);
+            _completed.Add(reply);
         }
     }
 
     /// <summary>Completes the calls for all replies that have been added.</summary>
-    /// <param name="mayStayHere">Whether a single continuation can run inline because no other command is in flight.</param>
+    /// <param name="canRunInline">Whether a single continuation can run inline because no other command is in flight.</param>
     /// <returns><see langword="false"/> if another thread took over reading while the continuation ran.</returns>
-    public bool PublishAll(bool mayStayHere)
+    public bool PublishAll(bool canRunInline)
     {
-        switch (_settled.Count)
+        switch (_completed.Count)
         {
             case 0:
                 return true;
-            case 1 when mayStayHere && !_isLendingOver:
-                return PublishHere();
+            case 1 when canRunInline && !_isInliningDisabled:
+                return PublishInline();
             case 1:
-                _ = ThreadPool.UnsafeQueueUserWorkItem(_settled[0], preferLocal: false);
+                _ = ThreadPool.UnsafeQueueUserWorkItem(_completed[0], preferLocal: false);
                 break;
             default:
-                _ = ThreadPool.UnsafeQueueUserWorkItem(new ReplyBatch([.. _settled]), preferLocal: false);
+                _ = ThreadPool.UnsafeQueueUserWorkItem(new ReplyBatch([.. _completed]), preferLocal: false);
                 break;
         }
 
-        _settled.Clear();
+        _completed.Clear();
         return true;
     }
 
@@ -58,24 +58,24 @@ internal sealed class ReplyPublisher(TimeProvider clock)
     /// <returns><see langword="true"/> if the caller is now responsible for reading.</returns>
     public bool TryTakeOver()
     {
-        if (Volatile.Read(ref _thread) != Lent
-            || clock.GetElapsedTime(Volatile.Read(ref _lentAt)) < MaxStay
-            || Interlocked.CompareExchange(ref _thread, TakenOver, Lent) != Lent)
+        if (Volatile.Read(ref _thread) != RunningInline
+            || clock.GetElapsedTime(Volatile.Read(ref _inlineStartedAt)) < MaxInlineTime
+            || Interlocked.CompareExchange(ref _thread, TakenOver, RunningInline) != RunningInline)
         {
             return false;
         }
 
-        _isLendingOver = true;
+        _isInliningDisabled = true;
         return true;
     }
 
-    private bool PublishHere()
+    private bool PublishInline()
     {
-        var reply = _settled[0];
-        _settled.Clear();
-        Volatile.Write(ref _lentAt, clock.GetTimestamp());
-        Volatile.Write(ref _thread, Lent);
+        var reply = _completed[0];
+        _completed.Clear();
+        Volatile.Write(ref _inlineStartedAt, clock.GetTimestamp());
+        Volatile.Write(ref _thread, RunningInline);
         reply.Publish();
-        return Interlocked.CompareExchange(ref _thread, Reading, Lent) == Lent;
+        return Interlocked.CompareExchange(ref _thread, Reading, RunningInline) == RunningInline;
     }
 }

@@ -15,15 +15,15 @@ internal sealed class SendBuffer
     /// <summary>
     /// The size of the chunks that small commands are copied into, in bytes. Larger socket writes don't improve throughput.
     /// </summary>
-    private const int PackBytes = 64 * 1024;
+    private const int ChunkBytes = 64 * 1024;
 
     /// <summary>The size, in bytes, at or above which a command is queued without being copied.</summary>
     private const int LargeBytes = 16 * 1024;
 
     private byte[]? _spare;
     private List<Segment> _sealed = [];
-    private byte[] _pack = new byte[PackBytes];
-    private int _packed;
+    private byte[] _chunk = new byte[ChunkBytes];
+    private int _chunkLength;
     private long _bytes;
 
     public bool IsEmpty => _bytes == 0;
@@ -35,18 +35,18 @@ internal sealed class SendBuffer
         _bytes += wire.Length;
         if (wire.Length >= LargeBytes)
         {
-            SealPack();
-            _sealed.Add(new Segment(wire, wire.Length, IsPack: false));
+            SealChunk();
+            _sealed.Add(new Segment(wire, wire.Length, IsChunk: false));
             return;
         }
 
-        if (_packed + wire.Length > PackBytes)
+        if (_chunkLength + wire.Length > ChunkBytes)
         {
-            SealPack();
+            SealChunk();
         }
 
-        wire.CopyTo(_pack, _packed);
-        _packed += wire.Length;
+        wire.CopyTo(_chunk, _chunkLength);
+        _chunkLength += wire.Length;
     }
 
     /// <summary>Returns all buffered segments and empties the buffer. The segments in <paramref name="sent"/> are recycled.</summary>
@@ -54,31 +54,31 @@ internal sealed class SendBuffer
     {
         foreach (var segment in sent)
         {
-            _spare = segment.IsPack ? segment.Bytes : _spare;
+            _spare = segment.IsChunk ? segment.Bytes : _spare;
         }
 
         sent.Clear();
-        SealPack();
+        SealChunk();
         _bytes = 0;
         var toSend = _sealed;
         _sealed = sent;
         return toSend;
     }
 
-    private void SealPack()
+    private void SealChunk()
     {
-        if (_packed > 0)
+        if (_chunkLength > 0)
         {
-            _sealed.Add(new Segment(_pack, _packed, IsPack: true));
-            _pack = _spare ?? new byte[PackBytes];
+            _sealed.Add(new Segment(_chunk, _chunkLength, IsChunk: true));
+            _chunk = _spare ?? new byte[ChunkBytes];
             _spare = null;
-            _packed = 0;
+            _chunkLength = 0;
         }
     }
 
     /// <summary>Represents a contiguous block of bytes to write to the socket.</summary>
     /// <param name="Bytes">The buffer that contains the data.</param>
     /// <param name="Count">The number of bytes to send.</param>
-    /// <param name="IsPack">Whether the buffer is an internal chunk that can be reused.</param>
-    internal readonly record struct Segment(byte[] Bytes, int Count, bool IsPack);
+    /// <param name="IsChunk">Whether the buffer is an internal chunk that can be reused.</param>
+    internal readonly record struct Segment(byte[] Bytes, int Count, bool IsChunk);
 }

@@ -41,34 +41,34 @@ internal sealed class LockClaim
 
     /// <summary>Acquires the lock if it is free or already held by this owner.</summary>
     /// <returns>A fencing token greater than all previous tokens, or null if another owner holds the lock.</returns>
-    public async ValueTask<long?> TakeAsync(CancellationToken cancellationToken)
+    public async ValueTask<long?> TryAcquireAsync(CancellationToken cancellationToken)
     {
         var tokens = new List<long>();
         while (tokens.Count < _keys.Count)
         {
             try
             {
-                if (await _keys[tokens.Count].TakeAsync(cancellationToken).ConfigureAwait(false) is not { } token)
+                if (await _keys[tokens.Count].TryAcquireAsync(cancellationToken).ConfigureAwait(false) is not { } token)
                 {
                     break;
                 }
 
                 tokens.Add(token);
             }
-            catch (RedisServerException refusal) when (IsKeyDenied(refusal))
+            catch (RedisServerException error) when (IsKeyDenied(error))
             {
                 LacksCommonKey |= tokens.Count == 0;
                 _keys.RemoveAt(tokens.Count);
                 if (_keys.Count == 0)
                 {
-                    const string Advice =
+                    const string Hint =
                         "If the user is limited to a key prefix, pass that prefix as the instance name: AddRedisLocks(name, \"shop:\").";
-                    throw new RedisServerException(refusal.Code, $"{refusal.ServerMessage}. {Advice}", refusal.Endpoint);
+                    throw new RedisServerException(error.Code, $"{error.ServerMessage}. {Hint}", error.Endpoint);
                 }
             }
         }
 
-        if (tokens.Count == _keys.Count && await LevelAsync(tokens, cancellationToken).ConfigureAwait(false))
+        if (tokens.Count == _keys.Count && await AlignTokensAsync(tokens, cancellationToken).ConfigureAwait(false))
         {
             return tokens.Max();
         }
@@ -83,8 +83,8 @@ internal sealed class LockClaim
 
     /// <summary>Renews the lease if this owner still holds the lock.</summary>
     /// <returns>Whether this owner still holds the lock.</returns>
-    public async ValueTask<bool> KeepAsync(CancellationToken cancellationToken) =>
-        !(await Task.WhenAll(_keys.Select(key => key.KeepAsync(cancellationToken))).ConfigureAwait(false)).Contains(false);
+    public async ValueTask<bool> RenewAsync(CancellationToken cancellationToken) =>
+        !(await Task.WhenAll(_keys.Select(key => key.RenewAsync(cancellationToken))).ConfigureAwait(false)).Contains(false);
 
     /// <summary>
     /// Releases the lock if this owner still holds it. If no server responds, the lock is released when the lease expires.
@@ -92,21 +92,21 @@ internal sealed class LockClaim
     public Task ReleaseAsync() => _keys is [var only] ? only.ReleaseAsync() : Task.WhenAll(_keys.Select(key => key.ReleaseAsync()));
 
     /// <summary>Returns whether any owner holds the lock.</summary>
-    public async ValueTask<bool> IsTakenAsync(CancellationToken cancellationToken) =>
-        (await Task.WhenAll(_keys.Select(key => key.IsTakenAsync(cancellationToken))).ConfigureAwait(false)).Contains(true);
+    public async ValueTask<bool> IsHeldAsync(CancellationToken cancellationToken) =>
+        (await Task.WhenAll(_keys.Select(key => key.IsHeldAsync(cancellationToken))).ConfigureAwait(false)).Contains(true);
 
     /// <summary>
     /// Returns whether an error means that the user is denied access to a key. A denied command also returns <c>NOPERM</c> but is not a
     /// reason to skip the key.
     /// </summary>
-    public static bool IsKeyDenied(RedisServerException refusal) =>
-        refusal.Code == "NOPERM" && !refusal.ServerMessage.Contains("permissions to run", StringComparison.Ordinal);
+    public static bool IsKeyDenied(RedisServerException error) =>
+        error.Code == "NOPERM" && !error.ServerMessage.Contains("permissions to run", StringComparison.Ordinal);
 
     /// <summary>
     /// Advances the token counters of all keys to the highest token, so that the next owner of any key gets a higher token.
     /// </summary>
     /// <returns>Whether this owner still held the lock after the counters were advanced.</returns>
-    private async ValueTask<bool> LevelAsync(List<long> tokens, CancellationToken cancellationToken)
+    private async ValueTask<bool> AlignTokensAsync(List<long> tokens, CancellationToken cancellationToken)
     {
         var greatest = tokens.Max();
         if (tokens.Min() == greatest)
@@ -116,6 +116,6 @@ internal sealed class LockClaim
 
         await Task.WhenAll(_keys.Zip(tokens, (key, token) => key.SkipTokensAsync(greatest - token, cancellationToken)))
             .ConfigureAwait(false);
-        return await KeepAsync(cancellationToken).ConfigureAwait(false);
+        return await RenewAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -12,21 +12,21 @@ namespace RedisLib.Locks;
 internal sealed class LockKey(IRedisConnection connection, string key, string owner, TimeSpan lease)
 {
     /// <summary>Gets the temporary key in which the lock and its TTL are prepared before being renamed to the lock key.</summary>
-    private string NextKey => field ??= $"{key}:{owner}";
+    private string StagingKey => field ??= $"{key}:{owner}";
 
     private string TokenKey => $"{key}:token";
 
     /// <summary>Acquires the key if it is free or already held by this owner.</summary>
     /// <returns>A fencing token greater than all previous tokens, or null if another owner holds the key.</returns>
-    public async ValueTask<long?> TakeAsync(CancellationToken cancellationToken)
+    public async ValueTask<long?> TryAcquireAsync(CancellationToken cancellationToken)
     {
         var replies = await connection.ExecuteTransactionAsync(
             [
                 RedisCommand.Create("SREM", key, owner),
-                RedisCommand.Create("SADD", NextKey, owner),
-                RedisCommand.Create("PEXPIRE", NextKey, (long)lease.TotalMilliseconds),
-                RedisCommand.Create("RENAMENX", NextKey, key),
-                RedisCommand.Create("DEL", NextKey),
+                RedisCommand.Create("SADD", StagingKey, owner),
+                RedisCommand.Create("PEXPIRE", StagingKey, (long)lease.TotalMilliseconds),
+                RedisCommand.Create("RENAMENX", StagingKey, key),
+                RedisCommand.Create("DEL", StagingKey),
                 RedisCommand.Create("INCR", TokenKey),
             ],
             isRepeatable: true,
@@ -40,14 +40,14 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
 
     /// <summary>Renews the lease if this owner still holds the key.</summary>
     /// <returns>Whether this owner still holds the key.</returns>
-    public async Task<bool> KeepAsync(CancellationToken cancellationToken)
+    public async Task<bool> RenewAsync(CancellationToken cancellationToken)
     {
         // If this owner has lost the lock, SMOVE moves nothing and RENAMENX returns an error, which is ignored.
         var replies = await connection.ExecuteTransactionAsync(
             [
-                RedisCommand.Create("SMOVE", key, NextKey, owner),
-                RedisCommand.Create("PEXPIRE", NextKey, (long)lease.TotalMilliseconds),
-                RedisCommand.Create("RENAMENX", NextKey, key),
+                RedisCommand.Create("SMOVE", key, StagingKey, owner),
+                RedisCommand.Create("PEXPIRE", StagingKey, (long)lease.TotalMilliseconds),
+                RedisCommand.Create("RENAMENX", StagingKey, key),
             ],
             isRepeatable: true,
             cancellationToken).ConfigureAwait(false);
@@ -68,6 +68,6 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
     }
 
     /// <summary>Returns whether any owner holds the key.</summary>
-    public async Task<bool> IsTakenAsync(CancellationToken cancellationToken) =>
+    public async Task<bool> IsHeldAsync(CancellationToken cancellationToken) =>
         (await connection.QueryAsync(RedisCommand.Create("EXISTS", key), cancellationToken).ConfigureAwait(false)).AsInt64() == 1;
 }

@@ -7,19 +7,19 @@ namespace RedisLib.Locks;
 public sealed class RedisLock : IAsyncDisposable
 {
     /// <summary>The number of renewals per lease period, chosen so that a failed renewal can be retried before the lease expires.</summary>
-    internal const int RenewalsInLease = 3;
+    internal const int RenewalsPerLease = 3;
 
     /// <summary>
     /// The number of retries per lease period after a failed renewal. Retries are frequent so that the lease is renewed soon after a
     /// failover.
     /// </summary>
-    private const int RetriesInLease = 30;
+    private const int RetriesPerLease = 30;
 
     /// <summary>
     /// The divisor for the safety margin. The lock is considered lost one tenth of the lease early, because the server's clock may run
     /// faster.
     /// </summary>
-    private const int SafetyPart = 10;
+    private const int SafetyMarginDivisor = 10;
 
     private readonly LockClaim _claim;
     private readonly TimeProvider _clock;
@@ -27,7 +27,7 @@ public sealed class RedisLock : IAsyncDisposable
     /// <summary>The source of the <see cref="Lost"/> token. Each successful renewal resets its timer.</summary>
     private readonly CancellationTokenSource _lost;
     private readonly CancellationTokenSource _releasing = new();
-    private readonly Task _keeping;
+    private readonly Task _renewalTask;
     private int _isDisposed;
 
     /// <summary>Initializes an acquired lock and starts renewing it in the background.</summary>
@@ -42,7 +42,7 @@ public sealed class RedisLock : IAsyncDisposable
         Token = token;
         _lost = new CancellationTokenSource(RemainingSince(sentAt), clock);
         Lost = _lost.Token;
-        _keeping = KeepAsync();
+        _renewalTask = RenewLoopAsync();
     }
 
     /// <summary>Gets the name of the lock.</summary>
@@ -73,23 +73,23 @@ public sealed class RedisLock : IAsyncDisposable
         }
 
         await _releasing.CancelAsync().ConfigureAwait(false);
-        await _keeping.ConfigureAwait(false);
+        await _renewalTask.ConfigureAwait(false);
         await _claim.ReleaseAsync().ConfigureAwait(false);
         _lost.Dispose();
         _releasing.Dispose();
     }
 
-    private async Task KeepAsync()
+    private async Task RenewLoopAsync()
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(Lost, _releasing.Token);
-        var pause = _claim.Lease / RenewalsInLease;
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(Lost, _releasing.Token);
+        var delay = _claim.Lease / RenewalsPerLease;
         while (true)
         {
             try
             {
-                await Task.Delay(pause, _clock, ending.Token).ConfigureAwait(false);
+                await Task.Delay(delay, _clock, stopping.Token).ConfigureAwait(false);
                 var sentAt = _clock.GetTimestamp();
-                if (!await _claim.KeepAsync(ending.Token).ConfigureAwait(false))
+                if (!await _claim.RenewAsync(stopping.Token).ConfigureAwait(false))
                 {
                     await _lost.CancelAsync().ConfigureAwait(false);
                     return;
@@ -98,12 +98,12 @@ public sealed class RedisLock : IAsyncDisposable
                 _lost.CancelAfter(RemainingSince(sentAt));
 
                 // If the renewal was delayed, for example by a failover, much of the new lease is already used up. Renew again immediately.
-                var interval = _claim.Lease / RenewalsInLease;
-                pause = _clock.GetElapsedTime(sentAt) > interval ? TimeSpan.Zero : interval;
+                var interval = _claim.Lease / RenewalsPerLease;
+                delay = _clock.GetElapsedTime(sentAt) > interval ? TimeSpan.Zero : interval;
             }
             catch (RedisException)
             {
-                pause = _claim.Lease / RetriesInLease;
+                delay = _claim.Lease / RetriesPerLease;
             }
             catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
             {
@@ -115,7 +115,7 @@ public sealed class RedisLock : IAsyncDisposable
 
     private TimeSpan RemainingSince(long sentAt)
     {
-        var remaining = _claim.Lease - (_claim.Lease / SafetyPart) - _clock.GetElapsedTime(sentAt);
+        var remaining = _claim.Lease - (_claim.Lease / SafetyMarginDivisor) - _clock.GetElapsedTime(sentAt);
         return remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
     }
 }

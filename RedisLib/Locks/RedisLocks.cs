@@ -25,13 +25,13 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
     public static readonly TimeSpan MaxLease = TimeSpan.FromDays(1);
 
     /// <summary>The polling interval while another owner holds the lock. Each poll is a single inexpensive read.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
     /// The maximum time that a failed or canceled acquisition waits for the lock to be released. The release then continues in the
     /// background.
     /// </summary>
-    private static readonly TimeSpan ReleasePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
     private bool _hasWarned;
@@ -78,7 +78,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         catch (Exception exception) when (exception is RedisException or OperationCanceledException)
         {
             // An attempt that got no reply may still have acquired the lock, so release it.
-            await claim.ReleaseAsync().WaitAsync(ReleasePatience, _clock, CancellationToken.None)
+            await claim.ReleaseAsync().WaitAsync(ReleaseTimeout, _clock, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
@@ -92,7 +92,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
             var isLastAttempt = _clock.GetElapsedTime(start) >= wait;
             try
             {
-                if (await TakeAsync(claim, cancellationToken).ConfigureAwait(false) is { } held)
+                if (await TryAcquireOnceAsync(claim, cancellationToken).ConfigureAwait(false) is { } held)
                 {
                     return held;
                 }
@@ -111,15 +111,15 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         }
     }
 
-    private async ValueTask<RedisLock?> TakeAsync(LockClaim claim, CancellationToken cancellationToken)
+    private async ValueTask<RedisLock?> TryAcquireOnceAsync(LockClaim claim, CancellationToken cancellationToken)
     {
         var sentAt = _clock.GetTimestamp();
-        var token = await claim.TakeAsync(cancellationToken).ConfigureAwait(false);
-        if (token is not null && _clock.GetElapsedTime(sentAt) > claim.Lease / RedisLock.RenewalsInLease)
+        var token = await claim.TryAcquireAsync(cancellationToken).ConfigureAwait(false);
+        if (token is not null && _clock.GetElapsedTime(sentAt) > claim.Lease / RedisLock.RenewalsPerLease)
         {
             // The lease is measured from the request, so waiting for a failover may have used it up. Acquire again for a fresh lease.
             sentAt = _clock.GetTimestamp();
-            token = await claim.TakeAsync(cancellationToken).ConfigureAwait(false);
+            token = await claim.TryAcquireAsync(cancellationToken).ConfigureAwait(false);
         }
 
         if (claim.LacksCommonKey && Logger is not null && !Interlocked.Exchange(ref _hasWarned, value: true))
@@ -136,9 +136,9 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         {
             do
             {
-                await Task.Delay(LookInterval, _clock, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(PollInterval, _clock, cancellationToken).ConfigureAwait(false);
             }
-            while (_clock.GetElapsedTime(start) < wait && await claim.IsTakenAsync(cancellationToken).ConfigureAwait(false));
+            while (_clock.GetElapsedTime(start) < wait && await claim.IsHeldAsync(cancellationToken).ConfigureAwait(false));
         }
         catch (RedisUnavailableException)
         {

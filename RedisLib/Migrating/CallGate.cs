@@ -13,11 +13,11 @@ namespace RedisLib.Migrating;
 internal sealed class CallGate(TopologyConnection first)
 {
     private readonly Lock _lock = new();
-    private readonly SortedDictionary<long, (bool IsRead, Action Start)> _held = [];
+    private readonly SortedDictionary<long, (bool IsRead, Action Start)> _queued = [];
     private volatile TopologyConnection _connection = first;
     private TaskCompletionSource? _drained;
-    private string? _whyClosed = "the migration state of the servers is not known yet";
-    private bool _passesReads;
+    private string? _closedReason = "the migration state of the servers is not known yet";
+    private bool _allowsReads;
     private long _calls;
     private int _running;
 
@@ -35,7 +35,7 @@ internal sealed class CallGate(TopologyConnection first)
             {
                 return started is null ? await call(_connection).ConfigureAwait(false) : await started.ConfigureAwait(false);
             }
-            catch (RedisUnavailableException refusal) when (refusal is { IsHandedBack: true, MayHaveBeenApplied: false })
+            catch (RedisUnavailableException exception) when (exception is { IsAbortedByMigration: true, MayHaveBeenApplied: false })
             {
                 held = Enter(number, isRead, call);
             }
@@ -46,19 +46,19 @@ internal sealed class CallGate(TopologyConnection first)
         }
     }
 
-    public void Open() => Set(whyClosed: null, passesReads: true);
+    public void Open() => Set(closedReason: null, allowsReads: true);
 
     /// <summary>Sets which calls are allowed through the gate and starts any queued calls that are now allowed.</summary>
-    /// <param name="whyClosed">The reason why writes are blocked, or null to allow them.</param>
-    /// <param name="passesReads">Whether reads are allowed while writes are blocked.</param>
-    public void Set(string? whyClosed, bool passesReads)
+    /// <param name="closedReason">The reason why writes are blocked, or null to allow them.</param>
+    /// <param name="allowsReads">Whether reads are allowed while writes are blocked.</param>
+    public void Set(string? closedReason, bool allowsReads)
     {
         lock (_lock)
         {
-            (_whyClosed, _passesReads) = (whyClosed, passesReads);
-            foreach (var (number, call) in _held.Where(held => Passes(held.Value.IsRead)).ToArray())
+            (_closedReason, _allowsReads) = (closedReason, allowsReads);
+            foreach (var (number, call) in _queued.Where(held => IsAllowed(held.Value.IsRead)).ToArray())
             {
-                _held.Remove(number);
+                _queued.Remove(number);
                 _running++;
                 call.Start();
             }
@@ -67,26 +67,26 @@ internal sealed class CallGate(TopologyConnection first)
 
     /// <summary>Replaces the connection. Pending calls that the old connection has not applied are retried on the new one.</summary>
     /// <param name="next">The new connection.</param>
-    /// <param name="whyReadOnly">The reason why writes remain blocked, or null to allow them.</param>
-    public async Task ReplaceAsync(TopologyConnection next, string? whyReadOnly = null)
+    /// <param name="readOnlyReason">The reason why writes remain blocked, or null to allow them.</param>
+    public async Task ReplaceAsync(TopologyConnection next, string? readOnlyReason = null)
     {
         var old = _connection;
         Task drained;
         lock (_lock)
         {
-            (_whyClosed, _passesReads) = ("earlier calls to the retired servers are still pending", false);
+            (_closedReason, _allowsReads) = ("earlier calls to the retired servers are still pending", false);
             _drained = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             drained = _running == 0 ? Task.CompletedTask : _drained.Task;
         }
 
-        old.HandCallsBack();
+        old.AbortWaitingCalls();
         await drained.ConfigureAwait(false);
         _connection = next;
-        Set(whyReadOnly, passesReads: true);
+        Set(readOnlyReason, allowsReads: true);
         await old.DisposeAsync().ConfigureAwait(false);
     }
 
-    private bool Passes(bool isRead) => _whyClosed is null || (isRead && _passesReads);
+    private bool IsAllowed(bool isRead) => _closedReason is null || (isRead && _allowsReads);
 
     /// <summary>
     /// Returns null if the call can start immediately. Otherwise, queues the call and returns a task source that completes when
@@ -96,14 +96,14 @@ internal sealed class CallGate(TopologyConnection first)
     {
         lock (_lock)
         {
-            if (Passes(isRead))
+            if (IsAllowed(isRead))
             {
                 _running++;
                 return null;
             }
 
             var held = new TaskCompletionSource<Task<T>>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _held.Add(number, (isRead, () => held.SetResult(StartAsync())));
+            _queued.Add(number, (isRead, () => held.SetResult(StartAsync())));
             return held;
         }
 
@@ -129,11 +129,11 @@ internal sealed class CallGate(TopologyConnection first)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)
         {
-            if (_held.Remove(number))
+            if (_queued.Remove(number))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 throw new RedisUnavailableException(
-                    $"{options.Name}: the call was not sent: {_whyClosed}.", TopologyConnection.RetryAfter, mayHaveBeenApplied: false);
+                    $"{options.Name}: the call was not sent: {_closedReason}.", TopologyConnection.RetryAfter, mayHaveBeenApplied: false);
             }
         }
 

@@ -17,17 +17,17 @@ internal sealed class MigratingConnection : IRedisConnection
     /// The interval for polling the migration state. It adds to the write pause that callers see, and each poll costs one <c>INFO</c>
     /// command.
     /// </summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Func<RedisOptions, IRedisConnection> _connect;
     private readonly ILoggerFactory _loggerFactory;
     private readonly ILogger _logger;
     private readonly CallGate _gate;
     private readonly RefreshLoop _watch;
-    private MigrationSide _present;
+    private MigrationSide _current;
     private MigrationSide _other;
     private Retirement? _retirement;
-    private bool _isRefusalLogged;
+    private bool _isDenialLogged;
 
     public MigratingConnection(RedisOptions options, Func<RedisOptions, IRedisConnection> connect, ILoggerFactory loggerFactory)
     {
@@ -35,10 +35,10 @@ internal sealed class MigratingConnection : IRedisConnection
         _connect = connect;
         _loggerFactory = loggerFactory;
         _logger = loggerFactory.CreateLogger<MigratingConnection>();
-        _present = new MigrationSide(options);
+        _current = new MigrationSide(options);
         _other = new MigrationSide(options.MigrationTarget!);
-        _gate = new CallGate(Connect(_present));
-        _watch = new RefreshLoop(Name, LookAsync, _logger);
+        _gate = new CallGate(Connect(_current));
+        _watch = new RefreshLoop(Name, PollAsync, _logger);
     }
 
     public RedisOptions Options { get; }
@@ -53,7 +53,7 @@ internal sealed class MigratingConnection : IRedisConnection
 
     public NearCacheStatistics? NearCacheStatistics => _gate.Connection.NearCacheStatistics;
 
-    private string WhyRetired => $"{_present.Options} was retired by a migration, and {_other.Options} has no reachable master";
+    private string RetiredReason => $"{_current.Options} was retired by a migration, and {_other.Options} has no reachable master";
 
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
         _gate.RunAsync(isRead: true, side => side.ReadAsync(key, cancellationToken), cancellationToken);
@@ -96,27 +96,27 @@ internal sealed class MigratingConnection : IRedisConnection
         await _watch.DisposeAsync().ConfigureAwait(false);
         await _gate.Connection.DisposeAsync().ConfigureAwait(false);
         _gate.Open();
-        await _present.DisposeAsync().ConfigureAwait(false);
+        await _current.DisposeAsync().ConfigureAwait(false);
         await _other.DisposeAsync().ConfigureAwait(false);
     }
 
     private TopologyConnection Connect(MigrationSide side) =>
         (TopologyConnection)_connect(side.Options with { Name = Name, NearCache = Options.NearCache });
 
-    private async Task<TimeSpan> LookAsync(CancellationToken cancellationToken)
+    private async Task<TimeSpan> PollAsync(CancellationToken cancellationToken)
     {
-        var present = await LookAtAsync(_present, cancellationToken).ConfigureAwait(false);
-        if (present is { IsRetired: true })
+        var current = await QuerySideAsync(_current, cancellationToken).ConfigureAwait(false);
+        if (current is { IsRetired: true })
         {
-            return await WatchRetiredAsync(present, cancellationToken).ConfigureAwait(false);
+            return await WatchRetiredAsync(current, cancellationToken).ConfigureAwait(false);
         }
 
-        if (present is not null || _present.IsRefused)
+        if (current is not null || _current.IsAccessDenied)
         {
             _retirement = null;
             if (_gate.Connection is RetiredConnection)
             {
-                await _gate.ReplaceAsync(Connect(_present)).ConfigureAwait(false);
+                await _gate.ReplaceAsync(Connect(_current)).ConfigureAwait(false);
             }
 
             _gate.Open();
@@ -124,21 +124,21 @@ internal sealed class MigratingConnection : IRedisConnection
         else if (_retirement is { Side: var retired })
         {
             // The retired side has crashed or is unreachable. Switch only to a target that was promoted with all of its writes.
-            _gate.Set(WhyRetired, passesReads: false);
-            if (await LookAtAsync(_other, cancellationToken).ConfigureAwait(false) is { IsWritable: true, FormerId: { } id } promoted
-                && id == retired.StreamId && promoted.FormerOffset >= retired.Offset)
+            _gate.Set(RetiredReason, allowsReads: false);
+            if (await QuerySideAsync(_other, cancellationToken).ConfigureAwait(false) is { IsWritable: true, PreviousId: { } id } promoted
+                && id == retired.StreamId && promoted.PreviousOffset >= retired.Offset)
             {
                 await MoveAsync(promoted).ConfigureAwait(false);
             }
         }
 
-        if (present is not { Followed: { } followed })
+        if (current is not { MasterEndpoint: { } followed })
         {
-            return _present.IsRefused ? RefreshIntervals.Settled : LookInterval;
+            return _current.IsAccessDenied ? RefreshIntervals.Stable : PollInterval;
         }
 
-        if (await LookAtAsync(_other, cancellationToken).ConfigureAwait(false) is { IsWritable: true } other
-            && (present.IsCopyOf(other) || _other.Options.Endpoints.Contains(followed)))
+        if (await QuerySideAsync(_other, cancellationToken).ConfigureAwait(false) is { IsWritable: true } other
+            && (current.IsCopyOf(other) || _other.Options.Endpoints.Contains(followed)))
         {
             await MoveAsync(other).ConfigureAwait(false);
         }
@@ -146,34 +146,34 @@ internal sealed class MigratingConnection : IRedisConnection
         return TimeSpan.Zero;
     }
 
-    private async Task<TimeSpan> WatchRetiredAsync(ServerState present, CancellationToken cancellationToken)
+    private async Task<TimeSpan> WatchRetiredAsync(ServerState current, CancellationToken cancellationToken)
     {
-        if (_retirement is not { } retirement || retirement.Side.StreamId != present.StreamId)
+        if (_retirement is not { } retirement || retirement.Side.StreamId != current.StreamId)
         {
-            _retirement = retirement = new Retirement(present);
-            _gate.Set(WhyRetired, passesReads: false);
+            _retirement = retirement = new Retirement(current);
+            _gate.Set(RetiredReason, allowsReads: false);
         }
 
-        var other = await LookAtAsync(_other, cancellationToken).ConfigureAwait(false);
+        var other = await QuerySideAsync(_other, cancellationToken).ConfigureAwait(false);
         if (other is { IsWritable: true })
         {
             return await FollowIfIntactAsync(retirement, cancellationToken).ConfigureAwait(false);
         }
 
         // Read from the retired side only while the other side is known not to be promoted. Otherwise, its data could be stale.
-        var recovery = new SwitchRecovery(_present, _other);
-        if (other is null || !recovery.IsInterrupted(present, other))
+        var recovery = new SwitchRecovery(_current, _other);
+        if (other is null || !recovery.IsInterrupted(current, other))
         {
-            _gate.Set(WhyRetired, passesReads: false);
+            _gate.Set(RetiredReason, allowsReads: false);
             return TimeSpan.Zero;
         }
 
         var isRecoveryDue = retirement.ObserveInterrupted();
-        var isOlder = Lineage.IsSourceOlder(present, other);
+        var isOlder = ReplicationLineage.IsSourceOlder(current, other);
         var reason = isOlder
-            ? $"{_present.Options} restarted during a migration and may have older data than {_other.Options}"
-            : WhyRetired;
-        await HoldWritesAsync(present, reason, passesReads: retirement.MayRead && !isOlder).ConfigureAwait(false);
+            ? $"{_current.Options} restarted during a migration and may have older data than {_other.Options}"
+            : RetiredReason;
+        await HoldWritesAsync(current, reason, allowsReads: retirement.MayRead && !isOlder).ConfigureAwait(false);
         if (isRecoveryDue)
         {
             try
@@ -192,20 +192,20 @@ internal sealed class MigratingConnection : IRedisConnection
 
     private async Task<TimeSpan> FollowIfIntactAsync(Retirement retirement, CancellationToken cancellationToken)
     {
-        if (await _present.InspectAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true } from
+        if (await _current.InspectAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true } from
             || await _other.InspectAsync(cancellationToken).ConfigureAwait(false) is not { IsWritable: true } to)
         {
-            _gate.Set(WhyRetired, passesReads: false);
+            _gate.Set(RetiredReason, allowsReads: false);
             return TimeSpan.Zero;
         }
 
-        if (Lineage.FindLoss(from, to, retirement.WasFollowed) is not { } loss)
+        if (ReplicationLineage.FindLoss(from, to, retirement.WasFollowed) is not { } loss)
         {
             await MoveAsync(to).ConfigureAwait(false);
             return TimeSpan.Zero;
         }
 
-        var reason = $"{_present.Options} was retired by a migration, and {_other.Options} is missing its data: {loss}. "
+        var reason = $"{_current.Options} was retired by a migration, and {_other.Options} is missing its data: {loss}. "
             + "Cancel the migration to continue with the retired side, or configure only the other side's connection string";
         if (!retirement.IsLossLogged)
         {
@@ -214,36 +214,36 @@ internal sealed class MigratingConnection : IRedisConnection
         }
 
         await HoldWritesAsync(from, reason, retirement.MayRead).ConfigureAwait(false);
-        return RefreshIntervals.Unsettled;
+        return RefreshIntervals.Unstable;
     }
 
-    private async Task HoldWritesAsync(ServerState retired, string reason, bool passesReads)
+    private async Task HoldWritesAsync(ServerState retired, string reason, bool allowsReads)
     {
-        if (passesReads && (_gate.Connection as RetiredConnection)?.MasterEndpoint != retired.Endpoint)
+        if (allowsReads && (_gate.Connection as RetiredConnection)?.MasterEndpoint != retired.Endpoint)
         {
-            var reader = new RetiredConnection(_present.Options with { Name = Name }, retired.Endpoint, _loggerFactory);
+            var reader = new RetiredConnection(_current.Options with { Name = Name }, retired.Endpoint, _loggerFactory);
             await _gate.ReplaceAsync(reader, reason).ConfigureAwait(false);
         }
 
-        _gate.Set(reason, passesReads);
+        _gate.Set(reason, allowsReads);
     }
 
     private async Task MoveAsync(ServerState master)
     {
         await _gate.ReplaceAsync(Connect(_other)).ConfigureAwait(false);
-        (_present, _other, _retirement) = (_other, _present, null);
+        (_current, _other, _retirement) = (_other, _current, null);
         _logger.MigrationFollowed(Name, master.Endpoint);
     }
 
-    private async Task<ServerState?> LookAtAsync(MigrationSide side, CancellationToken cancellationToken)
+    private async Task<ServerState?> QuerySideAsync(MigrationSide side, CancellationToken cancellationToken)
     {
-        var head = await side.LookAsync(cancellationToken).ConfigureAwait(false);
-        if (side.IsRefused && !_isRefusalLogged)
+        var master = await side.FindMasterAsync(cancellationToken).ConfigureAwait(false);
+        if (side.IsAccessDenied && !_isDenialLogged)
         {
-            _isRefusalLogged = true;
-            _logger.MigrationNotSeen(Name, side.Problem);
+            _isDenialLogged = true;
+            _logger.MigrationNotSeen(Name, side.Error);
         }
 
-        return head;
+        return master;
     }
 }

@@ -10,21 +10,21 @@ namespace RedisLib.Migrating;
 /// </summary>
 internal sealed class RetiredConnection : SingleMasterConnection
 {
-    private readonly RedisEndpoint _head;
+    private readonly RedisEndpoint _server;
 
-    public RetiredConnection(RedisOptions options, RedisEndpoint head, ILoggerFactory loggerFactory)
+    public RetiredConnection(RedisOptions options, RedisEndpoint server, ILoggerFactory loggerFactory)
         : base(options with { NearCache = null }, loggerFactory)
     {
-        _head = head;
-        Absence = $"{head} was retired by a migration and is not responding";
-        Serving = ReplicationView.Of(head, [], Nodes);
+        _server = server;
+        NoMasterReason = $"{server} was retired by a migration and is not responding";
+        Serving = ReplicationView.GetServingNodes(server, [], Nodes);
         StartRefresh();
     }
 
     protected override bool MayReplicasLag => false;
 
     public override ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) => new(
-        new TopologyDescription(Mode, TopologyHealth.Unhealthy, [$"{_head} was retired by a migration and is read-only"], [], [], []));
+        new TopologyDescription(Mode, TopologyHealth.Unhealthy, [$"{_server} was retired by a migration and is read-only"], [], [], []));
 
-    protected override Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken) => Task.FromResult(RefreshIntervals.Settled);
+    protected override Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken) => Task.FromResult(RefreshIntervals.Stable);
 }

@@ -24,13 +24,13 @@ internal abstract class TopologyMode
     public virtual ReadPreference DefaultReadFrom => ReadPreference.Replica;
 
     /// <summary>Gets the error message for options that don't specify any endpoints.</summary>
-    public virtual string MissingEndpoints => "no server is specified. Specify at least one, such as localhost:6379.";
+    public virtual string MissingEndpointsError => "no server is specified. Specify at least one, such as localhost:6379.";
 
     /// <summary>
     /// Gets a message that explains why this mode can't be a migration source or target and what to do instead, or null if it supports
     /// migration.
     /// </summary>
-    public virtual string? MigrationObstacle => null;
+    public virtual string? MigrationError => null;
 
     /// <summary>Validates that the options include the settings that this mode requires.</summary>
     /// <exception cref="RedisConfigurationException">A required setting is missing.</exception>

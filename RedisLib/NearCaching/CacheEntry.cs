@@ -15,7 +15,7 @@ internal sealed class CacheEntry(CacheLease lease, string key, string[] fields)
     /// The fixed overhead of an entry in a 64-bit process, in bytes. It covers this object, its slots in the table, and the key's string
     /// header.
     /// </summary>
-    private const int OwnBytes = 184;
+    private const int OverheadBytes = 184;
 
     /// <summary>The size in bytes of an array header, which is also the size of a <see cref="RespValue"/> array element.</summary>
     private const int HeaderBytes = 24;
@@ -43,14 +43,14 @@ internal sealed class CacheEntry(CacheLease lease, string key, string[] fields)
     /// <summary>Gets or sets the entry's index in the eviction ring.</summary>
     public int Index { get; set; }
 
-    public long Bytes => OwnBytes + (sizeof(char) * Key.Length) + (sizeof(long) * fields.Length) + BytesOf(Value);
+    public long Bytes => OverheadBytes + (sizeof(char) * Key.Length) + (sizeof(long) * fields.Length) + GetSize(Value);
 
-    public static long BytesOf(RespValue value) => value switch
+    public static long GetSize(RespValue value) => value switch
     {
         { IsNull: true } => 0,
-        { IsAggregate: true } => HeaderBytes + value.AsArray().Sum(item => HeaderBytes + BytesOf(item)),
+        { IsAggregate: true } => HeaderBytes + value.AsArray().Sum(item => HeaderBytes + GetSize(item)),
         _ => HeaderBytes + value.AsBytes().Length,
     };
 
-    public bool Answers(ReadOnlySpan<string> wanted, TimeSpan now) => now < ExpiresAt && wanted.SequenceEqual(fields);
+    public bool Matches(ReadOnlySpan<string> requested, TimeSpan now) => now < ExpiresAt && requested.SequenceEqual(fields);
 }

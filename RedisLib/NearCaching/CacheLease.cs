@@ -22,11 +22,11 @@ internal sealed class CacheLease(object? server = null)
     /// Extends the lease. The duration is measured from when the request was sent, because the reply may have been delayed. Calls must not
     /// overlap.
     /// </summary>
-    public void Extend(TimeSpan askedAt, TimeSpan length)
+    public void Extend(TimeSpan requestedAt, TimeSpan length)
     {
         if (length > TimeSpan.Zero)
         {
-            Volatile.Write(ref _endTicks, Math.Max(_endTicks, (askedAt + length).Ticks));
+            Volatile.Write(ref _endTicks, Math.Max(_endTicks, (requestedAt + length).Ticks));
         }
     }
 }

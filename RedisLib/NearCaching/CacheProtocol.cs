@@ -12,7 +12,7 @@ internal abstract class CacheProtocol
     public abstract bool IsExact { get; }
 
     /// <summary>Gets how long a missing key is cached, or null to cache it until it is invalidated.</summary>
-    public TimeSpan? LifeOfAbsence { get; init; }
+    public TimeSpan? MissingKeyTtl { get; init; }
 
     /// <summary>Gets the command that releases a lease, or null if the protocol has none.</summary>
     public virtual RedisCommand? Close => null;

@@ -15,16 +15,16 @@ internal sealed class CacheSource : IAsyncDisposable
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
 
     /// <summary>The minimum delay between lease renewals. It is also the retry delay when the server doesn't grant a lease.</summary>
-    private static readonly TimeSpan MinRenewalPause = TimeSpan.FromMilliseconds(15);
+    private static readonly TimeSpan MinRenewalDelay = TimeSpan.FromMilliseconds(15);
 
     /// <summary>The delay before reconnecting after the connection is lost. It is short compared to a failover.</summary>
-    private static readonly TimeSpan PauseAfterLoss = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// The delay before retrying after the server rejects near caching. A rejection usually persists until permissions change or the server
     /// is upgraded.
     /// </summary>
-    private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RejectionDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>The timeout for releasing the lease on the server. A lease of the default duration has expired by then anyway.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(250);
@@ -34,24 +34,24 @@ internal sealed class CacheSource : IAsyncDisposable
     private readonly NodeConnection _link;
 
     /// <summary>Completes when this source is stopped. The result is the earliest time at which a replacement can be opened.</summary>
-    private readonly TaskCompletionSource<TimeSpan> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<TimeSpan> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile FillRoute? _route;
     private volatile bool _isIdle = true;
 
     /// <summary>Whether the server lacks the HPTTL command, in which case its hash fields can't expire.</summary>
-    private volatile bool _lacksFieldTimes;
+    private volatile bool _lacksFieldTtls;
 
     /// <summary>The time, in ticks, until which hashes aren't cached because the user isn't permitted to run HPTTL.</summary>
-    private long _hashesRefusedUntil = long.MinValue;
-    private TimeSpan _renewalPause = MinRenewalPause;
+    private long _hashesDisabledUntil = long.MinValue;
+    private TimeSpan _renewalDelay = MinRenewalDelay;
     private long _invalidations;
-    private int _wantedRenewals;
+    private int _pendingRenewals;
 
     public CacheSource(NearCache cache, NodeConnection master, NodeConnectionOptions options)
     {
         _cache = cache;
         _lease = new CacheLease(master);
-        _link = new NodeConnection(options with { PushHandler = TakePush, StateChanged = TakeState });
+        _link = new NodeConnection(options with { PushHandler = OnPush, StateChanged = OnStateChanged });
 
         // Don't capture the caller's execution context, because the source outlives the request that created it.
         using (ExecutionContext.SuppressFlow())
@@ -63,19 +63,19 @@ internal sealed class CacheSource : IAsyncDisposable
     /// <summary>Gets a task that completes when the source has been stopped and its connection is closed.</summary>
     public Task Closed { get; }
 
-    public bool MayBeReplaced => Closed.IsCompleted && _cache.Now >= _ended.Task.Result;
+    public bool MayBeReplaced => Closed.IsCompleted && _cache.Now >= _stopped.Task.Result;
 
     /// <summary>Records a cache miss and reserves an entry for the reply.</summary>
     /// <returns>The entry to pass to <see cref="FillAsync"/>, or null if the read shouldn't be cached.</returns>
     public CacheEntry? BeginFill(string key, ReadOnlySpan<string> fields)
     {
-        if (!fields.IsEmpty && _cache.Now.Ticks < Volatile.Read(ref _hashesRefusedUntil))
+        if (!fields.IsEmpty && _cache.Now.Ticks < Volatile.Read(ref _hashesDisabledUntil))
         {
             return null;
         }
 
         _lease.WasUsed = true;
-        if (_route is null || _ended.Task.IsCompleted)
+        if (_route is null || _stopped.Task.IsCompleted)
         {
             return null;
         }
@@ -95,26 +95,26 @@ internal sealed class CacheSource : IAsyncDisposable
         var (node, prelude) = _route!;
         try
         {
-            var askedAt = _cache.Now;
-            var questions = EntryLife.Questions(fill.Key, _lacksFieldTimes ? [] : fill.Fields);
-            RespValue[] replies = [.. await node.SendBatchAsync([.. prelude, read, .. questions], cancellationToken).ConfigureAwait(false)];
+            var requestedAt = _cache.Now;
+            var ttlCommands = EntryTtl.CreateCommands(fill.Key, _lacksFieldTtls ? [] : fill.Fields);
+            RespValue[] replies = [.. await node.SendBatchAsync([.. prelude, read, .. ttlCommands], cancellationToken).ConfigureAwait(false)];
             var value = replies[prelude.Length];
-            if (questions.Length > 1 && WithheldCommand.IsUnknown(replies[^1]))
+            if (ttlCommands.Length > 1 && UnavailableCommand.IsUnknown(replies[^1]))
             {
-                _lacksFieldTimes = true;
+                _lacksFieldTtls = true;
                 replies = replies[..^1];
             }
 
             var firstError = Array.FindIndex(replies, reply => reply.IsError);
             if (firstError < 0)
             {
-                var life = EntryLife.Of(value, replies.AsSpan(prelude.Length + 1), _cache.Protocol.LifeOfAbsence);
-                _cache.Table.Complete(fill, value, (askedAt + life) ?? TimeSpan.MaxValue);
+                var ttl = EntryTtl.Calculate(value, replies.AsSpan(prelude.Length + 1), _cache.Protocol.MissingKeyTtl);
+                _cache.Table.Complete(fill, value, (requestedAt + ttl) ?? TimeSpan.MaxValue);
             }
-            else if (!value.IsError && WithheldCommand.Is(replies[firstError]))
+            else if (!value.IsError && UnavailableCommand.Matches(replies[firstError]))
             {
                 // HPTTL is the third command after the prelude, following the read and PTTL.
-                TakeRefusal(replies[firstError].AsString(), isOfFieldTimes: firstError == prelude.Length + 2);
+                HandleRejection(replies[firstError].AsString(), isFieldTtlCommand: firstError == prelude.Length + 2);
             }
 
             return value;
@@ -129,31 +129,31 @@ internal sealed class CacheSource : IAsyncDisposable
     }
 
     /// <summary>Stops the source by removing its entries immediately and closing its connection in the background.</summary>
-    /// <param name="refusal">The reason that the server rejected near caching, or null if it didn't.</param>
-    public void End(string? refusal = null)
+    /// <param name="rejection">The reason that the server rejected near caching, or null if it didn't.</param>
+    public void Stop(string? rejection = null)
     {
-        if (_ended.Task.IsCompleted)
+        if (_stopped.Task.IsCompleted)
         {
             return;
         }
 
         _cache.Table.Close(_lease);
-        if (_ended.TrySetResult(_cache.Now + (refusal is null ? PauseAfterLoss : PauseAfterRefusal)) && refusal is not null)
+        if (_stopped.TrySetResult(_cache.Now + (rejection is null ? ReconnectDelay : RejectionDelay)) && rejection is not null)
         {
-            _cache.TellRefusal(_link.Endpoint, refusal);
+            _cache.LogRejection(_link.Endpoint, rejection);
         }
     }
 
     public ValueTask DisposeAsync()
     {
-        End();
+        Stop();
         return new(Closed);
     }
 
     private async Task RunAsync(NodeConnection master, TimeProvider time)
     {
         var serving = ServeAsync(master, time);
-        await _ended.Task.ConfigureAwait(false);
+        await _stopped.Task.ConfigureAwait(false);
         if (_route is not null && _link.IsConnected && _cache.Protocol.Close is { } close)
         {
             using var limit = new CancellationTokenSource(CloseTimeout, time);
@@ -172,7 +172,7 @@ internal sealed class CacheSource : IAsyncDisposable
             await _link.WaitUntilConnectedAsync().ConfigureAwait(false);
             if (_link.Protocol == RespVersion.Resp2)
             {
-                End(refusal: "the server does not support RESP3");
+                Stop(rejection: "the server does not support RESP3");
                 return;
             }
 
@@ -181,14 +181,14 @@ internal sealed class CacheSource : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            EndAfter(failure);
+            StopOnFailure(failure);
         }
     }
 
     private async Task KeepLeaseAsync(TimeProvider time)
     {
         var idleAt = TimeSpan.MinValue;
-        while (!_ended.Task.IsCompleted)
+        while (!_stopped.Task.IsCompleted)
         {
             if (_lease.WasUsed)
             {
@@ -202,14 +202,14 @@ internal sealed class CacheSource : IAsyncDisposable
                 Renew();
             }
 
-            await Task.WhenAny(_ended.Task, Task.Delay(_renewalPause, time)).ConfigureAwait(false);
+            await Task.WhenAny(_stopped.Task, Task.Delay(_renewalDelay, time)).ConfigureAwait(false);
         }
     }
 
     /// <summary>Starts a lease renewal. Calls made while a renewal is in flight are coalesced into one more renewal.</summary>
     private void Renew()
     {
-        if (Interlocked.Increment(ref _wantedRenewals) == 1)
+        if (Interlocked.Increment(ref _pendingRenewals) == 1)
         {
             _ = RenewAsync();
         }
@@ -219,19 +219,19 @@ internal sealed class CacheSource : IAsyncDisposable
     {
         try
         {
-            for (var wanted = 1; wanted > 0 && !_ended.Task.IsCompleted; wanted = Interlocked.Add(ref _wantedRenewals, -wanted))
+            for (var pending = 1; pending > 0 && !_stopped.Task.IsCompleted; pending = Interlocked.Add(ref _pendingRenewals, -pending))
             {
-                var (askedAt, isInUse) = (_cache.Now, !_isIdle || _lease.WasUsed);
+                var (requestedAt, isInUse) = (_cache.Now, !_isIdle || _lease.WasUsed);
                 var length = await _cache.Protocol.RenewAsync(_link, Volatile.Read(ref _invalidations), isInUse).ConfigureAwait(false);
-                _lease.Extend(askedAt, length);
+                _lease.Extend(requestedAt, length);
 
                 // Renew after a third of the lease duration, so that the lease survives one late or rejected renewal.
-                _renewalPause = TimeSpan.FromTicks(Math.Max(length.Ticks / 3, MinRenewalPause.Ticks));
+                _renewalDelay = TimeSpan.FromTicks(Math.Max(length.Ticks / 3, MinRenewalDelay.Ticks));
             }
         }
         catch (Exception failure)
         {
-            EndAfter(failure);
+            StopOnFailure(failure);
         }
     }
 
@@ -239,11 +239,11 @@ internal sealed class CacheSource : IAsyncDisposable
     /// Stops the source after a failure. Transient errors such as NOTLEADER and LOADING aren't treated as the server rejecting near
     /// caching.
     /// </summary>
-    private void EndAfter(Exception failure) => End(failure switch
+    private void StopOnFailure(Exception failure) => Stop(failure switch
     {
         RedisServerException { Code: "NOPERM" } error => error.ServerMessage,
         RedisServerException { Code: "ERR" } error when _route is null => error.ServerMessage,
-        RedisConnectionException when _link.IsRefused => failure.Message,
+        RedisConnectionException when _link.HasAuthFailure => failure.Message,
         RedisException => null,
         _ => failure.Message,
     });
@@ -252,24 +252,24 @@ internal sealed class CacheSource : IAsyncDisposable
     /// Handles a command that the server rejected while populating the cache. A rejected HPTTL temporarily disables caching for hashes
     /// only, and any other rejection stops the source.
     /// </summary>
-    private void TakeRefusal(string reason, bool isOfFieldTimes)
+    private void HandleRejection(string reason, bool isFieldTtlCommand)
     {
-        if (isOfFieldTimes)
+        if (isFieldTtlCommand)
         {
-            Volatile.Write(ref _hashesRefusedUntil, (_cache.Now + PauseAfterRefusal).Ticks);
-            _cache.TellRefusalOfHashes(_link.Endpoint, reason);
+            Volatile.Write(ref _hashesDisabledUntil, (_cache.Now + RejectionDelay).Ticks);
+            _cache.LogHashRejection(_link.Endpoint, reason);
         }
         else
         {
-            End(reason);
+            Stop(reason);
         }
     }
 
-    private void TakeState(NodeConnection link, NodeConnectionState state)
+    private void OnStateChanged(NodeConnection link, NodeConnectionState state)
     {
         if (!state.IsConnected)
         {
-            End();
+            Stop();
         }
     }
 
@@ -277,7 +277,7 @@ internal sealed class CacheSource : IAsyncDisposable
     /// Processes an invalidation message and acknowledges it if the protocol requires that. The message is <c>["invalidate", [key,
     /// ...]]</c>, or <c>["invalidate", null]</c> for all keys.
     /// </summary>
-    private void TakePush(RespValue push)
+    private void OnPush(RespValue push)
     {
         if (push.AsArray() is not [var kind, var keys] || !kind.Content.SequenceEqual("invalidate"u8))
         {

@@ -18,15 +18,15 @@ internal sealed class CacheTable(NearCacheOptions limits)
     public const int MaxKeyBytes = 4096;
 
     /// <summary>Limits a single value to a quarter of the cache size, because a larger value would evict most other entries.</summary>
-    private const int ShareOfLargestValue = 4;
+    private const int MaxValueSizeDivisor = 4;
 
     /// <summary>The number of hash buckets for counting in-flight writes. A collision only prevents a reply from being cached.</summary>
-    private const uint WriteCells = 4096;
+    private const uint WriteBuckets = 4096;
 
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, CacheEntry> _entries = new(concurrencyLevel: 1, capacity: 31, StringComparer.Ordinal);
     private readonly List<CacheEntry> _ring = [];
-    private readonly int[] _writesOfKey = new int[WriteCells];
+    private readonly int[] _writesOfKey = new int[WriteBuckets];
     private int _writesOfAllKeys;
     private int _hand;
 
@@ -45,7 +45,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
     public CacheEntry? Find(string key, ReadOnlySpan<string> fields, TimeSpan now)
     {
         // Check the lease before the entry. Otherwise, the entry could be invalidated and the lease renewed between the two checks.
-        if (!_entries.TryGetValue(key, out var entry) || !entry.Lease.IsValidAt(now) || !entry.IsReadable || !entry.Answers(fields, now))
+        if (!_entries.TryGetValue(key, out var entry) || !entry.Lease.IsValidAt(now) || !entry.IsReadable || !entry.Matches(fields, now))
         {
             return null;
         }
@@ -65,14 +65,14 @@ internal sealed class CacheTable(NearCacheOptions limits)
     {
         lock (_lock)
         {
-            if (lease.IsClosed || _writesOfAllKeys > 0 || WritesOf(key) > 0 || !CanBeInvalidated(key))
+            if (lease.IsClosed || _writesOfAllKeys > 0 || GetWriteCount(key) > 0 || !CanBeInvalidated(key))
             {
                 return null;
             }
 
             if (_entries.TryGetValue(key, out var old))
             {
-                if (old.Lease == lease && old.Answers(fields, now))
+                if (old.Lease == lease && old.Matches(fields, now))
                 {
                     return null;
                 }
@@ -92,10 +92,10 @@ internal sealed class CacheTable(NearCacheOptions limits)
     /// <summary>Stores a reply, unless it is too large or its key was invalidated after <see cref="BeginFill"/> was called.</summary>
     public void Complete(CacheEntry fill, RespValue value, TimeSpan expiresAt)
     {
-        var bytes = CacheEntry.BytesOf(value);
+        var bytes = CacheEntry.GetSize(value);
         lock (_lock)
         {
-            if (!Has(fill) || bytes > limits.MaxBytes / ShareOfLargestValue)
+            if (!Contains(fill) || bytes > limits.MaxBytes / MaxValueSizeDivisor)
             {
                 Abandon(fill);
                 return;
@@ -113,7 +113,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
     {
         lock (_lock)
         {
-            if (Has(fill) && !fill.IsReadable)
+            if (Contains(fill) && !fill.IsReadable)
             {
                 Remove(fill);
             }
@@ -184,7 +184,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
         name = name[..Encoding.UTF8.GetChars(key, name)];
         lock (_lock)
         {
-            WritesOf(name) += writes;
+            GetWriteCount(name) += writes;
             if (_entries.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out var entry))
             {
                 Remove(entry);
@@ -193,7 +193,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
         }
     }
 
-    private ref int WritesOf(scoped ReadOnlySpan<char> key)
+    private ref int GetWriteCount(scoped ReadOnlySpan<char> key)
     {
         // Don't use string.GetHashCode, which is randomized per process. Simulation runs must be deterministic.
         var hash = 0u;
@@ -202,10 +202,10 @@ internal sealed class CacheTable(NearCacheOptions limits)
             hash = (hash * 31) + character;
         }
 
-        return ref _writesOfKey[hash % WriteCells];
+        return ref _writesOfKey[hash % WriteBuckets];
     }
 
-    private bool Has(CacheEntry entry) => entry.Index < _ring.Count && _ring[entry.Index] == entry;
+    private bool Contains(CacheEntry entry) => entry.Index < _ring.Count && _ring[entry.Index] == entry;
 
     /// <summary>
     /// Evicts entries until the table is within its limits. It uses the CLOCK algorithm, which removes entries that haven't been read since

@@ -16,7 +16,7 @@ internal sealed partial class NearCache : IAsyncDisposable
     private readonly LeaseClock _clock;
     private readonly Func<RedisEndpoint, NodeConnectionOptions> _nodeOptions;
     private readonly ILogger _logger;
-    private string? _lastRefusal;
+    private string? _lastRejection;
     private bool _isDisposed;
 
     public NearCache(RedisOptions options, CacheProtocol protocol, Func<RedisEndpoint, NodeConnectionOptions> nodeOptions, ILogger logger)
@@ -52,7 +52,7 @@ internal sealed partial class NearCache : IAsyncDisposable
     /// <summary>
     /// Returns the cache source for a master, opening one if necessary. Returns null if there is no source and one can't be opened yet.
     /// </summary>
-    public CacheSource? SourceOf(NodeConnection master)
+    public CacheSource? GetSource(NodeConnection master)
     {
         lock (_lock)
         {
@@ -68,13 +68,13 @@ internal sealed partial class NearCache : IAsyncDisposable
     /// <summary>
     /// Opens sources for the current masters so that the first reads can be cached, and stops the sources of former masters.
     /// </summary>
-    public void Follow(IReadOnlyList<NodeConnection> masters)
+    public void UpdateMasters(IReadOnlyList<NodeConnection> masters)
     {
         lock (_lock)
         {
             foreach (var (former, source) in _sources.Where(pair => !masters.Contains(pair.Key)).ToList())
             {
-                source.End();
+                source.Stop();
                 if (source.Closed.IsCompleted)
                 {
                     _sources.Remove(former);
@@ -83,24 +83,24 @@ internal sealed partial class NearCache : IAsyncDisposable
 
             foreach (var master in masters)
             {
-                _ = SourceOf(master);
+                _ = GetSource(master);
             }
         }
     }
 
     /// <summary>Logs that a server rejected near caching, unless the reason is the same as the last one logged.</summary>
-    public void TellRefusal(RedisEndpoint node, string reason)
+    public void LogRejection(RedisEndpoint node, string reason)
     {
-        if (Interlocked.Exchange(ref _lastRefusal, reason) != reason)
+        if (Interlocked.Exchange(ref _lastRejection, reason) != reason)
         {
             Refused(_logger, Name, node, reason);
         }
     }
 
     /// <summary>Logs that a server rejected HPTTL, unless the reason is the same as the last one logged.</summary>
-    public void TellRefusalOfHashes(RedisEndpoint node, string reason)
+    public void LogHashRejection(RedisEndpoint node, string reason)
     {
-        if (Interlocked.Exchange(ref _lastRefusal, reason) != reason)
+        if (Interlocked.Exchange(ref _lastRejection, reason) != reason)
         {
             HashesRefused(_logger, Name, node, reason);
         }

@@ -29,7 +29,7 @@ internal static class NearCacheMetrics
 
     public static void Unregister(NearCache cache) => Caches.TryRemove(cache, out _);
 
-    private static Func<IEnumerable<Measurement<long>>> Sum(Func<NearCacheStatistics, long> figure) => () => Caches.Keys
-        .GroupBy(cache => cache.Name, cache => figure(cache.Statistics), StringComparer.Ordinal)
+    private static Func<IEnumerable<Measurement<long>>> Sum(Func<NearCacheStatistics, long> selector) => () => Caches.Keys
+        .GroupBy(cache => cache.Name, cache => selector(cache.Statistics), StringComparer.Ordinal)
         .Select(topology => new Measurement<long>(topology.Sum(), new KeyValuePair<string, object?>(Attributes.Topology, topology.Key)));
 }

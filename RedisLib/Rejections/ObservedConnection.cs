@@ -57,15 +57,15 @@ internal sealed class ObservedConnection(
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private static string NamesOf(RedisCommand first, IReadOnlyList<RedisCommand>? transaction) =>
+    private static string GetCommandNames(RedisCommand first, IReadOnlyList<RedisCommand>? transaction) =>
         transaction is null ? first.Name : $"MULTI, {string.Join(", ", transaction.Select(command => command.Name).Distinct())}, EXEC";
 
     /// <summary>
     /// Returns the key under which an operation's rejection is tracked. Scripts are tracked individually so that one script's success
     /// doesn't hide another's rejection.
     /// </summary>
-    private static string OperationOf(RedisCommand first, IReadOnlyList<RedisCommand>? transaction) =>
-        first.Name == "EVAL" ? Encoding.UTF8.GetString(first.Argument(0)) : NamesOf(first, transaction);
+    private static string GetOperationKey(RedisCommand first, IReadOnlyList<RedisCommand>? transaction) =>
+        first.Name == "EVAL" ? Encoding.UTF8.GetString(first.Argument(0)) : GetCommandNames(first, transaction);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<T> ObserveAsync<T>(ValueTask<T> call, RedisCommand first, IReadOnlyList<RedisCommand>? transaction = null)
@@ -75,14 +75,14 @@ internal sealed class ObservedConnection(
             var result = await call.ConfigureAwait(false);
             if (!rejected.IsEmpty)
             {
-                rejected.Remove(feature, OperationOf(first, transaction));
+                rejected.Remove(feature, GetOperationKey(first, transaction));
             }
 
             return result;
         }
         catch (RedisServerException error) when (isExpected?.Invoke(first, error) != true)
         {
-            rejected.Add(feature, OperationOf(first, transaction), NamesOf(first, transaction), error);
+            rejected.Add(feature, GetOperationKey(first, transaction), GetCommandNames(first, transaction), error);
             throw;
         }
     }

@@ -12,7 +12,7 @@ internal sealed partial class RejectedCommands(string topology, TimeProvider clo
     /// <summary>
     /// The time for which a rejection is reported, unless the operation succeeds sooner. It is long enough to span several health checks.
     /// </summary>
-    private static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReportDuration = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The latest rejection for each feature and operation. The size is bounded because each feature has a fixed set of operations.
@@ -24,8 +24,8 @@ internal sealed partial class RejectedCommands(string topology, TimeProvider clo
     /// <summary>Records a rejection and logs it, unless the same operation was rejected recently.</summary>
     public void Add(string feature, string operation, string commands, RedisServerException error)
     {
-        var advice = IsDenied(error) ? " Grant the Redis user access to these commands and their keys." : "";
-        var text = $"{feature} can't run {commands}: {error.Message.TrimEnd('.')}.{advice}";
+        var hint = IsDenied(error) ? " Grant the Redis user access to these commands and their keys." : "";
+        var text = $"{feature} can't run {commands}: {error.Message.TrimEnd('.')}.{hint}";
         var isNew = !_rejections.TryGetValue((feature, operation), out var last) || !IsRecent(last.Timestamp);
         _rejections[(feature, operation)] = (text, clock.GetTimestamp());
         if (isNew)
@@ -52,5 +52,5 @@ internal sealed partial class RejectedCommands(string topology, TimeProvider clo
     [LoggerMessage(460, LogLevel.Warning, "{Topology}: {Rejection}")]
     private static partial void LogRejected(ILogger logger, string topology, string rejection);
 
-    private bool IsRecent(long timestamp) => clock.GetElapsedTime(timestamp) < ReportedFor;
+    private bool IsRecent(long timestamp) => clock.GetElapsedTime(timestamp) < ReportDuration;
 }

@@ -58,10 +58,10 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
     /// <summary>
     /// Creates the ticket that orders this write among other writes to its first key. Returns null for reads and for commands without keys.
     /// </summary>
-    public WriteOrder.Place? NewPlace()
+    public WriteOrder.Ticket? CreateTicket()
     {
-        var keys = IsWrite ? CommandKeys.Of(Transaction?.Commands[1] ?? Command) : default;
-        return keys.MoveNext() ? new(KeyHash.Of(keys.Current)) : null;
+        var keys = IsWrite ? CommandKeys.GetKeys(Transaction?.Commands[1] ?? Command) : default;
+        return keys.MoveNext() ? new(KeyHash.Compute(keys.Current)) : null;
     }
 
     public void Avoid(NodeConnection node) => Avoided = [.. Avoided, node];
@@ -69,14 +69,14 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
     public void ClearAvoided() => Avoided = [];
 
     public ValueTask<RespValue> SendToAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken) =>
-        Transaction is null && !isAsking ? node.SendAsync(Command, cancellationToken) : SendSeveralAsync(node, isAsking, cancellationToken);
+        Transaction is null && !isAsking ? node.SendAsync(Command, cancellationToken) : SendBatchAsync(node, isAsking, cancellationToken);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<RespValue> SendSeveralAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken)
+    private async ValueTask<RespValue> SendBatchAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken)
     {
         var commands = Transaction?.Commands ?? [Command];
         var replies = await node.SendBatchAsync(isAsking ? [Routing.Redirection.Asking, .. commands] : commands, cancellationToken)
             .ConfigureAwait(false);
-        return Transaction is null ? replies[^1] : Transaction.ReplyOf(isAsking ? [.. replies.Skip(1)] : replies);
+        return Transaction is null ? replies[^1] : Transaction.GetResult(isAsking ? [.. replies.Skip(1)] : replies);
     }
 }

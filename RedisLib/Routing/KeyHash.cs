@@ -5,7 +5,7 @@ namespace RedisLib.Routing;
 /// <summary>Computes a fast CRC-32C hash of a key for use in the connection's internal lookup tables.</summary>
 internal static class KeyHash
 {
-    public static uint Of(ReadOnlySpan<byte> key)
+    public static uint Compute(ReadOnlySpan<byte> key)
     {
         var hash = uint.MaxValue;
         for (; key.Length >= sizeof(ulong); key = key[sizeof(ulong)..])

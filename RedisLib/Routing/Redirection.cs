@@ -13,7 +13,7 @@ internal readonly record struct Redirection(RedisEndpoint Target, bool IsAsking)
     /// The maximum number of consecutive redirections to follow, which matches the official Redis clients. More than this indicates that
     /// the slot map is changing faster than the client can follow.
     /// </summary>
-    public const int MaxInARow = 5;
+    public const int MaxConsecutive = 5;
 
     /// <summary>Gets the ASKING command, which allows the next command to access a slot that is being imported.</summary>
     public static RedisCommand Asking { get; } = RedisCommand.Create("ASKING");
@@ -28,10 +28,10 @@ internal readonly record struct Redirection(RedisEndpoint Target, bool IsAsking)
     /// </remarks>
     /// <param name="command">The command that was sent.</param>
     /// <param name="reply">The reply to parse.</param>
-    /// <param name="answered">The node that sent the reply.</param>
+    /// <param name="source">The node that sent the reply.</param>
     /// <param name="commandSlot">The hash slot of the command's keys, or 0 if the topology isn't sharded.</param>
     /// <param name="slot">Receives the hash slot in the redirection.</param>
-    public static Redirection? Parse(RedisCommand command, RespValue reply, RedisEndpoint answered, int commandSlot, out int slot)
+    public static Redirection? Parse(RedisCommand command, RespValue reply, RedisEndpoint source, int commandSlot, out int slot)
     {
         slot = 0;
         if (reply.ErrorCode is not ("MOVED" or "ASK") || reply.AsString().Split(' ') is not [var code, var slotText, var address])
@@ -50,7 +50,7 @@ internal readonly record struct Redirection(RedisEndpoint Target, bool IsAsking)
         }
 
         return new(
-            new RedisEndpoint(address[..colon] is "" or "?" ? answered.Host : address[..colon].Trim('[', ']'), port),
+            new RedisEndpoint(address[..colon] is "" or "?" ? source.Host : address[..colon].Trim('[', ']'), port),
             IsAsking: code == "ASK");
     }
 }

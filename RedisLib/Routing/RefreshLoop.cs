@@ -13,22 +13,22 @@ internal sealed class RefreshLoop : IAsyncDisposable
     /// <summary>The minimum delay between refreshes, so that a burst of redirections doesn't cause a burst of topology queries.</summary>
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(20);
 
-    private readonly Func<CancellationToken, Task<TimeSpan>> _round;
+    private readonly Func<CancellationToken, Task<TimeSpan>> _refresh;
     private readonly ILogger _logger;
     private readonly string _topology;
-    private readonly ChangeSignal _wanted = new();
+    private readonly ChangeSignal _triggered = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _loop;
     private int _isClosing;
 
     /// <summary>Starts the loop and runs the first refresh immediately.</summary>
     /// <param name="topology">The topology name to use in log messages.</param>
-    /// <param name="round">Performs one refresh and returns the delay before the next.</param>
+    /// <param name="refresh">Performs one refresh and returns the delay before the next.</param>
     /// <param name="logger">The logger for failed refreshes.</param>
-    public RefreshLoop(string topology, Func<CancellationToken, Task<TimeSpan>> round, ILogger logger)
+    public RefreshLoop(string topology, Func<CancellationToken, Task<TimeSpan>> refresh, ILogger logger)
     {
         _topology = topology;
-        _round = round;
+        _refresh = refresh;
         _logger = logger;
         _loop = Task.Run(RunAsync);
     }
@@ -36,7 +36,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
     /// <summary>
     /// Requests an immediate refresh. This method is safe to call after disposal, which happens when connections are closing.
     /// </summary>
-    public void Trigger() => _wanted.Set();
+    public void Trigger() => _triggered.Set();
 
     public async ValueTask DisposeAsync()
     {
@@ -61,10 +61,10 @@ internal sealed class RefreshLoop : IAsyncDisposable
             while (true)
             {
                 // Capture the signal first so that a trigger during the refresh causes another refresh.
-                var wanted = _wanted.Next;
-                var pause = await LookAsync().ConfigureAwait(false);
+                var triggered = _triggered.Next;
+                var pause = await RefreshAsync().ConfigureAwait(false);
                 await Task.Delay(MinInterval, _closing.Token).ConfigureAwait(false);
-                await wanted.WaitAsync(pause, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await triggered.WaitAsync(pause, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 _closing.Token.ThrowIfCancellationRequested();
             }
         }
@@ -74,11 +74,11 @@ internal sealed class RefreshLoop : IAsyncDisposable
         }
     }
 
-    private async Task<TimeSpan> LookAsync()
+    private async Task<TimeSpan> RefreshAsync()
     {
         try
         {
-            return await _round(_closing.Token).ConfigureAwait(false);
+            return await _refresh(_closing.Token).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
@@ -88,7 +88,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
                 _logger.RoundFailed(exception, _topology);
             }
 
-            return RefreshIntervals.Unsettled;
+            return RefreshIntervals.Unstable;
         }
     }
 }

@@ -6,16 +6,16 @@ using RedisLib.Connections;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Tracks which write epochs (see <see cref="OwnWrites"/>) each replica has replicated. A replica has replicated an epoch once it reaches
+/// Tracks which write epochs (see <see cref="WriteTracker"/>) each replica has replicated. A replica has replicated an epoch once it reaches
 /// the replication offset that its master reported after the epoch ended.
 /// </summary>
-internal sealed class ReplicaProgress(OwnWrites writes, RoleReader roles, RedisOptions options)
+internal sealed class ReplicaProgress(WriteTracker writes, RoleReader roles, RedisOptions options)
 {
     /// <summary>
     /// The length of a write epoch, which is roughly how long a key is read from the master after it is written. Each epoch that contains
     /// writes costs one ROLE command per node.
     /// </summary>
-    private static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan EpochDuration = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
     /// The replication lag to assume when nodes don't report their offsets. It is twice the one second that a new replica waits for its
@@ -27,23 +27,23 @@ internal sealed class ReplicaProgress(OwnWrites writes, RoleReader roles, RedisO
     /// The oldest checkpoint that each replica hasn't reached yet. It is retained because, under constant writes, a lagging replica never
     /// reaches the newest checkpoint.
     /// </summary>
-    private readonly ConditionalWeakTable<NodeConnection, Mark> _awaited = [];
+    private readonly ConditionalWeakTable<NodeConnection, Checkpoint> _awaited = [];
 
     /// <summary>
-    /// Ends the current epoch and advances <see cref="NodeConnection.ConfirmedRound"/> for the replicas that have caught up.
+    /// Ends the current epoch and advances <see cref="NodeConnection.ConfirmedEpoch"/> for the replicas that have caught up.
     /// </summary>
     /// <returns>The delay before the next epoch ends.</returns>
     public async Task<TimeSpan> ConfirmAsync(IReadOnlyList<ServingNodes> shards, CancellationToken cancellationToken)
     {
-        var round = writes.EndRound();
-        await Task.WhenAll(shards.Select(shard => ConfirmAsync(shard, round, cancellationToken))).ConfigureAwait(false);
-        return RoundTime;
+        var epoch = writes.EndEpoch();
+        await Task.WhenAll(shards.Select(shard => ConfirmAsync(shard, epoch, cancellationToken))).ConfigureAwait(false);
+        return EpochDuration;
     }
 
-    private async Task ConfirmAsync(ServingNodes shard, long round, CancellationToken cancellationToken)
+    private async Task ConfirmAsync(ServingNodes shard, long epoch, CancellationToken cancellationToken)
     {
-        var timeout = RefreshIntervals.AnswerTimeout(options);
-        var behind = shard.Replicas.Where(replica => replica.ConfirmedRound < writes.LastWritten).ToList();
+        var timeout = RefreshIntervals.GetQueryTimeout(options);
+        var behind = shard.Replicas.Where(replica => replica.ConfirmedEpoch < writes.LastWritten).ToList();
         if (behind.Count == 0
             || shard.Master is not { IsConnected: true } master
             || await roles.ReadAsync([master], timeout, cancellationToken)
@@ -52,14 +52,14 @@ internal sealed class ReplicaProgress(OwnWrites writes, RoleReader roles, RedisO
             return;
         }
 
-        var newest = new Mark(round, master, role, new Deadline(options.TimeProvider, AssumedLag));
+        var newest = new Checkpoint(epoch, master, role, new Deadline(options.TimeProvider, AssumedLag));
         var reports = await roles.ReadAsync(behind, timeout, cancellationToken).ConfigureAwait(false);
         foreach (var (replica, report) in behind.Zip(reports).Where(pair => pair.Second.IsInSync))
         {
             var oldest = _awaited.TryGetValue(replica, out var awaited) && awaited.Master == master ? awaited : newest;
-            if (Array.Find([newest, oldest], mark => mark.IsReachedBy(report.Role!)) is { } reached)
+            if (Array.Find([newest, oldest], checkpoint => checkpoint.IsReachedBy(report.Role!)) is { } reached)
             {
-                replica.ConfirmedRound = reached.Round;
+                replica.ConfirmedEpoch = reached.Epoch;
                 oldest = newest;
             }
 
@@ -68,10 +68,10 @@ internal sealed class ReplicaProgress(OwnWrites writes, RoleReader roles, RedisO
     }
 
     /// <summary>Records a master's replication offset after the end of a write epoch.</summary>
-    private sealed record Mark(long Round, NodeConnection Master, RoleReply Place, Deadline AssumedArrival)
+    private sealed record Checkpoint(long Epoch, NodeConnection Master, RoleReply Position, Deadline AssumedArrival)
     {
-        public bool IsReachedBy(RoleReply replica) => replica.IsLinkKnown && !ReferenceEquals(Place, RoleReply.LoneMaster)
-            ? replica.Offset >= Place.Offset
+        public bool IsReachedBy(RoleReply replica) => replica.IsLinkKnown && !ReferenceEquals(Position, RoleReply.StandaloneMaster)
+            ? replica.Offset >= Position.Offset
             : AssumedArrival.HasPassed;
     }
 }

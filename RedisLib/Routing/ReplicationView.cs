@@ -8,13 +8,13 @@ namespace RedisLib.Routing;
 internal static class ReplicationView
 {
     /// <summary>Returns the master, if there is one, together with the replicas that can serve reads.</summary>
-    public static ServingNodes Of(RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports, NodePool nodes)
+    public static ServingNodes GetServingNodes(RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports, NodePool nodes)
     {
         var replicas = reports
             .Where(report =>
                 report.Role?.Role == NodeRole.Replica
                     && report.Endpoint != master
-                    && !ReplicationJudge.FollowsAnother(report, master, reports))
+                    && !ReplicationHealth.FollowsAnother(report, master, reports))
             .ToList();
         return new ServingNodes(
             master is { } endpoint ? nodes.Get(endpoint) : null,

@@ -33,13 +33,13 @@ public static class ReplyVerdicts
     /// The separators that precede details a server appends to an error message, such as <c>... script: 6c0a..., on @user_script:1.</c> or
     /// a reason after a colon.
     /// </summary>
-    private static readonly string[] Additions = [" script: ", ": "];
+    private static readonly string[] DetailSeparators = [" script: ", ": "];
 
     /// <summary>
     /// The known server errors that reject a script before it starts or at its first write. Servers don't reject a script's later writes.
     /// Before comparison, "slave" is normalized to "replica" and "Valkey" to "Redis".
     /// </summary>
-    private static readonly HashSet<string> Refusals = new(StringComparer.Ordinal)
+    private static readonly HashSet<string> KnownRejections = new(StringComparer.Ordinal)
     {
         "READONLY You can't write against a read only replica.",
         "READONLY Can not run script with write flag on readonly replica",
@@ -70,7 +70,7 @@ public static class ReplyVerdicts
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(error);
-        return RunsForeignCode(command) && !IsRefusal(error) ? ReplyVerdict.Final : error.Split(' ', 2)[0] switch
+        return IsScriptOrModule(command) && !IsKnownRejection(error) ? ReplyVerdict.Final : error.Split(' ', 2)[0] switch
         {
             "READONLY" or "NOCLUSTER" => ReplyVerdict.RolesMoved,
             "LOADING" or "MASTERDOWN" or "CLUSTERDOWN" or "TRYAGAIN" or "NOREPLICAS" or "BUSY" or "NOTLEADER" => ReplyVerdict.TryElsewhere,
@@ -89,9 +89,9 @@ public static class ReplyVerdicts
     /// Returns whether a command is a script or a module command, either of which can return arbitrary errors. Module commands are
     /// recognized by the dot in their names.
     /// </summary>
-    private static bool RunsForeignCode(string command) => IsScript(command) || command.Contains('.', StringComparison.Ordinal);
+    private static bool IsScriptOrModule(string command) => IsScript(command) || command.Contains('.', StringComparison.Ordinal);
 
-    private static bool IsRefusal(string error) => Refusals.Contains(error.Split(Additions, 2, StringSplitOptions.None)[0]
+    private static bool IsKnownRejection(string error) => KnownRejections.Contains(error.Split(DetailSeparators, 2, StringSplitOptions.None)[0]
         .Replace("slave", "replica", StringComparison.Ordinal)
         .Replace("Valkey", "Redis", StringComparison.Ordinal));
 }

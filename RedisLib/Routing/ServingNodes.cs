@@ -25,33 +25,33 @@ internal sealed record ServingNodes(
     /// <summary>Selects the node for a call, or returns null if no suitable node is connected.</summary>
     /// <param name="access">The type of the call.</param>
     /// <param name="readFrom">The read preference.</param>
-    /// <param name="turn">
+    /// <param name="random">
     /// A random number for load balancing. A round-robin counter could distribute periodic call patterns unevenly.
     /// </param>
     /// <param name="avoided">The nodes on which this call has already failed.</param>
-    public NodeConnection? Choose(Access access, ReadPreference readFrom, uint turn, IReadOnlyList<NodeConnection> avoided)
+    public NodeConnection? Choose(Access access, ReadPreference readFrom, uint random, IReadOnlyList<NodeConnection> avoided)
     {
         var master = Master is { IsConnected: true } && !Contains(avoided, Master) ? Master : null;
         return access switch
         {
             Access.Write or Access.RepeatableWrite => master,
-            Access.ReadAnywhere => Pick(Replicas, master, turn, avoided) ?? Pick(StaleReplicas, null, turn, avoided),
+            Access.ReadAnywhere => Pick(Replicas, master, random, avoided) ?? Pick(StaleReplicas, null, random, avoided),
             _ when (access == Access.ReadLatest || readFrom == ReadPreference.Master) && master is not null => master,
-            _ => Pick(Replicas, null, turn, avoided) ?? master ?? Pick(StaleReplicas, null, turn, avoided),
+            _ => Pick(Replicas, null, random, avoided) ?? master ?? Pick(StaleReplicas, null, random, avoided),
         };
     }
 
     /// <summary>
     /// Returns the master if a key that wasn't found on a replica must be looked up there too, or null if the miss is final.
     /// </summary>
-    /// <param name="answered">The node that didn't find the key.</param>
+    /// <param name="source">The node that didn't find the key.</param>
     /// <param name="avoided">The nodes on which this call has already failed.</param>
-    public NodeConnection? MasterToConfirmMiss(NodeConnection answered, IReadOnlyList<NodeConnection> avoided) =>
-        MayReplicasLackKeys && Master is { IsConnected: true } master && master != answered && !Contains(avoided, master) ? master : null;
+    public NodeConnection? MasterToConfirmMiss(NodeConnection source, IReadOnlyList<NodeConnection> avoided) =>
+        MayReplicasLackKeys && Master is { IsConnected: true } master && master != source && !Contains(avoided, master) ? master : null;
 
     /// <summary>Selects uniformly among the connected nodes, so that a failed node's load is spread across all remaining nodes.</summary>
     private static NodeConnection? Pick(
-        IReadOnlyList<NodeConnection> nodes, NodeConnection? extra, uint turn, IReadOnlyList<NodeConnection> avoided)
+        IReadOnlyList<NodeConnection> nodes, NodeConnection? extra, uint random, IReadOnlyList<NodeConnection> avoided)
     {
         var count = extra is null ? 0 : 1;
         for (var i = 0; i < nodes.Count; i++)
@@ -64,7 +64,7 @@ internal sealed record ServingNodes(
             return null;
         }
 
-        var wanted = (int)(turn % (uint)count);
+        var wanted = (int)(random % (uint)count);
         for (var i = 0; i < nodes.Count; i++)
         {
             if (IsUsable(nodes[i], avoided) && wanted-- == 0)

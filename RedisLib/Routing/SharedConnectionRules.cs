@@ -11,16 +11,16 @@ internal static class SharedConnectionRules
     public static void Check(RedisCommand command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        if (Problem(command) is { } problem)
+        if (GetError(command) is { } error)
         {
-            throw new ArgumentException(problem, nameof(command));
+            throw new ArgumentException(error, nameof(command));
         }
     }
 
     /// <summary>
     /// Returns an error message that explains why the command isn't allowed and suggests an alternative, or null if the command is allowed.
     /// </summary>
-    public static string? Problem(RedisCommand command)
+    public static string? GetError(RedisCommand command)
     {
         var reason = command.Name switch
         {
@@ -44,8 +44,8 @@ internal static class SharedConnectionRules
     /// </summary>
     private static bool HasWord(RedisCommand command, params ReadOnlySpan<string> words)
     {
-        const int FarthestOption = 8;
-        for (var index = 0; index < Math.Min(command.ArgumentCount, FarthestOption); index++)
+        const int MaxOptionArguments = 8;
+        for (var index = 0; index < Math.Min(command.ArgumentCount, MaxOptionArguments); index++)
         {
             foreach (var word in words)
             {

@@ -11,7 +11,7 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
     /// <summary>The nodes that have disconnected since their roles were last queried.</summary>
     private readonly HashSet<RedisEndpoint> _broken = [];
     private ServingNodes _serving = ServingNodes.None;
-    private string _absence = "no node has responded yet";
+    private string _noMasterReason = "no node has responded yet";
 
     public sealed override RedisEndpoint? MasterEndpoint => Serving.Master?.Endpoint;
 
@@ -36,19 +36,19 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
     /// Gets or sets a message that explains why no master is available and names the affected nodes. It is meaningful only while there is
     /// no master.
     /// </summary>
-    protected string Absence
+    protected string NoMasterReason
     {
-        get => Volatile.Read(ref _absence);
-        set => Volatile.Write(ref _absence, value);
+        get => Volatile.Read(ref _noMasterReason);
+        set => Volatile.Write(ref _noMasterReason, value);
     }
 
     protected sealed override IReadOnlyList<ServingNodes> Shards => [Serving];
 
     protected sealed override bool HasAllMasters => Serving.Master is { IsConnected: true };
 
-    protected sealed override ServingNodes ServingNodesOf(int slot) => Serving;
+    protected sealed override ServingNodes GetServingNodes(int slot) => Serving;
 
-    protected sealed override string DescribeAbsence() => Absence;
+    protected sealed override string DescribeNoMaster() => NoMasterReason;
 
     /// <summary>
     /// Stops routing reads to a disconnected replica until it reports its state again, because it may have restarted without its data.
@@ -67,7 +67,7 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
     /// <summary>
     /// Clears the set of disconnected nodes so that replicas can serve reads again. Call this method before querying the nodes' roles.
     /// </summary>
-    protected void ForgetBrokenLinks()
+    protected void ClearBrokenLinks()
     {
         lock (_lock)
         {
@@ -86,7 +86,7 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
         }
         else if (serving.Master is null && before is not null)
         {
-            Logger.MasterLost(Name, Absence);
+            Logger.MasterLost(Name, NoMasterReason);
         }
 
         Changed.Set();

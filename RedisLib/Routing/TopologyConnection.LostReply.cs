@@ -20,10 +20,10 @@ internal abstract partial class TopologyConnection
     /// </summary>
     /// <returns>The new master if it has the write, or null if the SET must be resent.</returns>
     /// <exception cref="RedisUnavailableException">The outcome couldn't be determined.</exception>
-    private async Task<NodeConnection?> SettleAsync(Call call, WriteOrder.Place place, CancellationToken cancellationToken)
+    private async Task<NodeConnection?> ResolveOutcomeAsync(Call call, WriteOrder.Ticket ticket, CancellationToken cancellationToken)
     {
         // If several writes to the key were in flight, its value doesn't show which of them were applied.
-        var found = place.WasAlone
+        var found = ticket.WasAlone
             ? await FindSuccessorAsync(call.Command, call.Slot, call.Deadline, cancellationToken).ConfigureAwait(false)
             : null;
         var (successor, hasWrite) = found ?? throw Unavailable(call, mayHaveBeenApplied: true, call.LastFailure!.Message);
@@ -43,7 +43,7 @@ internal abstract partial class TopologyConnection
         while (!deadline.HasPassed && !_isDisposed)
         {
             var change = Changed.Next;
-            var serving = ServingNodesOf(slot);
+            var serving = GetServingNodes(slot);
             if (serving.Master is { IsConnected: true } master)
             {
                 return witnesses.TryGetValue(master.Endpoint, out var hasWrite) ? (master, hasWrite) : null;
@@ -86,10 +86,10 @@ internal abstract partial class TopologyConnection
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(deadline.Remaining);
         var key = set.Argument(0).ToArray();
-        RedisCommand[] questions = [RedisCommand.Create("GET", key), RedisCommand.Create("PTTL", key)];
-        var answer = await NodeQuery.AskAsync(replica, questions, AnswerTimeout, limit.Token).ConfigureAwait(false);
-        var afterwards = await Roles.AskAsync(replica, AnswerTimeout, limit.Token).ConfigureAwait(false);
-        return answer is { Problem: null, Replies: [var value, var expiry] } && afterwards.Role is { IsCutOff: true, IsCopying: false }
+        RedisCommand[] queries = [RedisCommand.Create("GET", key), RedisCommand.Create("PTTL", key)];
+        var response = await NodeQuery.QueryAsync(replica, queries, QueryTimeout, limit.Token).ConfigureAwait(false);
+        var afterwards = await Roles.QueryAsync(replica, QueryTimeout, limit.Token).ConfigureAwait(false);
+        return response is { Error: null, Replies: [var value, var expiry] } && afterwards.Role is { IsDisconnected: true, IsCopying: false }
             ? !value.IsNull && expiry.AsInt64() == NoExpiry && set.Argument(1).SequenceEqual(value.AsBytes())
             : null;
     }

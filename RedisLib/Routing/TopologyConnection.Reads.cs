@@ -19,7 +19,7 @@ internal abstract partial class TopologyConnection
     {
         if (FindLocal(key, [], cancellationToken) is ({ } entry, { Master.Endpoint: var master } serving))
         {
-            return new(new ReadResult(BytesOf(entry.Value), master, master, serving.AnyReplica) { IsLocal = true });
+            return new(new ReadResult(GetBytes(entry.Value), master, master, serving.AnyReplica) { IsLocal = true });
         }
 
         return ReadAsync(key, _nearCache is null ? Access.Read : Access.ReadLatest, cancellationToken);
@@ -36,9 +36,9 @@ internal abstract partial class TopologyConnection
     }
 
     /// <summary>Clears the near cache after a change for which the servers don't send invalidations.</summary>
-    protected void EmptyNearCache() => _nearCache?.Table.InvalidateAll();
+    protected void ClearNearCache() => _nearCache?.Table.InvalidateAll();
 
-    private static byte[]? BytesOf(RespValue reply) => reply.IsNull ? null : reply.AsBytes();
+    private static byte[]? GetBytes(RespValue reply) => reply.IsNull ? null : reply.AsBytes();
 
     private (CacheEntry? Entry, ServingNodes? Serving) FindLocal(string key, ReadOnlySpan<string> fields, CancellationToken cancellation)
     {
@@ -48,26 +48,26 @@ internal abstract partial class TopologyConnection
             return default;
         }
 
-        var serving = ServingNodesOf(SlotOf(key));
+        var serving = GetServingNodes(GetSlot(key));
         return (_nearCache.Find(key, fields, serving.Master), serving);
     }
 
     private async ValueTask<ReadResult> ReadAsync(string key, Access access, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var call = new Call(RedisCommand.Create("GET", key), SlotOf(key), access, NewDeadline())
+        var call = new Call(RedisCommand.Create("GET", key), GetSlot(key), access, NewDeadline())
         {
             CachedKey = access == Access.ReadLatest ? key : null,
         };
         var (reply, node) = await CallAsync(call, cancellationToken).ConfigureAwait(false);
-        var serving = ServingNodesOf(call.Slot);
-        return new ReadResult(BytesOf(reply), node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
+        var serving = GetServingNodes(call.Slot);
+        return new ReadResult(GetBytes(reply), node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
     }
 
     private async ValueTask<FieldsResult> ReadRemoteFieldsAsync(
         string key, ReadOnlyMemory<string> fields, CancellationToken cancellationToken)
     {
-        var call = new Call(FieldsResult.Command(key, fields.Span), SlotOf(key), Access.ReadLatest, NewDeadline())
+        var call = new Call(FieldsResult.Command(key, fields.Span), GetSlot(key), Access.ReadLatest, NewDeadline())
         {
             CachedKey = key,
             CachedFields = fields,
@@ -82,8 +82,8 @@ internal abstract partial class TopologyConnection
     private ValueTask<RespValue> SendToAsync(Call call, NodeConnection node, bool isAsking, CancellationToken cancellationToken)
     {
         if (call is { CachedKey: { } key, LastFailure: null }
-            && node == ServingNodesOf(call.Slot).Master
-            && _nearCache?.SourceOf(node) is { } source
+            && node == GetServingNodes(call.Slot).Master
+            && _nearCache?.GetSource(node) is { } source
             && source.BeginFill(key, call.CachedFields.Span) is { } fill)
         {
             call.IsFill = true;
@@ -99,7 +99,7 @@ internal abstract partial class TopologyConnection
 
     private void EndOwnWrites(Call call)
     {
-        _ownWrites?.Note(call);
+        _writeTracker?.Record(call);
         ForEachWrittenKey(call, static (table, key) => table.EndWrite(key), static table => table.EndWriteOfAllKeys());
     }
 
@@ -112,12 +112,12 @@ internal abstract partial class TopologyConnection
 
         foreach (var command in call.Writes)
         {
-            foreach (var key in CommandKeys.Of(command))
+            foreach (var key in CommandKeys.GetKeys(command))
             {
                 onKey(table, key);
             }
 
-            if (OwnWrites.MayChangeAllKeys(command))
+            if (WriteTracker.MayChangeAllKeys(command))
             {
                 onAllKeys(table);
             }

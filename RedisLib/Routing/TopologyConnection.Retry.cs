@@ -8,23 +8,23 @@ namespace RedisLib.Routing;
 /// <summary>Implements the retry loop that is shared by all calls in every topology mode.</summary>
 internal abstract partial class TopologyConnection
 {
-    private volatile bool _handsCallsBack;
+    private volatile bool _abortsWaitingCalls;
 
     /// <summary>
     /// Makes current and future calls fail instead of waiting for a node, so that they can be rerouted after a migration. Commands that are
     /// already in flight still receive their replies.
     /// </summary>
-    public void HandCallsBack()
+    public void AbortWaitingCalls()
     {
-        _handsCallsBack = true;
+        _abortsWaitingCalls = true;
         Changed.Set();
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(Call call, CancellationToken cancellationToken)
     {
-        var place = call.NewPlace();
-        var isAnswered = false;
+        var ticket = call.CreateTicket();
+        var isAccepted = false;
         BeginOwnWrites(call);
         try
         {
@@ -33,33 +33,33 @@ internal abstract partial class TopologyConnection
                 var change = Changed.Next;
                 ObjectDisposedException.ThrowIf(_isDisposed, this);
                 var node = Choose(call, out var redirection);
-                var isItsTurn = place is null || _order.TryBegin(place, node);
-                if (node is null || !isItsTurn)
+                var canSend = ticket is null || _order.TryBegin(ticket, node);
+                if (node is null || !canSend)
                 {
                     call.Redirection = redirection;
-                    await WaitAsync(call, node is null ? change : place!.Turn!.Task, cancellationToken).ConfigureAwait(false);
+                    await WaitAsync(call, node is null ? change : ticket!.Turn!.Task, cancellationToken).ConfigureAwait(false);
                     continue;
                 }
 
                 try
                 {
-                    var reply = await SendInOrderAsync(call, place, node, redirection, cancellationToken).ConfigureAwait(false);
-                    isAnswered = TryAccept(call, node, reply, wasRedirected: redirection is not null);
-                    if (isAnswered)
+                    var reply = await SendInOrderAsync(call, ticket, node, redirection, cancellationToken).ConfigureAwait(false);
+                    isAccepted = TryAccept(call, node, reply, wasRedirected: redirection is not null);
+                    if (isAccepted)
                     {
                         return (reply, node);
                     }
                 }
                 catch (RedisConnectionException exception)
                 {
-                    AfterFailure(call, node, exception);
+                    HandleFailure(call, node, exception);
                 }
 
-                if (place is not null)
+                if (ticket is not null)
                 {
-                    _order.NoteFailed(place);
+                    _order.MarkFailed(ticket);
                     if (call is { IsPlainSet: true, IsOutcomeUnknown: true }
-                        && await SettleAsync(call, place, cancellationToken).ConfigureAwait(false) is { } successor)
+                        && await ResolveOutcomeAsync(call, ticket, cancellationToken).ConfigureAwait(false) is { } successor)
                     {
                         return (RespValue.Null, successor);
                     }
@@ -69,26 +69,26 @@ internal abstract partial class TopologyConnection
         finally
         {
             EndOwnWrites(call);
-            if (place is not null)
+            if (ticket is not null)
             {
-                _order.Leave(place, isAnswered);
+                _order.Leave(ticket, isAccepted);
             }
         }
     }
 
     private ValueTask<RespValue> SendInOrderAsync(
-        Call call, WriteOrder.Place? place, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken)
+        Call call, WriteOrder.Ticket? ticket, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken)
     {
-        if (place is { IsOvertaken: true })
+        if (ticket is { IsSuperseded: true })
         {
             throw Unavailable(
                 call, call.IsOutcomeUnknown, $"{call.LastFailure?.Message}; a retry would overwrite a later write to the same key");
         }
 
         var reply = SendAsync(call, node, redirection, cancellationToken);
-        if (place is not null)
+        if (ticket is not null)
         {
-            _order.NoteSent(place);
+            _order.MarkSent(ticket);
         }
 
         return reply;
@@ -99,13 +99,13 @@ internal abstract partial class TopologyConnection
     {
         if (reply.IsError)
         {
-            AfterError(call, node, reply);
+            HandleError(call, node, reply);
             return false;
         }
 
-        if (call.IsWrite && node.WhyReplaced is { } reason)
+        if (call.IsWrite && node.ReplacedReason is { } reason)
         {
-            AfterFailure(call, node, new RedisConnectionException($"{node.Endpoint}: {reason}", node.Endpoint, mayHaveBeenApplied: true));
+            HandleFailure(call, node, new RedisConnectionException($"{node.Endpoint}: {reason}", node.Endpoint, mayHaveBeenApplied: true));
             return false;
         }
 
@@ -121,11 +121,11 @@ internal abstract partial class TopologyConnection
             return Nodes.Get(target.Target);
         }
 
-        var serving = ServingNodesOf(call.Slot);
-        var turn = (uint)Random.Shared.Next();
-        var node = serving.Choose(call.Access, Options.ReadFrom!.Value, turn, call.Avoided);
-        return node is not null && node != serving.Master && _ownWrites?.HasWrittenAfter(node.ConfirmedRound, call.Command) == true
-            ? serving.Choose(Access.ReadLatest, ReadPreference.Master, turn, call.Avoided)
+        var serving = GetServingNodes(call.Slot);
+        var random = (uint)Random.Shared.Next();
+        var node = serving.Choose(call.Access, Options.ReadFrom!.Value, random, call.Avoided);
+        return node is not null && node != serving.Master && _writeTracker?.HasWrittenAfter(node.ConfirmedEpoch, call.Command) == true
+            ? serving.Choose(Access.ReadLatest, ReadPreference.Master, random, call.Avoided)
             : node;
     }
 
@@ -136,14 +136,14 @@ internal abstract partial class TopologyConnection
     private ValueTask<RespValue> SendAsync(Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken) =>
         call.LastFailure is null && !call.HasWaited
             ? SendToAsync(call, node, isAsking: false, cancellationToken)
-            : SendLateAsync(call, node, redirection, cancellationToken);
+            : SendWithDeadlineAsync(call, node, redirection, cancellationToken);
 
-    private async ValueTask<RespValue> SendLateAsync(
+    private async ValueTask<RespValue> SendWithDeadlineAsync(
         Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken)
     {
         if (call.LastFailure is not null)
         {
-            RedisTelemetry.CountRetry(Name, call.LastFailure is RedisServerException refusal ? refusal.Code : "connection");
+            RedisTelemetry.CountRetry(Name, call.LastFailure is RedisServerException error ? error.Code : "connection");
         }
 
         using var timeout = new CancellationTokenSource(call.Deadline.Remaining, Options.TimeProvider);
@@ -161,12 +161,12 @@ internal abstract partial class TopologyConnection
     }
 
     /// <summary>Handles an error reply by throwing it if it is final, or by preparing the call for another attempt.</summary>
-    private void AfterError(Call call, NodeConnection node, RespValue reply)
+    private void HandleError(Call call, NodeConnection node, RespValue reply)
     {
         if (Redirect(call.Command, reply, node, call.Slot) is { } redirection)
         {
             // Follow redirections immediately. After too many in a row, wait for a topology update to break a possible redirection loop.
-            call.Redirection = call.Redirections++ < Redirection.MaxInARow ? redirection : null;
+            call.Redirection = call.Redirections++ < Redirection.MaxConsecutive ? redirection : null;
             call.LastFailure = ToException(reply, node);
             RedisTelemetry.CountRedirection(Name, reply.ErrorCode);
             return;
@@ -176,10 +176,10 @@ internal abstract partial class TopologyConnection
         if (verdict == ReplyVerdict.Final)
         {
             // An "unknown command" error from this node doesn't prove that an earlier attempt on another node wasn't applied.
-            var refusal = ToException(reply, node);
-            throw call.IsOutcomeUnknown && IsUnknownCommand(refusal.ServerMessage)
-                ? Unavailable(call.Command, mayHaveBeenApplied: true, refusal.ServerMessage, call.LastFailure)
-                : refusal;
+            var error = ToException(reply, node);
+            throw call.IsOutcomeUnknown && IsUnknownCommand(error.ServerMessage)
+                ? Unavailable(call.Command, mayHaveBeenApplied: true, error.ServerMessage, call.LastFailure)
+                : error;
         }
 
         call.LastFailure = ToException(reply, node);
@@ -190,7 +190,7 @@ internal abstract partial class TopologyConnection
 
         if (verdict == ReplyVerdict.OutcomeUnknown)
         {
-            AfterUnknownOutcome(call, reply.AsString());
+            HandleUnknownOutcome(call, reply.AsString());
         }
 
         if (verdict != ReplyVerdict.TryElsewhere)
@@ -207,7 +207,7 @@ internal abstract partial class TopologyConnection
     /// <returns><see langword="true"/> if the call was redirected, or <see langword="false"/> if the miss is final.</returns>
     private bool TryRedirectMissToMaster(Call call, NodeConnection node)
     {
-        if (call.IsWrite || ServingNodesOf(call.Slot).MasterToConfirmMiss(node, call.Avoided) is not { } master)
+        if (call.IsWrite || GetServingNodes(call.Slot).MasterToConfirmMiss(node, call.Avoided) is not { } master)
         {
             return false;
         }
@@ -216,13 +216,13 @@ internal abstract partial class TopologyConnection
         return true;
     }
 
-    private void AfterFailure(Call call, NodeConnection node, RedisConnectionException exception)
+    private void HandleFailure(Call call, NodeConnection node, RedisConnectionException exception)
     {
         TriggerRefresh();
         call.LastFailure = exception;
         if (exception.MayHaveBeenApplied)
         {
-            AfterUnknownOutcome(call, exception.Message);
+            HandleUnknownOutcome(call, exception.Message);
         }
 
         // The near cache uses a separate connection that can fail independently, so retry on the master before falling back to a replica.
@@ -233,7 +233,7 @@ internal abstract partial class TopologyConnection
     }
 
     /// <summary>Handles an attempt with an unknown outcome. Throws if the call is a write that is unsafe to retry.</summary>
-    private void AfterUnknownOutcome(Call call, string reason)
+    private void HandleUnknownOutcome(Call call, string reason)
     {
         call.IsOutcomeUnknown |= call.IsWrite;
         if (call is { Access: Access.Write, IsPlainSet: false })
@@ -245,18 +245,18 @@ internal abstract partial class TopologyConnection
     /// <summary>Waits until the topology changes or earlier writes to the same key allow this write to proceed.</summary>
     private async Task WaitAsync(Call call, Task change, CancellationToken cancellationToken)
     {
-        if (_handsCallsBack)
+        if (_abortsWaitingCalls)
         {
-            var refusal = Unavailable(call, call.IsOutcomeUnknown, "the servers were retired by a migration");
-            refusal.IsHandedBack = true;
-            throw refusal;
+            var error = Unavailable(call, call.IsOutcomeUnknown, "the servers were retired by a migration");
+            error.IsAbortedByMigration = true;
+            throw error;
         }
 
         var remaining = call.Deadline.Remaining;
         var waited = Options.OperationTimeout - remaining;
-        if (remaining == TimeSpan.Zero || (_masterAbsence.IsOutage && waited >= Options.OutageTimeout))
+        if (remaining == TimeSpan.Zero || (_outageDetector.IsOutage && waited >= Options.OutageTimeout))
         {
-            var reason = call.LastFailure?.Message ?? DescribeAbsence(call);
+            var reason = call.LastFailure?.Message ?? DescribeUnavailability(call);
             throw Unavailable(
                 call, call.IsOutcomeUnknown, $"{reason}; the call waited {waited.TotalMilliseconds:F0} ms (OperationTimeout)");
         }
@@ -276,9 +276,9 @@ internal abstract partial class TopologyConnection
     /// <summary>
     /// Returns a message that explains why no node is available: either the master is disconnected or no master is known.
     /// </summary>
-    private string DescribeAbsence(Call call) => ServingNodesOf(call.Slot).Master is { } master
-        ? master.WhyNotConnected ?? $"{master.Endpoint}: the connection was established too late for this call"
-        : DescribeAbsence();
+    private string DescribeUnavailability(Call call) => GetServingNodes(call.Slot).Master is { } master
+        ? master.DisconnectedReason ?? $"{master.Endpoint}: the connection was established too late for this call"
+        : DescribeNoMaster();
 
     /// <summary>
     /// Returns whether an error has the form <c>ERR unknown command 'FOO', ...</c>. The name can be in single quotes or backticks.
@@ -298,7 +298,7 @@ internal abstract partial class TopologyConnection
     {
         var advice = mayHaveBeenApplied
             ? "The command may have been applied. Read the key before retrying the write."
-            : "Try again in a second. If the error persists, check that the node is running and reachable." + Options.ImpliedTlsAdvice;
+            : "Try again in a second. If the error persists, check that the node is running and reachable." + Options.ImpliedTlsHint;
         return new($"{Name}: {command.Name} did not complete: {reason}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
     }
 

@@ -26,12 +26,12 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// </summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(25);
 
-    private readonly MasterAbsence _masterAbsence;
+    private readonly OutageDetector _outageDetector;
     private readonly WriteOrder _order = new();
     private RefreshLoop? _refresh;
-    private OwnWrites? _ownWrites;
-    private RefreshLoop? _confirming;
-    private Deadline? _settling;
+    private WriteTracker? _writeTracker;
+    private RefreshLoop? _progressLoop;
+    private Deadline? _unstableUntil;
     private volatile bool _isDisposed;
 
     protected TopologyConnection(RedisOptions options, ILoggerFactory loggerFactory)
@@ -43,7 +43,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
         Nodes =
             new NodePool(endpoint => new NodeConnection(NodeOptions(endpoint) with { OptionalSetupCommands = OptionalSetup }, nodeLogger));
         Roles = new RoleReader(options.Name, Logger);
-        _masterAbsence = new MasterAbsence(options);
+        _outageDetector = new OutageDetector(options);
     }
 
     public string Name => Options.Name;
@@ -80,7 +80,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     protected RoleReader Roles { get; }
 
     /// <summary>Gets the timeout for querying a node's role.</summary>
-    protected TimeSpan AnswerTimeout => RefreshIntervals.AnswerTimeout(Options);
+    protected TimeSpan QueryTimeout => RefreshIntervals.GetQueryTimeout(Options);
 
     /// <summary>Gets the pool of connections to the data nodes.</summary>
     protected NodePool Nodes { get; }
@@ -93,27 +93,27 @@ internal abstract partial class TopologyConnection : IRedisConnection
     public async ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var slot = SlotOf(key);
+        var slot = GetSlot(key);
         var set = RedisCommand.Create("SET", key, value);
         var writing = MayReplicasLag
             ? CallAsync(new Call(set, slot, Access.Write, NewDeadline()) { IsPlainSet = true }, cancellationToken)
             : WriteAsync(set, slot, NewDeadline(), cancellationToken);
         var (_, node) = await writing.ConfigureAwait(false);
-        var serving = ServingNodesOf(slot);
+        var serving = GetServingNodes(slot);
         return new WriteResult(node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
     }
 
     public virtual async ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default)
     {
         SharedConnectionRules.Check(command);
-        var (reply, _) = await WriteAsync(command, CommandSlot(command), NewDeadline(), cancellationToken).ConfigureAwait(false);
+        var (reply, _) = await WriteAsync(command, GetCommandSlot(command), NewDeadline(), cancellationToken).ConfigureAwait(false);
         return reply;
     }
 
     public virtual async ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default)
     {
         SharedConnectionRules.Check(command);
-        var (reply, _) = await CallAsync(command, CommandSlot(command), Access.ReadLatest, cancellationToken).ConfigureAwait(false);
+        var (reply, _) = await CallAsync(command, GetCommandSlot(command), Access.ReadLatest, cancellationToken).ConfigureAwait(false);
         return reply;
     }
 
@@ -121,7 +121,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
         IReadOnlyList<RedisCommand> commands, bool isRepeatable = false, CancellationToken cancellationToken = default)
     {
         var transaction = new Transaction(commands);
-        var slot = transaction.SlotOf(CommandSlot);
+        var slot = transaction.GetSlot(GetCommandSlot);
         var call = new Call(Transaction.Execute, slot, isRepeatable ? Access.RepeatableWrite : Access.Write, NewDeadline())
         {
             Transaction = transaction,
@@ -136,7 +136,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     {
         _isDisposed = true;
         Changed.Set();
-        foreach (var loop in new[] { _refresh, _confirming }.OfType<RefreshLoop>())
+        foreach (var loop in new[] { _refresh, _progressLoop }.OfType<RefreshLoop>())
         {
             await loop.DisposeAsync().ConfigureAwait(false);
         }
@@ -162,13 +162,13 @@ internal abstract partial class TopologyConnection : IRedisConnection
     protected Deadline NewDeadline() => new(Options.TimeProvider, Options.OperationTimeout);
 
     /// <summary>Returns the hash slot of a key. The value is ignored if the topology isn't sharded.</summary>
-    protected virtual int SlotOf(string key) => 0;
+    protected virtual int GetSlot(string key) => 0;
 
     /// <summary>Returns the hash slot of a command's keys. The value is ignored if the topology isn't sharded.</summary>
-    protected virtual int CommandSlot(RedisCommand command) => 0;
+    protected virtual int GetCommandSlot(RedisCommand command) => 0;
 
     /// <summary>Returns the nodes that currently serve the specified hash slot.</summary>
-    protected abstract ServingNodes ServingNodesOf(int slot);
+    protected abstract ServingNodes GetServingNodes(int slot);
 
     /// <summary>Refreshes the client's view of the topology.</summary>
     /// <returns>The delay before the next scheduled refresh.</returns>
@@ -178,15 +178,15 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// Returns a message that explains why no master is available and names the affected nodes. It is used in the exception for a call that
     /// times out.
     /// </summary>
-    protected abstract string DescribeAbsence();
+    protected abstract string DescribeNoMaster();
 
     /// <summary>Handles a redirection error in topology modes that use redirections.</summary>
     /// <param name="command">The command that was sent.</param>
     /// <param name="reply">The error reply.</param>
-    /// <param name="answered">The node that sent the reply.</param>
+    /// <param name="source">The node that sent the reply.</param>
     /// <param name="slot">The hash slot of the call.</param>
     /// <returns>The redirection, or null if the reply isn't a redirection.</returns>
-    protected virtual Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection answered, int slot) => null;
+    protected virtual Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection source, int slot) => null;
 
     /// <summary>Called when the connection to a node is lost, before any attempt to reconnect.</summary>
     protected virtual void OnDisconnected(RedisEndpoint endpoint)
@@ -194,21 +194,21 @@ internal abstract partial class TopologyConnection : IRedisConnection
     }
 
     /// <summary>Gets a value indicating whether the topology is stable, meaning that no failover has occurred recently.</summary>
-    protected bool HasSettled => _settling is not { HasPassed: false };
+    protected bool IsStable => _unstableUntil is not { HasPassed: false };
 
     /// <summary>Records that a failover occurred, which marks the topology as unstable for a short time.</summary>
-    protected void BeginSettling() => _settling = new Deadline(Options.TimeProvider, RefreshIntervals.AfterSwitch);
+    protected void MarkUnstable() => _unstableUntil = new Deadline(Options.TimeProvider, RefreshIntervals.AfterFailover);
 
     /// <summary>Starts monitoring the topology. Derived classes call this method at the end of their constructors.</summary>
     protected void StartRefresh()
     {
-        _nearCache = Options.NearCache is { IsOn: true } ? new NearCache(Options, CacheProtocol, NodeOptions, Logger) : null;
-        _refresh = new RefreshLoop(Name, LookAsync, Logger);
+        _nearCache = Options.NearCache is { IsEnabled: true } ? new NearCache(Options, CacheProtocol, NodeOptions, Logger) : null;
+        _refresh = new RefreshLoop(Name, RunRefreshAsync, Logger);
         if (MayReplicasLag)
         {
-            _ownWrites = new OwnWrites();
-            var progress = new ReplicaProgress(_ownWrites, Roles, Options);
-            _confirming = new RefreshLoop(Name, closing => progress.ConfirmAsync(Shards, closing), Logger);
+            _writeTracker = new WriteTracker();
+            var progress = new ReplicaProgress(_writeTracker, Roles, Options);
+            _progressLoop = new RefreshLoop(Name, closing => progress.ConfirmAsync(Shards, closing), Logger);
         }
     }
 
@@ -223,7 +223,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
         Tls = Options.Tls?.For(endpoint, Options.Endpoints),
         ClientName = Options.ClientName,
         ConnectTimeout = Options.ConnectTimeout,
-        CommandTimeout = RefreshIntervals.Shorter(Options.CommandTimeout, Options.OperationTimeout),
+        CommandTimeout = RefreshIntervals.Min(Options.CommandTimeout, Options.OperationTimeout),
         TransferTimeout = Options.OperationTimeout,
         TimeProvider = Options.TimeProvider,
         TopologyName = Options.Name,
@@ -233,7 +233,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
             if (!state.IsConnected && !_isDisposed)
             {
                 // Reset the replication progress, because the server may restart with older data.
-                node.ConfirmedRound = 0;
+                node.ConfirmedEpoch = 0;
                 OnDisconnected(node.Endpoint);
             }
 
@@ -264,16 +264,16 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// Refreshes the topology and updates the outage state. A master counts as available only if it is connected, because other nodes keep
     /// reporting a failed master for some time.
     /// </summary>
-    private async Task<TimeSpan> LookAsync(CancellationToken cancellationToken)
+    private async Task<TimeSpan> RunRefreshAsync(CancellationToken cancellationToken)
     {
         var pause = await RefreshAsync(cancellationToken).ConfigureAwait(false);
-        _nearCache?.Follow([.. Shards.Select(shard => shard.Master).OfType<NodeConnection>()]);
+        _nearCache?.UpdateMasters([.. Shards.Select(shard => shard.Master).OfType<NodeConnection>()]);
         if (HasAllMasters)
         {
-            _masterAbsence.End();
+            _outageDetector.Reset();
             return pause;
         }
 
-        return _masterAbsence.Note(isRefused: Nodes.Nodes is [_, ..] nodes && nodes.All(node => node.IsRefused));
+        return _outageDetector.RecordUnavailable(isAuthFailure: Nodes.Nodes is [_, ..] nodes && nodes.All(node => node.HasAuthFailure));
     }
 }

@@ -34,14 +34,14 @@ internal sealed class Transaction
     /// <summary>
     /// Returns the hash slot that all keys in the transaction share, or <see cref="CommandKeys.NoSlot"/> if there are no keys.
     /// </summary>
-    /// <param name="slotOf">Returns the hash slot of a command's keys.</param>
+    /// <param name="getSlot">Returns the hash slot of a command's keys.</param>
     /// <exception cref="ArgumentException">The keys belong to different hash slots.</exception>
-    public int SlotOf(Func<RedisCommand, int> slotOf)
+    public int GetSlot(Func<RedisCommand, int> getSlot)
     {
         var common = CommandKeys.NoSlot;
         for (var index = 1; index < Commands.Length - 1; index++)
         {
-            if (slotOf(Commands[index]) is not CommandKeys.NoSlot and var slot)
+            if (getSlot(Commands[index]) is not CommandKeys.NoSlot and var slot)
             {
                 common = common == CommandKeys.NoSlot || common == slot ? slot : CommandKeys.CrossSlot;
             }
@@ -55,7 +55,7 @@ internal sealed class Transaction
 
     /// <summary>Returns the result of the transaction: either the EXEC reply or the error that caused the transaction to fail.</summary>
     /// <param name="replies">One reply for each item in <see cref="Commands"/>.</param>
-    public static RespValue ReplyOf(IReadOnlyList<RespValue> replies)
+    public static RespValue GetResult(IReadOnlyList<RespValue> replies)
     {
         if (replies[0].IsError)
         {

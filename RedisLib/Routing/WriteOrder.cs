@@ -10,116 +10,116 @@ namespace RedisLib.Routing;
 /// </remarks>
 internal sealed class WriteOrder
 {
-    private static readonly Comparer<Place> OldestFirst = Comparer<Place>.Create((left, right) => left.Number.CompareTo(right.Number));
+    private static readonly Comparer<Ticket> OldestFirst = Comparer<Ticket>.Create((left, right) => left.Number.CompareTo(right.Number));
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<uint, Line> _lines = [];
+    private readonly Dictionary<uint, KeyQueue> _queues = [];
 
     /// <summary>
     /// Starts an attempt if the write is next in order and a node is available. Otherwise, queues the write ahead of later writes to the
     /// key and returns false.
     /// </summary>
-    public bool TryBegin(Place place, NodeConnection? node)
+    public bool TryBegin(Ticket ticket, NodeConnection? node)
     {
         lock (_lock)
         {
-            var line = place.Line ?? Enter(place);
-            var isOldest = line.Waiting?.Min is not { } oldest || oldest.Number >= place.Number;
-            if (node is null || !isOldest || (line.InFlight > 0 && (line.HasFailed || line.Node != node)))
+            var queue = ticket.KeyQueue ?? Enter(ticket);
+            var isOldest = queue.Waiting?.Min is not { } oldest || oldest.Number >= ticket.Number;
+            if (node is null || !isOldest || (queue.InFlight > 0 && (queue.HasFailed || queue.Node != node)))
             {
-                line.HasFailed |= node is null;
-                Hold(place, line);
-                place.Turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                queue.HasFailed |= node is null;
+                Hold(ticket, queue);
+                ticket.Turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 return false;
             }
 
-            place.IsInFlight = true;
-            place.WasSentBehindAnother = line.InFlight++ > 0;
-            line.Node = node;
-            line.LastSent = Math.Max(line.LastSent, place.Number);
+            ticket.IsInFlight = true;
+            ticket.WasSentBehindAnother = queue.InFlight++ > 0;
+            queue.Node = node;
+            queue.LastSent = Math.Max(queue.LastSent, ticket.Number);
             return true;
         }
     }
 
     /// <summary>Records that a write was passed to the node's connection, which allows the next write to proceed.</summary>
-    public void NoteSent(Place place)
+    public void MarkSent(Ticket ticket)
     {
-        if (!place.HasWaited)
+        if (!ticket.HasWaited)
         {
-            place.LastConcurrent = place.Line!.LastNumber;
+            ticket.LastConcurrent = ticket.KeyQueue!.LastNumber;
             return;
         }
 
         lock (_lock)
         {
-            place.Line!.Waiting!.Remove(place);
-            WakeOldest(place.Line);
+            ticket.KeyQueue!.Waiting!.Remove(ticket);
+            WakeOldest(ticket.KeyQueue);
         }
     }
 
     /// <summary>Records a failed attempt and queues the write for a retry.</summary>
-    public void NoteFailed(Place place)
+    public void MarkFailed(Ticket ticket)
     {
         lock (_lock)
         {
-            var line = place.Line!;
-            place.IsInFlight = false;
-            line.InFlight--;
-            line.HasFailed = true;
-            Hold(place, line);
-            WakeOldest(line);
+            var queue = ticket.KeyQueue!;
+            ticket.IsInFlight = false;
+            queue.InFlight--;
+            queue.HasFailed = true;
+            Hold(ticket, queue);
+            WakeOldest(queue);
         }
     }
 
     /// <summary>Removes a completed write from its key's queue, whether it succeeded or failed.</summary>
-    public void Leave(Place place, bool isAcknowledged)
+    public void Leave(Ticket ticket, bool isAcknowledged)
     {
-        if (place.Line is not { } line)
+        if (ticket.KeyQueue is not { } queue)
         {
             return;
         }
 
         lock (_lock)
         {
-            if (--line.Writes == 0)
+            if (--queue.Writes == 0)
             {
-                _lines.Remove(place.KeyHash);
+                _queues.Remove(ticket.KeyHash);
                 return;
             }
 
-            if (place.IsInFlight && --line.InFlight == 0)
+            if (ticket.IsInFlight && --queue.InFlight == 0)
             {
-                line.HasFailed = false;
+                queue.HasFailed = false;
             }
 
-            line.LastAcknowledged = Math.Max(line.LastAcknowledged, isAcknowledged ? place.Number : 0);
-            line.Waiting?.Remove(place);
-            WakeOldest(line);
+            queue.LastAcknowledged = Math.Max(queue.LastAcknowledged, isAcknowledged ? ticket.Number : 0);
+            queue.Waiting?.Remove(ticket);
+            WakeOldest(queue);
         }
     }
 
-    private Line Enter(Place place)
+    private KeyQueue Enter(Ticket ticket)
     {
-        var line = place.Line = CollectionsMarshal.GetValueRefOrAddDefault(_lines, place.KeyHash, out _) ??= new Line();
-        line.Writes++;
-        place.Number = place.LastConcurrent = ++line.LastNumber;
-        return line;
+        var queue = ticket.KeyQueue = CollectionsMarshal.GetValueRefOrAddDefault(_queues, ticket.KeyHash, out _) ??= new KeyQueue();
+        queue.Writes++;
+        ticket.Number = ticket.LastConcurrent = ++queue.LastNumber;
+        return queue;
     }
 
-    private static void Hold(Place place, Line line)
+    private static void Hold(Ticket ticket, KeyQueue queue)
     {
-        place.HasWaited = true;
-        (line.Waiting ??= new(OldestFirst)).Add(place);
+        ticket.HasWaited = true;
+        (queue.Waiting ??= new(OldestFirst)).Add(ticket);
     }
 
-    private static void WakeOldest(Line line) => line.Waiting?.Min?.Turn?.TrySetResult();
+    private static void WakeOldest(KeyQueue queue) => queue.Waiting?.Min?.Turn?.TrySetResult();
 
     /// <summary>Represents the position of a write among the pending writes to the same key.</summary>
-    internal sealed class Place(uint keyHash)
+    internal sealed class Ticket(uint keyHash)
     {
         public uint KeyHash => keyHash;
 
-        public Line? Line { get; set; }
+        public KeyQueue? KeyQueue { get; set; }
 
         public long Number { get; set; }
 
@@ -139,16 +139,16 @@ internal sealed class WriteOrder
         public bool WasSentBehindAnother { get; set; }
 
         /// <summary>Gets a value indicating whether this was the only write to the key in flight.</summary>
-        public bool WasAlone => !WasSentBehindAnother && Line!.LastSent == Number;
+        public bool WasAlone => !WasSentBehindAnother && KeyQueue!.LastSent == Number;
 
         /// <summary>
         /// Gets a value indicating whether a later write has been acknowledged, in which case retrying this write would overwrite it.
         /// </summary>
-        public bool IsOvertaken => HasWaited && Line!.LastAcknowledged > LastConcurrent;
+        public bool IsSuperseded => HasWaited && KeyQueue!.LastAcknowledged > LastConcurrent;
     }
 
     /// <summary>Tracks the pending writes to one key.</summary>
-    internal sealed class Line
+    internal sealed class KeyQueue
     {
         public int Writes { get; set; }
 
@@ -157,7 +157,7 @@ internal sealed class WriteOrder
         /// <summary>Gets or sets the node that the in-flight writes were sent to.</summary>
         public NodeConnection? Node { get; set; }
 
-        public SortedSet<Place>? Waiting { get; set; }
+        public SortedSet<Ticket>? Waiting { get; set; }
 
         public bool HasFailed { get; set; }
 

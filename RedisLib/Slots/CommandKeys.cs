@@ -36,10 +36,10 @@ internal static class CommandKeys
     /// Returns the hash slot of a command's keys, <see cref="NoSlot"/> if it has no keys, or <see cref="CrossSlot"/> if they are in
     /// different slots.
     /// </summary>
-    public static int SlotOf(RedisCommand command)
+    public static int GetSlot(RedisCommand command)
     {
         var slot = NoSlot;
-        foreach (var key in Of(command))
+        foreach (var key in GetKeys(command))
         {
             var next = HashSlot.Of(key);
             if (slot != NoSlot && next != slot)
@@ -53,7 +53,7 @@ internal static class CommandKeys
         return slot;
     }
 
-    public static KeyEnumerator Of(RedisCommand command) => LayoutOf(command) switch
+    public static KeyEnumerator GetKeys(RedisCommand command) => GetLayout(command) switch
     {
         Layout.None => default,
         Layout.Second => new(command, 1, 1),
@@ -70,7 +70,7 @@ internal static class CommandKeys
         _ => new(command, 0, 1),
     };
 
-    private static Layout LayoutOf(RedisCommand command) => command.Name switch
+    private static Layout GetLayout(RedisCommand command) => command.Name switch
     {
         "ACL" or "ASKING" or "AUTH" or "BGREWRITEAOF" or "BGSAVE" or "CLIENT" or "CLUSTER" or "COMMAND" or "CONFIG" or "DBSIZE" or "DISCARD"
             or "ECHO" or "EXEC" or "FLUSHALL" or "FLUSHDB" or "FUNCTION" or "HELLO" or "INFO" or "KEYS" or "LASTSAVE" or "LATENCY"

@@ -38,7 +38,7 @@ internal enum ReplyCombination
 internal sealed record CommandPolicy(bool IncludesReplicas, ReplyCombination Combination)
 {
     /// <summary>Returns the policy for a cluster-wide command, or null if the command runs on a single node.</summary>
-    public static CommandPolicy? Of(RedisCommand command) => command.Name switch
+    public static CommandPolicy? Find(RedisCommand command) => command.Name switch
     {
         "FLUSHALL" or "FLUSHDB" => Masters(ReplyCombination.AllSucceeded),
         "DBSIZE" => Masters(ReplyCombination.Sum),
@@ -46,7 +46,7 @@ internal sealed record CommandPolicy(bool IncludesReplicas, ReplyCombination Com
         "RANDOMKEY" => Masters(ReplyCombination.AnyFound),
         "SCAN" => Masters(ReplyCombination.None),
         "ACL" or "CONFIG" or "FUNCTION" or "LATENCY" or "MEMORY" or "SCRIPT" or "SLOWLOG" when command.ArgumentCount > 0 =>
-            OfSubcommand($"{command.Name} {Encoding.UTF8.GetString(command.Argument(0)).ToUpperInvariant()}"),
+            FindForSubcommand($"{command.Name} {Encoding.UTF8.GetString(command.Argument(0)).ToUpperInvariant()}"),
         _ => null,
     };
 
@@ -64,7 +64,7 @@ internal sealed record CommandPolicy(bool IncludesReplicas, ReplyCombination Com
         _ => replies[0],
     };
 
-    private static CommandPolicy? OfSubcommand(string command) => command switch
+    private static CommandPolicy? FindForSubcommand(string command) => command switch
     {
         "FUNCTION DELETE" or "FUNCTION FLUSH" or "FUNCTION LOAD" or "FUNCTION RESTORE" or "MEMORY PURGE" =>
             Masters(ReplyCombination.AllSucceeded),

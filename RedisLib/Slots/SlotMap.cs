@@ -27,7 +27,7 @@ internal sealed class SlotMap
     public IEnumerable<RedisEndpoint> Nodes => Shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master)).Distinct();
 
     /// <summary>Returns the index in <see cref="Shards"/> of the shard that owns a slot, or -1 if the slot is unassigned.</summary>
-    public int ShardIndexOf(int slot) => _shardOfSlot[slot] is var index && index != NoShard ? index : -1;
+    public int GetShardIndex(int slot) => _shardOfSlot[slot] is var index && index != NoShard ? index : -1;
 
     /// <summary>
     /// Creates a slot map from the claims of several nodes. As in Redis Cluster, the claim with the highest configuration epoch wins each
@@ -96,7 +96,7 @@ internal sealed class SlotMap
     /// Returns a copy of this map that keeps the earlier map's owner for each slot where that owner has a higher epoch. This ignores stale
     /// claims from replaced masters. Returns this instance if no slots are affected.
     /// </summary>
-    public SlotMap WithNewerOf(SlotMap earlier)
+    public SlotMap MergeNewer(SlotMap earlier)
     {
         var shards = Shards.ToList();
         var shardOfSlot = (ushort[])_shardOfSlot.Clone();
@@ -132,15 +132,15 @@ internal sealed class SlotMap
     }
 
     /// <summary>Returns whether another map assigns every slot to the same master as this map.</summary>
-    public bool HasMastersOf(SlotMap other) =>
+    public bool HasSameMasters(SlotMap other) =>
         _shardOfSlot.AsSpan().SequenceEqual(other._shardOfSlot)
             && Shards.Select(shard => shard.Master).SequenceEqual(other.Shards.Select(shard => shard.Master));
 
     /// <summary>Returns the slot ranges that a shard owns, in ascending order.</summary>
-    public IReadOnlyList<SlotRange> SlotsOf(ClusterShard shard)
+    public IReadOnlyList<SlotRange> GetSlots(ClusterShard shard)
     {
         var index = Shards.IndexOf(shard);
-        return SlotRange.Of(Enumerable.Range(0, HashSlot.Count).Where(slot => _shardOfSlot[slot] == index));
+        return SlotRange.FromSlots(Enumerable.Range(0, HashSlot.Count).Where(slot => _shardOfSlot[slot] == index));
     }
 
     private static ushort[] NoShards()

@@ -9,7 +9,7 @@ public readonly record struct SlotRange(int First, int Last)
     public int Count => Last - First + 1;
 
     /// <summary>Groups distinct, sorted slot numbers into contiguous ranges.</summary>
-    internal static IReadOnlyList<SlotRange> Of(IEnumerable<int> slots)
+    internal static IReadOnlyList<SlotRange> FromSlots(IEnumerable<int> slots)
     {
         var ranges = new List<SlotRange>();
         foreach (var slot in slots)

@@ -13,7 +13,7 @@ internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part
     public bool IsWrite => Name is "DEL" or "MSET" or "UNLINK";
 
     /// <summary>Splits a command by hash slot, or returns null if the command can't be split.</summary>
-    public static SplitCommand? Of(RedisCommand command) => command.Name switch
+    public static SplitCommand? TryCreate(RedisCommand command) => command.Name switch
     {
         "DEL" or "EXISTS" or "MGET" or "TOUCH" or "UNLINK" => Split(command, argumentsPerKey: 1),
         "MSET" when command.ArgumentCount % 2 == 0 => Split(command, argumentsPerKey: 2),
@@ -25,8 +25,8 @@ internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part
     {
         "MSET" => replies[0],
         "MGET" => RespValue.Aggregate(RespType.Array, [.. Parts
-            .SelectMany((part, index) => part.Places.Zip(replies[index].AsArray(), (place, value) => (place, value)))
-            .OrderBy(key => key.place)
+            .SelectMany((part, index) => part.Positions.Zip(replies[index].AsArray(), (position, value) => (position, value)))
+            .OrderBy(key => key.position)
             .Select(key => key.value)]),
         _ => RespValue.Integer(replies.Sum(reply => reply.AsInt64())),
     };
@@ -46,5 +46,5 @@ internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part
     }
 
     /// <summary>Represents the command for one slot, along with the positions of its keys in the original command.</summary>
-    internal sealed record Part(int Slot, RedisCommand Command, IReadOnlyList<int> Places);
+    internal sealed record Part(int Slot, RedisCommand Command, IReadOnlyList<int> Positions);
 }

@@ -40,7 +40,7 @@ internal sealed class NodeTelemetry
     public KeyValuePair<string, object?>[] Tags { get; }
 
     /// <summary>Records the remote address of the current connection.</summary>
-    public void ConnectedTo(IPEndPoint? peer)
+    public void SetPeer(IPEndPoint? peer)
     {
         _peerAddress = peer?.Address.ToString();
         _peerPort = peer?.Port;

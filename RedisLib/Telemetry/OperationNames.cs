@@ -11,7 +11,7 @@ internal static class OperationNames
     /// </summary>
     /// <param name="commands">The commands in the operation.</param>
     /// <param name="batchSize">The number of commands, excluding <c>MULTI</c> and <c>EXEC</c>.</param>
-    public static string Of(ReadOnlySpan<RedisCommand> commands, out int batchSize)
+    public static string GetName(ReadOnlySpan<RedisCommand> commands, out int batchSize)
     {
         var isTransaction = commands is [{ Name: "MULTI" }, .., { Name: "EXEC" }];
         var operations = isTransaction ? commands[1..^1] : commands;

@@ -14,7 +14,7 @@ internal static class TraceCommand
 
     /// <summary>Returns whether a server supports the <c>RAFT.TRACE</c> command.</summary>
     /// <param name="hello">The server's reply to <c>HELLO 3</c>.</param>
-    public static bool IsTakenBy(RespValue hello) =>
+    public static bool IsSupportedBy(RespValue hello) =>
         hello.Type == RespType.Map
         && hello.AsMap().TryGetValue("modules", out var modules)
         && modules.Type == RespType.Array
@@ -22,5 +22,5 @@ internal static class TraceCommand
             .Any(module => module.Type == RespType.Map && module.AsMap().TryGetValue("name", out var name) && name.ToString() == Module);
 
     /// <summary>Creates the command that propagates the given activity's trace context.</summary>
-    public static RedisCommand Of(Activity span) => RedisCommand.Create(Name, span.Id!);
+    public static RedisCommand Create(Activity span) => RedisCommand.Create(Name, span.Id!);
 }

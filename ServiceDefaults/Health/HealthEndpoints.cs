@@ -41,21 +41,21 @@ public static class HealthEndpoints
     }
 
     private static Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Ready(
-        HealthCheckService checks, CancellationToken cancellationToken) => Answer(checks, _ => true, cancellationToken);
+        HealthCheckService checks, CancellationToken cancellationToken) => RunChecksAsync(checks, _ => true, cancellationToken);
 
     private static Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Live(
         HealthCheckService checks, CancellationToken cancellationToken) =>
-        Answer(checks, check => check.Tags.Contains(LiveTag), cancellationToken);
+        RunChecksAsync(checks, check => check.Tags.Contains(LiveTag), cancellationToken);
 
-    private static async Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Answer(
-        HealthCheckService checks, Func<HealthCheckRegistration, bool> which, CancellationToken cancellationToken)
+    private static async Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> RunChecksAsync(
+        HealthCheckService checks, Func<HealthCheckRegistration, bool> predicate, CancellationToken cancellationToken)
     {
         // Suppress instrumentation so that requests made by health checks don't each start a trace.
-        using var unseen = SuppressInstrumentationScope.Begin();
-        var report = await checks.CheckHealthAsync(which, cancellationToken);
-        var answer = HealthAnswer.From(report);
+        using var suppression = SuppressInstrumentationScope.Begin();
+        var report = await checks.CheckHealthAsync(predicate, cancellationToken);
+        var response = HealthAnswer.From(report);
         return report.Status == HealthStatus.Unhealthy
-            ? TypedResults.Json(answer, HealthJson.Default.HealthAnswer, statusCode: StatusCodes.Status503ServiceUnavailable)
-            : TypedResults.Ok(answer);
+            ? TypedResults.Json(response, HealthJson.Default.HealthAnswer, statusCode: StatusCodes.Status503ServiceUnavailable)
+            : TypedResults.Ok(response);
     }
 }

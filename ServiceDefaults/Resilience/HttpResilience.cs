@@ -38,9 +38,9 @@ public static class HttpResilience
     {
         // Don't retry these methods, because they aren't idempotent. PUT and DELETE are safe to retry.
         options.Retry.DisableFor(HttpMethod.Post, HttpMethod.Patch, HttpMethod.Connect);
-        var isWorthRetry = options.Retry.ShouldHandle;
+        var shouldRetry = options.Retry.ShouldHandle;
         options.Retry.ShouldHandle = attempt =>
-            CanBeSentAgain(attempt.Context.GetRequestMessage()?.Content) ? isWorthRetry(attempt) : ValueTask.FromResult(false);
+            IsReplayable(attempt.Context.GetRequestMessage()?.Content) ? shouldRetry(attempt) : ValueTask.FromResult(false);
         options.Retry.Delay = RetryDelay;
         options.Retry.MaxDelay = MaxRetryDelay;
         options.Retry.DelayGenerator = attempt => ValueTask.FromResult(RetryAfter(attempt.Outcome.Result));
@@ -52,7 +52,7 @@ public static class HttpResilience
     /// Determines whether a request body can be sent again. A stream may already have been consumed, and the resulting error would hide the
     /// server's original response.
     /// </summary>
-    private static bool CanBeSentAgain(HttpContent? body) => body is null or ByteArrayContent or ReadOnlyMemoryContent or JsonContent;
+    private static bool IsReplayable(HttpContent? body) => body is null or ByteArrayContent or ReadOnlyMemoryContent or JsonContent;
 
     /// <summary>
     /// Returns the delay from the <c>Retry-After</c> header, capped at <see cref="MaxRetryDelay"/>, or <see langword="null"/> to use the

@@ -86,13 +86,13 @@ public static class TelemetryExtensions
         .AddView(RequestDuration, new ExplicitBucketHistogramConfiguration { Boundaries = LatencyBuckets });
 
     private static void AddSources(TracerProviderBuilder tracing, string application) => tracing
-        .AddAspNetCoreInstrumentation(requests => requests.Filter = IsNoProbe)
+        .AddAspNetCoreInstrumentation(requests => requests.Filter = IsNotHealthProbe)
         .AddHttpClientInstrumentation()
         .AddSource(RedisLibrary, application);
 
     /// <summary>
     /// Filters health probes out of traces. Orchestrators send them every few seconds, so they would drown out user requests.
     /// </summary>
-    private static bool IsNoProbe(HttpContext context) =>
+    private static bool IsNotHealthProbe(HttpContext context) =>
         context.Request.Path != HealthEndpoints.ReadyPath && context.Request.Path != HealthEndpoints.LivePath;
 }

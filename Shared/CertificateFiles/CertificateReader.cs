@@ -42,8 +42,8 @@ internal static class CertificateReader
             }
         }
 
-        return isDamaged && (!skipsDamaged || entries.Count == 0) ? throw file.Problem("contains a corrupt certificate")
-            : entries.Count == 0 ? throw file.Problem($"does not contain a certificate in PEM, DER or PFX format{file.Contents}")
+        return isDamaged && (!skipsDamaged || entries.Count == 0) ? throw file.CreateException("contains a corrupt certificate")
+            : entries.Count == 0 ? throw file.CreateException($"does not contain a certificate in PEM, DER or PFX format{file.Contents}")
             : entries;
     }
 
@@ -60,7 +60,7 @@ internal static class CertificateReader
         }
         catch (CryptographicException error)
         {
-            throw file.Problem(error.HResult != InvalidPassword ? $"is a PFX file that cannot be loaded: {error.Message}"
+            throw file.CreateException(error.HResult != InvalidPassword ? $"is a PFX file that cannot be loaded: {error.Message}"
                 : password is null ? "is a password-protected PFX file. Export its certificates with 'openssl pkcs12 -nokeys'"
                 : $"is an encrypted PFX file, and {password.Setting} is missing or wrong");
         }

@@ -25,11 +25,11 @@ internal static class KeyEncryption
     public static bool IsEncrypted(PemBlock block) => block.Cipher.Length > 0 || block.Label == PemBlock.EncryptedKey;
 
     /// <summary>Returns the name of the key's encryption algorithm if it is unsupported; otherwise, null.</summary>
-    public static string? UnsupportedAlgorithm(PemBlock block)
+    public static string? GetUnsupportedAlgorithm(PemBlock block)
     {
         if (block.Cipher.Split(',') is [var cipher, _])
         {
-            return KeyBytesOf(cipher) is null ? cipher : null;
+            return GetKeySize(cipher) is null ? cipher : null;
         }
 
         try
@@ -63,7 +63,7 @@ internal static class KeyEncryption
     {
         var parts = block.Cipher.Split(',');
         var (name, iv) = (parts[0], Convert.FromHexString(parts[1]));
-        var keyBytes = KeyBytesOf(name) ?? throw new CryptographicException($"{name} is not supported.");
+        var keyBytes = GetKeySize(name) ?? throw new CryptographicException($"{name} is not supported.");
         byte[] salted = [.. Encoding.UTF8.GetBytes(password), .. iv.AsSpan(0, SaltBytes)];
         var first = MD5.HashData(salted);
         byte[] derived = [.. first, .. MD5.HashData([.. first, .. salted])];
@@ -72,7 +72,7 @@ internal static class KeyEncryption
         return cipher.DecryptCbc(block.Data ?? [], iv);
     }
 
-    private static int? KeyBytesOf(string cipher) => cipher switch
+    private static int? GetKeySize(string cipher) => cipher switch
     {
         "AES-128-CBC" => 16,
         "AES-192-CBC" or "DES-EDE3-CBC" => 24,

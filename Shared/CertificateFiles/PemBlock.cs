@@ -36,7 +36,7 @@ internal sealed partial record PemBlock(string Label, byte[]? Data, string Ciphe
     /// Detects the format of DER data from its first two ASN.1 fields. Returns the corresponding PEM label, or null if the format is
     /// unknown.
     /// </summary>
-    public static string? LabelOf(byte[] data)
+    public static string? DetectLabel(byte[] data)
     {
         try
         {

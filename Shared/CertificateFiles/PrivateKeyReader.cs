@@ -19,7 +19,7 @@ internal static class PrivateKeyReader
         {
             RsaOid => true,
             EllipticCurveOid => false,
-            var oid => throw certificateFile.Problem($"uses an unsupported key type ({new Oid(oid).FriendlyName ?? oid}). "
+            var oid => throw certificateFile.CreateException($"uses an unsupported key type ({new Oid(oid).FriendlyName ?? oid}). "
                 + "Use RSA or ECDSA"),
         };
         var blocks = keyFile.Blocks.FindAll(
@@ -40,10 +40,10 @@ internal static class PrivateKeyReader
             }
         }
 
-        throw keyFile.Problem(hasKey ? $"does not match the first certificate in {certificateFile.Path}" : blocks switch
+        throw keyFile.CreateException(hasKey ? $"does not match the first certificate in {certificateFile.Path}" : blocks switch
         {
             [{ Data: null }, ..] => "contains a corrupt private key",
-            [var first, ..] when KeyEncryption.IsEncrypted(first) => KeyEncryption.UnsupportedAlgorithm(first) is { } algorithm
+            [var first, ..] when KeyEncryption.IsEncrypted(first) => KeyEncryption.GetUnsupportedAlgorithm(first) is { } algorithm
                 ? $"is encrypted with {algorithm}, which is not supported. Convert it with 'openssl pkcs8 -topk8'"
                 : $"is encrypted, and {password.Setting} is missing or wrong",
             [{ Label: PemBlock.Pkcs12 }] or [] or [{ Label: "OPENSSH PRIVATE KEY" }] =>
@@ -69,7 +69,7 @@ internal static class PrivateKeyReader
             var data = block.Cipher.Length > 0 ? KeyEncryption.DecryptTraditional(block, password.Value) : block.Data ?? [];
 
             // Detect the format from the content, because some tools write the wrong PEM label and OpenSSL accepts such files.
-            var label = PemBlock.LabelOf(data) ?? block.Label;
+            var label = PemBlock.DetectLabel(data) ?? block.Label;
             if (label == PemBlock.EncryptedKey)
             {
                 key.ImportEncryptedPkcs8PrivateKey(password.Value, data, out _);

@@ -53,19 +53,19 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
             var isContent = path.Contains(Begin, StringComparison.Ordinal) || (path.Length >= MinEncodedLength && Base64.IsValid(path));
             throw new TlsFileException(setting, isContent
                 ? "must be a file path, not the file's contents"
-                : $"{fullPath} cannot be read: {ReasonOf(error, fullPath)}");
+                : $"{fullPath} cannot be read: {GetReason(error, fullPath)}");
         }
     }
 
     /// <summary>Creates an instance from a setting that contains the file contents directly, as PEM text or Base64.</summary>
     public static TlsFile FromValue(string setting, string value) => new(setting, "the value", ToPem(Encoding.UTF8.GetBytes(value)));
 
-    public TlsFileException Problem(string predicate) => new(Setting, $"{Path} {predicate}");
+    public TlsFileException CreateException(string predicate) => new(Setting, $"{Path} {predicate}");
 
     /// <summary>Returns the file path. The contents are omitted because they may include a private key.</summary>
     public override string ToString() => Path;
 
-    private static string ReasonOf(Exception error, string path) => error switch
+    private static string GetReason(Exception error, string path) => error switch
     {
         UnauthorizedAccessException when Directory.Exists(path) => "it is a directory",
         FileNotFoundException when new FileInfo(path).LinkTarget is { } target => $"it links to {target}, which does not exist",
@@ -74,7 +74,7 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
 
     private static string ToPem(byte[] bytes, bool mayBeBase64 = true)
     {
-        if (PemBlock.LabelOf(bytes) is { } label)
+        if (PemBlock.DetectLabel(bytes) is { } label)
         {
             return PemEncoding.WriteString(label, bytes);
         }

@@ -10,16 +10,16 @@ internal sealed class ApiTarget(HttpClient http, string mode) : ITarget
     public async ValueTask<string> WriteAsync(string key, string value)
     {
         using var response = await http.PostAsJsonAsync($"{mode}/cache", new { key, value });
-        return (string)(await AnswerAsync(response))["servedBy"]!;
+        return (string)(await ReadBodyAsync(response))["servedBy"]!;
     }
 
     public async ValueTask<string?> ReadAsync(string key)
     {
         using var response = await http.GetAsync($"{mode}/cache?key={Uri.EscapeDataString(key)}");
-        return response.StatusCode == HttpStatusCode.NotFound ? null : (string?)(await AnswerAsync(response))["value"];
+        return response.StatusCode == HttpStatusCode.NotFound ? null : (string?)(await ReadBodyAsync(response))["value"];
     }
 
-    private static async Task<JsonNode> AnswerAsync(HttpResponseMessage response)
+    private static async Task<JsonNode> ReadBodyAsync(HttpResponseMessage response)
     {
         var body = JsonNode.Parse(await response.Content.ReadAsStringAsync())!;
         return response.IsSuccessStatusCode

@@ -10,9 +10,9 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
 {
     private const int ReadKeys = 64;
 
-    private static readonly TimeSpan CalmBefore = TimeSpan.FromSeconds(0.3);
-    private static readonly TimeSpan CalmAfter = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(0.3);
+    private static readonly TimeSpan CoolDown = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The delay before a replica is manually promoted in the master-replica topology. It matches the Sentinel failure detection time.
@@ -46,10 +46,10 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         var loop = new LoadLoop(target, settings.RequestsPerSecond, $"{_tag}write", i => ReadKey(i % ReadKeys));
         using var stop = new CancellationTokenSource();
         var running = loop.RunAsync(stop.Token);
-        await Task.Delay(CalmBefore + TimeSpan.FromMilliseconds(Random.Shared.Next(1000)));
-        var hitAtTime = TimeProvider.System.GetLocalNow().DateTime;
-        await _servers.HitAsync(victim, fault);
-        var hitAt = loop.Elapsed;
+        await Task.Delay(WarmUp + TimeSpan.FromMilliseconds(Random.Shared.Next(1000)));
+        var faultTime = TimeProvider.System.GetLocalNow().DateTime;
+        await _servers.InjectFaultAsync(victim, fault);
+        var faultAt = loop.Elapsed;
         if (mode == RedisMode.MasterReplica)
         {
             await Task.Delay(OperatorDelay);
@@ -57,9 +57,9 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         }
 
         await Eventually.Is(
-            () => loop.Outcomes.Any(outcome => outcome is { IsWrite: true, Error: null } && outcome.Started > hitAt && outcome.ServedBy != victim.ToString()),
-            Patience);
-        await Task.Delay(CalmAfter);
+            () => loop.Outcomes.Any(outcome => outcome is { IsWrite: true, Error: null } && outcome.Started > faultAt && outcome.ServedBy != victim.ToString()),
+            RecoveryTimeout);
+        await Task.Delay(CoolDown);
         await stop.CancelAsync();
         await running;
         if (fault == Fault.Pause)
@@ -68,7 +68,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         }
 
         return RoundResult.From(
-            loop.Outcomes, _servers.TimeUntilPromotion(hitAtTime), await CountLostAsync(loop.Outcomes));
+            loop.Outcomes, _servers.TimeUntilPromotion(faultTime), await CountLostAsync(loop.Outcomes));
     }
 
     public async ValueTask DisposeAsync()

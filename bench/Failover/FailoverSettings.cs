@@ -54,10 +54,10 @@ internal sealed record FailoverSettings(
         return settings.Through == Through.Library ? settings with { Clients = [Client.RedisLib] } : settings;
     }
 
-    private static int Number(string text, int most) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= most
+    private static int Number(string text, int max) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= max
             ? number
-            : throw new FormatException($"{text}: expected a number from 1 to {most}.");
+            : throw new FormatException($"{text}: expected a number from 1 to {max}.");
 }
 
 /// <summary>Specifies the fault to inject into the master.</summary>

@@ -13,7 +13,7 @@ internal interface IServers : IAsyncDisposable
     IReadOnlyList<RedisEndpoint> Seeds { get; }
 
     /// <summary>Injects a fault into the specified server.</summary>
-    Task HitAsync(RedisEndpoint victim, Fault fault);
+    Task InjectFaultAsync(RedisEndpoint victim, Fault fault);
 
     /// <summary>Resumes a paused server.</summary>
     void Resume(RedisEndpoint victim);
@@ -27,5 +27,5 @@ internal interface IServers : IAsyncDisposable
     /// Returns the time from the specified local timestamp until a new master was promoted, or <see langword="null"/> if the server logs
     /// show no promotion.
     /// </summary>
-    TimeSpan? TimeUntilPromotion(DateTime moment);
+    TimeSpan? TimeUntilPromotion(DateTime since);
 }

@@ -11,10 +11,10 @@ internal static partial class PromotionLog
 
     /// <summary>Returns the time from a timestamp until the next promotion, or <see langword="null"/> if there is none.</summary>
     /// <param name="servers">The data nodes.</param>
-    /// <param name="moment">The starting timestamp, in local time like the server logs.</param>
-    public static TimeSpan? TimeUntilPromotion(IEnumerable<RedisProcess> servers, DateTime moment) => servers
+    /// <param name="since">The starting timestamp, in local time like the server logs.</param>
+    public static TimeSpan? TimeUntilPromotion(IEnumerable<RedisProcess> servers, DateTime since) => servers
         .SelectMany(server => Promotion().Matches(server.Log))
-        .Select(match => DateTime.ParseExact(match.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture) - moment)
+        .Select(match => DateTime.ParseExact(match.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture) - since)
         .Where(after => after >= TimeSpan.Zero)
         .Select(after => (TimeSpan?)after)
         .Min();

@@ -17,7 +17,7 @@ internal sealed class RaftServers(RaftGroupServers group) : IServers
 
     public static async Task<RaftServers> StartAsync() => new(await RaftGroupServers.StartAsync(3, "--logfile", LogFile));
 
-    public Task HitAsync(RedisEndpoint victim, Fault fault)
+    public Task InjectFaultAsync(RedisEndpoint victim, Fault fault)
     {
         if (fault == Fault.Kill)
         {
@@ -32,10 +32,10 @@ internal sealed class RaftServers(RaftGroupServers group) : IServers
 
     public Task WaitForReplicasAsync(RedisEndpoint master, string key) => Task.CompletedTask;
 
-    public TimeSpan? TimeUntilPromotion(DateTime moment) => group.Servers
-        .SelectMany(server => File.ReadLines(Path.Combine(server.Folder, LogFile)))
+    public TimeSpan? TimeUntilPromotion(DateTime since) => group.Servers
+        .SelectMany(server => File.ReadLines(Path.Combine(server.DataDirectory, LogFile)))
         .Where(line => line.Contains("role is Leader", StringComparison.Ordinal))
-        .Select(line => (TimeSpan?)(((DateTimeOffset)JsonNode.Parse(line)!["time"]!).LocalDateTime - moment))
+        .Select(line => (TimeSpan?)(((DateTimeOffset)JsonNode.Parse(line)!["time"]!).LocalDateTime - since))
         .Where(after => after >= TimeSpan.Zero)
         .Min();
 

@@ -12,7 +12,7 @@ internal sealed class RedisServers(ServerGroup group) : IServers
 
     public IReadOnlyList<RedisEndpoint> Seeds => [.. (group.Sentinels is [] ? group.DataNodes : group.Sentinels).Select(server => server.Endpoint)];
 
-    public Task HitAsync(RedisEndpoint victim, Fault fault)
+    public Task InjectFaultAsync(RedisEndpoint victim, Fault fault)
     {
         if (fault == Fault.Kill)
         {
@@ -36,7 +36,7 @@ internal sealed class RedisServers(ServerGroup group) : IServers
         await node.ExecuteAsync(RedisCommand.Create("WAIT", replicas, 0));
     }
 
-    public TimeSpan? TimeUntilPromotion(DateTime moment) => PromotionLog.TimeUntilPromotion(group.DataNodes, moment);
+    public TimeSpan? TimeUntilPromotion(DateTime since) => PromotionLog.TimeUntilPromotion(group.DataNodes, since);
 
     public ValueTask DisposeAsync() => group.DisposeAsync();
 

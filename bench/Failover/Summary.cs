@@ -26,27 +26,27 @@ internal sealed class Summary
         Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- | --- |");
         foreach (var ((mode, fault, client), rounds) in _rows)
         {
-            var bar = Bar(mode, fault);
+            var target = GetTarget(mode, fault);
             Console.WriteLine(
-                $"| {mode}, {(fault == Fault.Kill ? "kill -9" : "SIGSTOP")} | {client} | {MedianAndLongest(rounds.Select(round => round.WriteGap))} "
-                + $"| {rounds.Count(round => round.WriteGap <= bar)} of {rounds.Count} within {bar.TotalSeconds} s "
-                + $"| {MedianAndLongest(rounds.Select(round => round.Promotion).OfType<TimeSpan>())} "
+                $"| {mode}, {(fault == Fault.Kill ? "kill -9" : "SIGSTOP")} | {client} | {FormatMedianAndMax(rounds.Select(round => round.WriteGap))} "
+                + $"| {rounds.Count(round => round.WriteGap <= target)} of {rounds.Count} within {target.TotalSeconds} s "
+                + $"| {FormatMedianAndMax(rounds.Select(round => round.Promotion).OfType<TimeSpan>())} "
                 + $"| {rounds.Max(round => round.ReadGap).TotalSeconds:F2} s | {rounds.Max(round => round.Slowest).TotalSeconds:F2} s "
                 + $"| {rounds.Sum(round => round.Errors.Values.Sum())} | {rounds.Sum(round => round.Lost)} of {rounds.Sum(round => round.Acknowledged)} |");
         }
     }
 
     /// <summary>Returns the target time for writes to recover after the fault.</summary>
-    private static TimeSpan Bar(RedisMode mode, Fault fault) => TimeSpan.FromSeconds(mode switch
+    private static TimeSpan GetTarget(RedisMode mode, Fault fault) => TimeSpan.FromSeconds(mode switch
     {
         RedisMode.Raft => fault == Fault.Kill ? 0.5 : 1.5,
         RedisMode.MasterReplica or RedisMode.Sentinel => 3,
         _ => 4.5,
     });
 
-    private static string MedianAndLongest(IEnumerable<TimeSpan> figures)
+    private static string FormatMedianAndMax(IEnumerable<TimeSpan> values)
     {
-        var sorted = figures.Order().ToList();
+        var sorted = values.Order().ToList();
         return sorted.Count == 0 ? "" : $"{sorted[sorted.Count / 2].TotalSeconds:F2} s, {sorted[^1].TotalSeconds:F2} s";
     }
 }

@@ -13,14 +13,14 @@ internal static class Loads
     public const string Key = "count";
 
     public static async Task<(string Name, int Requests, int Failed)> RunStackExchangeAsync(
-        RaftGroupServers group, string[] options, Func<Task> disturbAsync)
+        RaftGroupServers group, string[] options, Func<Task> transferAsync)
     {
         var addresses = group.Servers.Select(server => $"{server.Endpoint}");
         await using var connection = await ConnectionMultiplexer.ConnectAsync(string.Join(',', addresses.Concat(options)));
         var notifications = 0;
         connection.ServerMaintenanceEvent += (_, _) => Interlocked.Increment(ref notifications);
-        var (requests, clock, disturbing) = (new List<Task>(), Stopwatch.StartNew(), disturbAsync());
-        while (!disturbing.IsCompleted)
+        var (requests, clock, transferring) = (new List<Task>(), Stopwatch.StartNew(), transferAsync());
+        while (!transferring.IsCompleted)
         {
             while (requests.Count < clock.ElapsedMilliseconds)
             {
@@ -30,7 +30,7 @@ internal static class Loads
             await Task.Delay(1);
         }
 
-        await disturbing;
+        await transferring;
         await Task.WhenAll(requests).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var failed = requests.FindAll(request => !request.IsCompletedSuccessfully);
         if (failed is [var first, ..])
@@ -51,7 +51,7 @@ internal static class Loads
     /// failed request counts on separate lines.
     /// </remarks>
     public static async Task<(string Name, int Requests, int Failed)> RunProgramAsync(
-        RaftNodeProcess leader, string[] command, Func<Task> disturbAsync)
+        RaftNodeProcess leader, string[] command, Func<Task> transferAsync)
     {
         using var process = Process.Start(new ProcessStartInfo(command[0], command[1..])
         {
@@ -63,7 +63,7 @@ internal static class Loads
         try
         {
             var name = await ReadAsync();
-            await disturbAsync();
+            await transferAsync();
             process.StandardInput.Close();
             return (name, await ReadNumberAsync(), await ReadNumberAsync());
         }

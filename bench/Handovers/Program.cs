@@ -9,13 +9,13 @@ var pause = TimeSpan.FromSeconds(2);
 // Use a long election timeout so that a busy machine doesn't trigger an unplanned election.
 await using var group = await RaftGroupServers.FormAsync(3, "--raft.election-timeout", "3000");
 var (name, requests, failed) = Array.TrueForAll(args, word => word.Contains('='))
-    ? await Loads.RunStackExchangeAsync(group, args, DisturbAsync)
-    : await Loads.RunProgramAsync(await group.LeaderAsync(), args, DisturbAsync);
-var executed = await RaftGroupServers.AskTextAsync(await group.LeaderAsync(), "GET", Loads.Key);
+    ? await Loads.RunStackExchangeAsync(group, args, TransferAsync)
+    : await Loads.RunProgramAsync(await group.LeaderAsync(), args, TransferAsync);
+var executed = await RaftGroupServers.SendForTextAsync(await group.LeaderAsync(), "GET", Loads.Key);
 Console.WriteLine($"{name}: {requests} requests, {executed} executed, {failed} failed");
 return failed == 0 && executed == $"{requests}" ? 0 : 1;
 
-async Task DisturbAsync()
+async Task TransferAsync()
 {
     // Keep the first leader running, because redis-py reconnects to its original address.
     var first = await group.LeaderAsync();
@@ -24,7 +24,7 @@ async Task DisturbAsync()
     {
         var id = await RaftGroupServers.InfoAsync(next, "raft_node_id");
         await Task.Delay(pause);
-        if (await RaftGroupServers.AskTextAsync(await group.LeaderAsync(), "RAFT.TRANSFER_LEADER", id!) is not "OK" and var error)
+        if (await RaftGroupServers.SendForTextAsync(await group.LeaderAsync(), "RAFT.TRANSFER_LEADER", id!) is not "OK" and var error)
         {
             throw new InvalidOperationException($"The leadership transfer failed: {error}");
         }

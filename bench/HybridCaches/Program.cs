@@ -20,7 +20,7 @@ Console.WriteLine(
 Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
 var ours = await MeasureAsync("ours", builder => builder.AddRedisHybridCache("cache"));
 await MeasureAsync("Microsoft's", builder => builder.AddRedisDistributedCache("cache").Services.AddHybridCache());
-return ours is { Old: 0, Missing: 0, LocalBefore: > 0 } ? 0 : 1;
+return ours is { Stale: 0, Missing: 0, LocalBefore: > 0 } ? 0 : 1;
 
 async Task<Counts> MeasureAsync(string name, Action<IHostApplicationBuilder> addCache)
 {
@@ -29,7 +29,7 @@ async Task<Counts> MeasureAsync(string name, Action<IHostApplicationBuilder> add
     var watch = Stopwatch.StartNew();
     var counts = await new Trial(caches[0], caches[1..]).RunAsync(tries);
     double reads = counts.Reads;
-    Console.WriteLine($"| {name} | {tries:N0} | {reads:N0} | {counts.Old:N0} | {counts.Missing:N0} | {counts.LocalBefore / reads:P1} "
+    Console.WriteLine($"| {name} | {tries:N0} | {reads:N0} | {counts.Stale:N0} | {counts.Missing:N0} | {counts.LocalBefore / reads:P1} "
         + $"| {(counts.LocalBefore + counts.LocalAfter) / (2 * reads):P1} | {watch.Elapsed.TotalSeconds:F1} s |");
     hosts.ForEach(host => host.Dispose());
     return counts;

@@ -14,7 +14,7 @@ internal sealed class Trial(HybridCache writer, HybridCache[] readers)
 
     private readonly Lock _lock = new();
     private Counts _counts = new(0, 0, 0, 0, 0);
-    private int _begun;
+    private int _started;
 
     public async Task<Counts> RunAsync(int tries)
     {
@@ -27,7 +27,7 @@ internal sealed class Trial(HybridCache writer, HybridCache[] readers)
         var price = 1;
         await writer.SetAsync(key, price);
         await ReadAsync(key);
-        while (Interlocked.Increment(ref _begun) <= tries)
+        while (Interlocked.Increment(ref _started) <= tries)
         {
             var before = await ReadAsync(key);
             await writer.SetAsync(key, ++price);
@@ -36,7 +36,7 @@ internal sealed class Trial(HybridCache writer, HybridCache[] readers)
             {
                 _counts = new(
                     _counts.Reads + after.Length,
-                    _counts.Old + after.Count(read => read.Price > 0 && read.Price < price),
+                    _counts.Stale + after.Count(read => read.Price > 0 && read.Price < price),
                     _counts.Missing + after.Count(read => read.Price == 0),
                     _counts.LocalBefore + before.Count(read => read.IsLocal),
                     _counts.LocalAfter + after.Count(read => read.IsLocal));
@@ -53,4 +53,4 @@ internal sealed class Trial(HybridCache writer, HybridCache[] readers)
 }
 
 /// <summary>The numbers of reads after writes, stale reads, missing values, and local reads before and after writes.</summary>
-internal sealed record Counts(int Reads, int Old, int Missing, int LocalBefore, int LocalAfter);
+internal sealed record Counts(int Reads, int Stale, int Missing, int LocalBefore, int LocalAfter);

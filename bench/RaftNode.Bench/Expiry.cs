@@ -8,14 +8,14 @@ namespace RaftNode.Bench;
 internal static class Expiry
 {
     /// <summary>The maximum acceptable drop in throughput when every key has a TTL, in percent.</summary>
-    private const int Bar = 10;
+    private const int MaxCostPercent = 10;
 
     private static readonly BenchmarkLoad[] Loads =
     [
-        new("get", Connections: 50, Pipeline: 16, ValueBytes: 32, Requests: 600_000) { Keys = Filling.Million },
+        new("get", Connections: 50, Pipeline: 16, ValueBytes: 32, Requests: 600_000) { Keys = TestData.Million },
         new("SET", Connections: 50, Pipeline: 16, ValueBytes: 32, Requests: 600_000)
         {
-            Keys = Filling.Million,
+            Keys = TestData.Million,
             Command = ["SET", "key:__rand_int__", "another-value-of-32-bytes-xxxxxx", "KEEPTTL"],
         },
     ];
@@ -23,12 +23,12 @@ internal static class Expiry
     public static async Task RunAsync(BenchSettings settings)
     {
         Console.WriteLine(
-            $"1,000,000 random keys, -c 50 -P 16, {settings.Rounds} rounds, median requests/s; target: TTL cost under {Bar}%");
+            $"1,000,000 random keys, -c 50 -P 16, {settings.Rounds} rounds, median requests/s; target: TTL cost under {MaxCostPercent}%");
         Console.WriteLine("server        load        without       with   cost %");
-        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartPeerAsync, ServerUnderTest.StartOursAsync])
+        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartRedisAsync, ServerUnderTest.StartRaftNodeAsync])
         {
-            await using var plain = await FillAsync(start, Filling.StringsAsync);
-            await using var expiring = await FillAsync(start, Filling.ExpiringStringsAsync);
+            await using var plain = await FillAsync(start, TestData.StringsAsync);
+            await using var expiring = await FillAsync(start, TestData.ExpiringStringsAsync);
             foreach (var load in Loads)
             {
                 await CompareAsync(plain, expiring, load, settings.Rounds);
@@ -57,6 +57,6 @@ internal static class Expiry
         var cost = without.Zip(with, (one, other) => 100 * (1 - (other / one)));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{plain.Name,-14}{load.Test,-8}{Figures.Median(without),11:F0}{Figures.Median(with),11:F0}{Figures.Median(cost),9:F1}"));
+            $"{plain.Name,-14}{load.Test,-8}{Stats.Median(without),11:F0}{Stats.Median(with),11:F0}{Stats.Median(cost),9:F1}"));
     }
 }

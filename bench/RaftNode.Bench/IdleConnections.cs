@@ -9,11 +9,11 @@ internal static class IdleConnections
     private const int Count = 10_000;
 
     /// <summary>The maximum acceptable memory growth for all connections together, in MB.</summary>
-    private const double Bar = 150;
+    private const double TargetMegabytes = 150;
 
     public static async Task RunAsync()
     {
-        Console.WriteLine($"{Count} idle connections after one PING each; memory growth in MB, target: {Bar}");
+        Console.WriteLine($"{Count} idle connections after one PING each; memory growth in MB, target: {TargetMegabytes}");
         foreach (var server in await ServerUnderTest.StartBothAsync("maxclients 20000"))
         {
             await using (server)

@@ -12,7 +12,7 @@ namespace RaftNode.Bench;
 internal sealed record Launch(string Name, string Program, params string[] Arguments)
 {
     /// <summary>The maximum time to wait for a server to start.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
     public static Launch Peer { get; } = new("redis-server", "redis-server");
 
@@ -39,7 +39,7 @@ internal sealed record Launch(string Name, string Program, params string[] Argum
         {
             while (!IsPong(port))
             {
-                if (process.HasExited || Stopwatch.GetElapsedTime(start) > Patience)
+                if (process.HasExited || Stopwatch.GetElapsedTime(start) > StartTimeout)
                 {
                     throw new InvalidOperationException($"{Name} did not start.");
                 }

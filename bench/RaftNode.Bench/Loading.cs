@@ -12,10 +12,10 @@ internal static class Loading
     {
         using var empty = new TemporaryDirectory();
         using var full = new TemporaryDirectory();
-        await using (var maker = await ServerUnderTest.StartPeerAsync($"dir {full.Path}"))
+        await using (var maker = await ServerUnderTest.StartRedisAsync($"dir {full.Path}"))
         {
             await using var connection = await maker.ConnectAsync();
-            await Filling.StringsAsync(connection);
+            await TestData.StringsAsync(connection);
             await connection.ExecuteAsync(RedisCommand.Create("SAVE"));
         }
 
@@ -32,11 +32,11 @@ internal static class Loading
 
         foreach (var (launch, times) in loads)
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{launch.Name,-14} median {Figures.Median(times),6:F0}  max {times.Max(),6:F0}"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{launch.Name,-14} median {Stats.Median(times),6:F0}  max {times.Max(),6:F0}"));
         }
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"ratio {Figures.Median(loads[Launch.Built]) / Figures.Median(loads[Launch.Peer]):F2}, target: 1.00"));
+            $"ratio {Stats.Median(loads[Launch.Built]) / Stats.Median(loads[Launch.Peer]):F2}, target: 1.00"));
     }
 }

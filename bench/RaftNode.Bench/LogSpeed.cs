@@ -23,40 +23,40 @@ internal static class LogSpeed
     private const int Writes = 500;
 
     /// <summary>The number of passes per variant in each round.</summary>
-    private const int Turns = 6;
+    private const int Passes = 6;
 
-    private static readonly LogLimits Unprepared = new() { PreparedBytes = 0 };
+    private static readonly LogLimits Unprepared = new() { PreallocatedBytes = 0 };
 
     /// <summary>Log limits that are small enough to cause several segment rollovers per pass.</summary>
-    private static readonly LogLimits SmallSegments = new() { SegmentBytes = 32 * 1024, PreparedBytes = 32 * 1024 };
+    private static readonly LogLimits SmallSegments = new() { SegmentBytes = 32 * 1024, PreallocatedBytes = 32 * 1024 };
 
     /// <summary>The variants to compare. Each performs sequential writes and returns their latencies in microseconds.</summary>
-    private static readonly (string Name, Func<FolderDisk, List<double>> Run)[] Ways =
+    private static readonly (string Name, Func<DirectoryDisk, List<double>> Run)[] Variants =
     [
         ("raw, growing file", disk => RunBare(disk, preparedBytes: 0)),
         ("raw, preallocated file", disk => RunBare(disk, Writes * WriteBytes)),
         ("log, no preallocation", disk => RunLog(disk, Unprepared, _ => { })),
         ("log", disk => RunLog(disk, LogLimits.Default, _ => { })),
-        ("log, recycled segments", disk => RunLog(disk, SmallSegments, log => log.Log.Compact(log.Log.Places.Last.Index))),
+        ("log, recycled segments", disk => RunLog(disk, SmallSegments, log => log.Log.Compact(log.Log.Index.Last.Index))),
     ];
 
     public static Task RunAsync(BenchSettings settings)
     {
         foreach (var count in new[] { 1, 3 })
         {
-            Console.WriteLine($"{count} writer(s), {settings.Rounds * Turns} passes of {Writes} {PayloadBytes}-byte writes, latency in µs");
-            var times = Ways.ToDictionary(way => way.Name, _ => new List<double>());
-            for (var turn = 0; turn < settings.Rounds * Turns; turn++)
+            Console.WriteLine($"{count} writer(s), {settings.Rounds * Passes} passes of {Writes} {PayloadBytes}-byte writes, latency in µs");
+            var times = Variants.ToDictionary(variant => variant.Name, _ => new List<double>());
+            for (var pass = 0; pass < settings.Rounds * Passes; pass++)
             {
-                foreach (var (name, run) in Ways)
+                foreach (var (name, run) in Variants)
                 {
-                    times[name].AddRange(RunAtOnce(count, run));
+                    times[name].AddRange(RunConcurrently(count, run));
                 }
             }
 
-            foreach (var (name, _) in Ways)
+            foreach (var (name, _) in Variants)
             {
-                Print(name, times[name], Figures.Median(times[Ways[0].Name]), Figures.Median(times[Ways[1].Name]));
+                Print(name, times[name], Stats.Median(times[Variants[0].Name]), Stats.Median(times[Variants[1].Name]));
             }
         }
 
@@ -65,21 +65,21 @@ internal static class LogSpeed
 
     private static void Print(string name, List<double> times, double grown, double prepared)
     {
-        var median = Figures.Median(times);
+        var median = Stats.Median(times);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{name,-25} median {median,6:F0}  p99 {Figures.Percentile(times, 0.99),6:F0}  p99.9 {Figures.Percentile(times, 0.999),6:F0}  "
+            $"{name,-25} median {median,6:F0}  p99 {Stats.Percentile(times, 0.99),6:F0}  p99.9 {Stats.Percentile(times, 0.999),6:F0}  "
             + $"ratio to raw: growing {median / grown:F2}  preallocated {median / prepared:F2}"));
     }
 
-    private static IEnumerable<double> RunAtOnce(int count, Func<FolderDisk, List<double>> run)
+    private static IEnumerable<double> RunConcurrently(int count, Func<DirectoryDisk, List<double>> run)
     {
         var results = new List<double>[count];
         using var all = new Barrier(count);
         var threads = Enumerable.Range(0, count).Select(i => new Thread(() =>
         {
             using var folder = new TemporaryDirectory();
-            using var disk = new FolderDisk(folder.Path);
+            using var disk = new DirectoryDisk(folder.Path);
             all.SignalAndWait();
             results[i] = run(disk);
             all.SignalAndWait();
@@ -89,7 +89,7 @@ internal static class LogSpeed
         return results.SelectMany(result => result);
     }
 
-    private static List<double> RunBare(FolderDisk disk, int preparedBytes)
+    private static List<double> RunBare(DirectoryDisk disk, int preparedBytes)
     {
         using var file = disk.Create("bare");
         file.Write(new byte[preparedBytes], 0);
@@ -102,9 +102,9 @@ internal static class LogSpeed
         }, () => { });
     }
 
-    private static List<double> RunLog(FolderDisk disk, LogLimits limits, Action<RecoveredLog> afterwards)
+    private static List<double> RunLog(DirectoryDisk disk, LogLimits limits, Action<RecoveredLog> afterwards)
     {
-        using var log = LogRecovery.Open(disk, new LogIdentity(1, 1), SnapshotContent.None, limits, TimeProvider.System);
+        using var log = LogRecovery.Open(disk, new LogIdentity(1, 1), SnapshotMetadata.None, limits, TimeProvider.System);
         var payload = new byte[PayloadBytes];
         return Measure(
             i => log.Log.Write([new LogWrite { Number = i, Entries = [new LogEntry(new LogPosition(1, i + 1), EntryKind.Data, payload)] }]),

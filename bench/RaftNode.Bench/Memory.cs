@@ -7,15 +7,15 @@ internal static class Memory
 {
     private static readonly Data[] All =
     [
-        new("strings", Filling.StringsAsync, 1.1),
-        new("strings that expire", Filling.ExpiringStringsAsync, 1.1),
-        new("a hash of 1,000,000", Filling.LargeHashAsync, 1.2),
-        new("a set of 1,000,000", Filling.LargeSetAsync, 1.2),
-        new("a sorted set of 1,000,000", Filling.LargeSortedSetAsync, 1.2),
-        new("a list of 1,000,000", Filling.LargeListAsync, 1.2),
-        new("hashes of 10", Filling.SmallHashesAsync, 1.2),
-        new("sorted sets of 10", Filling.SmallSortedSetsAsync, 1.2),
-        new("lists of 10", Filling.SmallListsAsync, 1.2),
+        new("strings", TestData.StringsAsync, 1.1),
+        new("strings that expire", TestData.ExpiringStringsAsync, 1.1),
+        new("a hash of 1,000,000", TestData.LargeHashAsync, 1.2),
+        new("a set of 1,000,000", TestData.LargeSetAsync, 1.2),
+        new("a sorted set of 1,000,000", TestData.LargeSortedSetAsync, 1.2),
+        new("a list of 1,000,000", TestData.LargeListAsync, 1.2),
+        new("hashes of 10", TestData.SmallHashesAsync, 1.2),
+        new("sorted sets of 10", TestData.SmallSortedSetsAsync, 1.2),
+        new("lists of 10", TestData.SmallListsAsync, 1.2),
     ];
 
     public static async Task RunAsync(BenchSettings settings)
@@ -25,7 +25,7 @@ internal static class Memory
         foreach (var data in All.Where(data => settings.Only is null || data.Name == settings.Only))
         {
             var megabytes = new List<double>();
-            foreach (var start in (Func<Task<ServerUnderTest>>[])[StartRivalAsync, StartOursAsync])
+            foreach (var start in (Func<Task<ServerUnderTest>>[])[StartBaselineAsync, StartOursAsync])
             {
                 await using var server = await start();
                 await using var connection = await server.ConnectAsync();
@@ -35,13 +35,13 @@ internal static class Memory
 
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{data.Name,-26}{megabytes[0],7:F0}{megabytes[1],7:F0}{megabytes[1] / megabytes[0],7:F2}{data.Bar,7:F2}"));
+                $"{data.Name,-26}{megabytes[0],7:F0}{megabytes[1],7:F0}{megabytes[1] / megabytes[0],7:F2}{data.TargetRatio,7:F2}"));
         }
 
-        Task<ServerUnderTest> StartRivalAsync() => ServerUnderTest.StartRivalAsync(settings);
+        Task<ServerUnderTest> StartBaselineAsync() => ServerUnderTest.StartBaselineAsync(settings);
 
-        Task<ServerUnderTest> StartOursAsync() => ServerUnderTest.StartOursAsync(settings.Lines);
+        Task<ServerUnderTest> StartOursAsync() => ServerUnderTest.StartRaftNodeAsync(settings.Lines);
     }
 
-    private sealed record Data(string Name, Func<RedisLib.Connections.NodeConnection, Task> FillAsync, double Bar);
+    private sealed record Data(string Name, Func<RedisLib.Connections.NodeConnection, Task> FillAsync, double TargetRatio);
 }

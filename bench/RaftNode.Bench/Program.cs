@@ -19,7 +19,7 @@ try
         "failing-follower" => FailingFollower.RunAsync(settings),
         "long-value" => LongValue.RunAsync(settings),
         "migration" => LiveMigration.RunAsync(settings),
-        "starting" => Starting.RunAsync(settings),
+        "starting" => StartupTime.RunAsync(settings),
         "tests" => ServerPerTest.RunAsync(settings),
         "tls" => TlsCost.RunAsync(settings),
         "log" => LogSpeed.RunAsync(settings),
@@ -27,8 +27,8 @@ try
     });
     return 0;
 }
-catch (FormatException problem)
+catch (FormatException exception)
 {
-    await Console.Error.WriteLineAsync(problem.Message);
+    await Console.Error.WriteLineAsync(exception.Message);
     return 2;
 }

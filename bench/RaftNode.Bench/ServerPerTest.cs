@@ -12,30 +12,30 @@ internal static class ServerPerTest
     private const int Tests = 1000;
 
     /// <summary>The number of servers that run concurrently during the memory measurement.</summary>
-    private const int AtOnce = 100;
+    private const int Concurrency = 100;
 
     /// <summary>The factor by which the test count is reduced for Raft groups, which take longer to start.</summary>
     private const int TestsPerGroup = 20;
 
     public static async Task RunAsync(BenchSettings settings)
     {
-        var (tests, atOnce) = (Tests / settings.Shorten, AtOnce / settings.Shorten);
+        var (tests, concurrency) = (Tests / settings.Shorten, Concurrency / settings.Shorten);
         Console.WriteLine(
             "each test starts a server, writes, reads and stops it; this process's usage is in parentheses (before -> after)");
-        await MeasureAsync("RaftNodeServer", StartOwnAsync, tests, atOnce);
-        await MeasureAsync("redis-server", StartPeerAsync, tests, atOnce);
-        await MeasureAsync("RaftNodeGroup", StartGroupAsync, tests / TestsPerGroup, atOnce / 3);
+        await MeasureAsync("RaftNodeServer", StartOwnAsync, tests, concurrency);
+        await MeasureAsync("redis-server", StartPeerAsync, tests, concurrency);
+        await MeasureAsync("RaftNodeGroup", StartGroupAsync, tests / TestsPerGroup, concurrency / 3);
     }
 
-    private static async Task MeasureAsync(string name, Func<Task<Started>> start, int tests, int atOnce)
+    private static async Task MeasureAsync(string name, Func<Task<Started>> start, int tests, int concurrency)
     {
         var first = await TimeAsync(start, 1);
-        var before = Holdings();
+        var before = DescribeResources();
         var all = await TimeAsync(start, tests);
-        var after = Holdings();
+        var after = DescribeResources();
         Console.WriteLine(
             $"{name,-15} first {first.TotalMilliseconds:F0} ms, then {tests} tests in {all.TotalSeconds:F2} s, "
-            + $"{all.TotalMilliseconds / tests:F1} ms each; {await MemoryAsync(start, atOnce):F2} MB per server with {atOnce} running "
+            + $"{all.TotalMilliseconds / tests:F1} ms each; {await MemoryAsync(start, concurrency):F2} MB per server with {concurrency} running "
             + $"({before} -> {after})");
     }
 
@@ -63,7 +63,7 @@ internal static class ServerPerTest
                 await UseAsync(servers[^1]);
             }
 
-            return (OwnMegabytes() - before + servers.Sum(server => server.ProcessId is { } id ? MegabytesOf(id) : 0)) / count;
+            return (OwnMegabytes() - before + servers.Sum(server => server.ProcessId is { } id ? GetMegabytes(id) : 0)) / count;
         }
         finally
         {
@@ -121,18 +121,18 @@ internal static class ServerPerTest
         }
     }
 
-    private static string Holdings() =>
+    private static string DescribeResources() =>
         $"{Directory.GetDirectories("/proc/self/task").Length} threads, {Directory.GetFiles("/proc/self/fd").Length} descriptors, "
         + $"{OwnMegabytes():F0} MB";
 
     private static double OwnMegabytes()
     {
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        return MegabytesOf(Environment.ProcessId);
+        return GetMegabytes(Environment.ProcessId);
     }
 
     /// <summary>Returns a process's resident memory in MB, excluding memory-mapped files that are shared between processes.</summary>
-    private static double MegabytesOf(int processId)
+    private static double GetMegabytes(int processId)
     {
         var line = File.ReadLines($"/proc/{processId}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));
         return long.Parse(string.Concat(line.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture) / 1024.0;

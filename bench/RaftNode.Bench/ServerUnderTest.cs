@@ -40,23 +40,23 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 
     /// <summary>Starts redis-server and RaftNode with the same redis.conf lines and returns them in that order.</summary>
     public static async Task<IReadOnlyList<ServerUnderTest>> StartBothAsync(params string[] lines) =>
-        [await StartPeerAsync(lines), await StartOursAsync(lines)];
+        [await StartRedisAsync(lines), await StartRaftNodeAsync(lines)];
 
     /// <summary>
     /// Starts the baseline server, which is the RaftNode build specified by <c>--against</c> or, by default, redis-server.
     /// </summary>
-    public static Task<ServerUnderTest> StartRivalAsync(BenchSettings settings) =>
-        settings.Against is { } build ? StartBuildAsync(build, settings.Lines) : StartPeerAsync(settings.Lines);
+    public static Task<ServerUnderTest> StartBaselineAsync(BenchSettings settings) =>
+        settings.Against is { } build ? StartBuildAsync(build, settings.Lines) : StartRedisAsync(settings.Lines);
 
     /// <summary>Starts the redis-server that is installed on this machine.</summary>
-    public static async Task<ServerUnderTest> StartPeerAsync(params string[] lines)
+    public static async Task<ServerUnderTest> StartRedisAsync(params string[] lines)
     {
         var process = await RedisProcess.StartAsync(lines);
         return new ServerUnderTest("redis-server", process.Endpoint, process.ProcessId, process);
     }
 
     /// <summary>Starts the RaftNode build that was compiled with this benchmark.</summary>
-    public static async Task<ServerUnderTest> StartOursAsync(params string[] lines)
+    public static async Task<ServerUnderTest> StartRaftNodeAsync(params string[] lines)
     {
         var process = await RaftNodeProcess.StartAsync([.. lines.SelectMany(Arguments)]);
         return new ServerUnderTest("RaftNode", process.Endpoint, process.ProcessId, process);

@@ -10,26 +10,26 @@ namespace RaftNode.Bench;
 internal static class Snapshot
 {
     /// <summary>The target for the 99.9th percentile latency, in milliseconds.</summary>
-    private const double Bar = 10;
+    private const double TargetMilliseconds = 10;
 
     private const int Callers = 8;
 
     public static async Task RunAsync(BenchSettings settings)
     {
-        Console.WriteLine($"GET and SET on 1,000,000 random keys during BGSAVE, {Callers} connections; latency in ms, p99.9 target: {Bar}");
+        Console.WriteLine($"GET and SET on 1,000,000 random keys during BGSAVE, {Callers} connections; latency in ms, p99.9 target: {TargetMilliseconds}");
         Console.WriteLine("server        round  BGSAVE s   commands    p50    p99   p99.9     max");
-        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartPeerAsync, ServerUnderTest.StartOursAsync])
+        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartRedisAsync, ServerUnderTest.StartRaftNodeAsync])
         {
             await using var server = await start([]);
             await using var connection = await server.ConnectAsync();
-            await Filling.StringsAsync(connection);
+            await TestData.StringsAsync(connection);
             for (var round = 1; round <= settings.Rounds; round++)
             {
                 var (times, duration) = await MeasureAsync(server, connection);
                 Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{server.Name,-14}{round,5}{duration.TotalSeconds,10:F2}{times.Count,11}{Figures.Percentile(times, 0.5),7:F2}"
-                    + $"{Figures.Percentile(times, 0.99),7:F2}{Figures.Percentile(times, 0.999),8:F2}{times.Max(),8:F2}"));
+                    $"{server.Name,-14}{round,5}{duration.TotalSeconds,10:F2}{times.Count,11}{Stats.Percentile(times, 0.5),7:F2}"
+                    + $"{Stats.Percentile(times, 0.99),7:F2}{Stats.Percentile(times, 0.999),8:F2}{times.Max(),8:F2}"));
             }
         }
     }
@@ -59,7 +59,7 @@ internal static class Snapshot
         var value = new byte[32];
         while (!done.IsCancellationRequested)
         {
-            var key = Filling.Name(random.Next(Filling.Million));
+            var key = TestData.Name(random.Next(TestData.Million));
             var start = Stopwatch.GetTimestamp();
             await connection.ExecuteAsync(times.Count % 2 == 0 ? RedisCommand.Create("GET", key) : RedisCommand.Create("SET", key, value), CancellationToken.None);
             times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);

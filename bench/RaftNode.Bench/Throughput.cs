@@ -18,7 +18,7 @@ internal static class Throughput
 
     private const string FiveCalls = "for i = 1, 5 do redis.call('INCR', KEYS[1]) end return redis.call('GET', KEYS[1])";
 
-    private static readonly Bar[] Bars =
+    private static readonly TestCase[] TestCases =
     [
         new("set", 1.0, 1.3),
         new("get", 1.0, 1.3),
@@ -48,8 +48,8 @@ internal static class Throughput
     /// </remarks>
     public static async Task RunAsync(BenchSettings settings)
     {
-        await using var peer = await ServerUnderTest.StartRivalAsync(settings);
-        await using var ours = await ServerUnderTest.StartOursAsync(settings.Lines);
+        await using var peer = await ServerUnderTest.StartBaselineAsync(settings);
+        await using var ours = await ServerUnderTest.StartRaftNodeAsync(settings.Lines);
         Console.WriteLine($"-c {Connections}, {settings.Rounds} rounds, {Environment.ProcessorCount} processors, {(settings.Lines.Length == 0 ? "no persistence" : string.Join("; ", settings.Lines))}");
         if (settings.Against is not null)
         {
@@ -59,23 +59,23 @@ internal static class Throughput
         Console.WriteLine(
             "test        -P    -d    redis/s     ours/s  ratio    min    max target  cpu ratio  p99 redis  p99 ours  p99 ratio"
             + "  µs per request, user+system: redis, ours");
-        foreach (var bar in Bars.Where(bar => settings.Only is null || bar.Test == settings.Only))
+        foreach (var testCase in TestCases.Where(testCase => settings.Only is null || testCase.Test == settings.Only))
         {
             foreach (var pipeline in (int[])[1, 16])
             {
-                foreach (var valueBytes in bar.Command is null ? (int[])[3, 1024] : [3])
+                foreach (var valueBytes in testCase.Command is null ? (int[])[3, 1024] : [3])
                 {
-                    await CompareAsync(peer, ours, bar, pipeline, valueBytes, settings);
+                    await CompareAsync(peer, ours, testCase, pipeline, valueBytes, settings);
                 }
             }
         }
     }
 
     private static async Task CompareAsync(
-        ServerUnderTest peer, ServerUnderTest ours, Bar bar, int pipeline, int valueBytes, BenchSettings settings)
+        ServerUnderTest peer, ServerUnderTest ours, TestCase testCase, int pipeline, int valueBytes, BenchSettings settings)
     {
-        var requests = (pipeline == 1 ? PlainRequests : PipelinedRequests) / bar.Weight / settings.Shorten;
-        var load = new BenchmarkLoad(bar.Test, Connections, pipeline, valueBytes, requests) { Keys = bar.Keys, Command = bar.Command };
+        var requests = (pipeline == 1 ? PlainRequests : PipelinedRequests) / testCase.Weight / settings.Shorten;
+        var load = new BenchmarkLoad(testCase.Test, Connections, pipeline, valueBytes, requests) { Keys = testCase.Keys, Command = testCase.Command };
         List<Measured> ofPeer = [];
         List<Measured> ofOurs = [];
         foreach (var server in (ServerUnderTest[])[peer, ours])
@@ -105,14 +105,14 @@ internal static class Throughput
         var costs = ofPeer.Zip(ofOurs, (other, our) => (other.Own + other.System) / (our.Own + our.System));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{bar.Test,-10}{pipeline,4}{valueBytes,6}{Figures.Median(ofPeer.Select(result => result.RequestsPerSecond)),11:F0}"
-            + $"{Figures.Median(ofOurs.Select(result => result.RequestsPerSecond)),11:F0}{Figures.Median(ratios),7:F2}{ratios[0],7:F2}{ratios[^1],7:F2}"
-            + $"{(pipeline == 1 ? bar.Plain : bar.Pipelined),7:F2}{Figures.Median(costs),11:F2}{Figures.Median(ofPeer.Select(result => result.P99Milliseconds)),11:F2}"
-            + $"{Figures.Median(ofOurs.Select(result => result.P99Milliseconds)),10:F2}{Figures.Median(latencies),11:F2}"
-            + $"{CostOf(ofPeer),14}{CostOf(ofOurs),14}"));
+            $"{testCase.Test,-10}{pipeline,4}{valueBytes,6}{Stats.Median(ofPeer.Select(result => result.RequestsPerSecond)),11:F0}"
+            + $"{Stats.Median(ofOurs.Select(result => result.RequestsPerSecond)),11:F0}{Stats.Median(ratios),7:F2}{ratios[0],7:F2}{ratios[^1],7:F2}"
+            + $"{(pipeline == 1 ? testCase.Plain : testCase.Pipelined),7:F2}{Stats.Median(costs),11:F2}{Stats.Median(ofPeer.Select(result => result.P99Milliseconds)),11:F2}"
+            + $"{Stats.Median(ofOurs.Select(result => result.P99Milliseconds)),10:F2}{Stats.Median(latencies),11:F2}"
+            + $"{FormatCost(ofPeer),14}{FormatCost(ofOurs),14}"));
 
         // The kernel counts CPU time in 10 ms ticks, so the mean over all rounds is more accurate than the median.
-        string CostOf(List<Measured> all) => $"{all.Average(one => one.Own.TotalMicroseconds) / requests:F2}"
+        string FormatCost(List<Measured> all) => $"{all.Average(one => one.Own.TotalMicroseconds) / requests:F2}"
             + $"+{all.Average(one => one.System.TotalMicroseconds) / requests:F2}";
     }
 
@@ -144,7 +144,7 @@ internal static class Throughput
     /// <param name="Test">The test name.</param>
     /// <param name="Plain">The target ratio without pipelining (<c>-P 1</c>).</param>
     /// <param name="Pipelined">The target ratio with pipelining (<c>-P 16</c>).</param>
-    private sealed record Bar(string Test, double Plain, double Pipelined)
+    private sealed record TestCase(string Test, double Plain, double Pipelined)
     {
         /// <summary>Gets the custom command to send, or <see langword="null"/> to use a built-in redis-benchmark test.</summary>
         public string[]? Command { get; init; }

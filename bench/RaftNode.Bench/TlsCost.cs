@@ -28,8 +28,8 @@ internal static class TlsCost
         var (file, key) = certificates.SelfSigned("bench");
         int[] ports = [FreePorts.Next(), FreePorts.Next()];
         string[] lines = [$"tls-cert-file {file}", $"tls-key-file {key}", "tls-auth-clients no"];
-        await using var peer = await ServerUnderTest.StartPeerAsync([.. lines, .. settings.Lines, $"tls-port {ports[0]}"]);
-        await using var ours = await ServerUnderTest.StartOursAsync([.. lines, .. settings.Lines, $"tls-port {ports[1]}"]);
+        await using var peer = await ServerUnderTest.StartRedisAsync([.. lines, .. settings.Lines, $"tls-port {ports[0]}"]);
+        await using var ours = await ServerUnderTest.StartRaftNodeAsync([.. lines, .. settings.Lines, $"tls-port {ports[1]}"]);
         Target[] targets = [new(peer, ports[0]), new(ours, ports[1])];
         string[] tls = ["--tls", "--cacert", file];
         Console.WriteLine("load            redis/s     ours/s  ratio    min    max  cpu ratio");
@@ -73,8 +73,8 @@ internal static class TlsCost
         var ratios = rates[1].Zip(rates[0], (our, other) => our / other).ToList();
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{name,-12}{Figures.Median(rates[0]),11:F0}{Figures.Median(rates[1]),11:F0}"
-            + $"{Figures.Median(ratios),7:F2}{ratios.Min(),7:F2}{ratios.Max(),7:F2}{times[0] / times[1],11:F2}"));
+            $"{name,-12}{Stats.Median(rates[0]),11:F0}{Stats.Median(rates[1]),11:F0}"
+            + $"{Stats.Median(ratios),7:F2}{ratios.Min(),7:F2}{ratios.Max(),7:F2}{times[0] / times[1],11:F2}"));
     }
 
     /// <summary>Returns the growth in resident memory, in KB, per idle TLS connection that has sent one <c>PING</c>.</summary>

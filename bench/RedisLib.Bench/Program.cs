@@ -46,6 +46,6 @@ foreach (var scenario in Scenario.All)
     var ratios = ours.Zip(peers, (our, peer) => our / peer).Order().ToList();
     var peerName = $"-c {scenario.PeerConnections} -P {scenario.PeerPipeline}";
     Console.WriteLine(
-        $"{scenario.Command,-8}{scenario.Callers,8}{Figures.Median(ours),11:F0}{peerName,24}{Figures.Median(peers),11:F0}"
-        + $"{Figures.Median(ratios),8:F2}{ratios[0],7:F2}{ratios[^1],7:F2}{scenario.Target,7:F2}");
+        $"{scenario.Command,-8}{scenario.Callers,8}{Stats.Median(ours),11:F0}{peerName,24}{Stats.Median(peers),11:F0}"
+        + $"{Stats.Median(ratios),8:F2}{ratios[0],7:F2}{ratios[^1],7:F2}{scenario.Target,7:F2}");
 }

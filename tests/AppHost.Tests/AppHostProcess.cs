@@ -13,38 +13,38 @@ namespace AppHost.Tests;
 /// </remarks>
 public sealed partial class AppHostProcess : IAsyncDisposable
 {
-    private const string MarkVariable = "REDIS_TOPOLOGIES_TEST_RUN";
+    private const string MarkerVariable = "REDIS_TOPOLOGIES_TEST_RUN";
 
     /// <summary>
     /// The startup timeout. It allows for an incremental build and for starting 15 servers, three sentinels, the API and the dashboard on
     /// two busy cores.
     /// </summary>
-    private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(120);
 
     /// <summary>
     /// The shutdown timeout. It is longer than the time that the orchestrator waits for a process that ignores its termination signal.
     /// </summary>
-    private static readonly TimeSpan StopDeadline = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _output = new();
     private string? _nodeFolders;
 
-    private AppHostProcess(Process process, string mark, Uri apiAddress)
+    private AppHostProcess(Process process, string marker, Uri apiAddress)
     {
         _process = process;
-        Mark = mark;
+        Marker = marker;
         ApiAddress = apiAddress;
     }
 
-    public string Mark { get; }
+    public string Marker { get; }
 
     public Uri ApiAddress { get; }
 
     public Uri DashboardLogin { get; private set; } = null!;
 
     /// <summary>Gets or sets the parent directory of the servers that persist their data, or null if no server does.</summary>
-    public string? KeptData { get; set; }
+    public string? DataDirectory { get; set; }
 
     /// <summary>Gets the console output of the application so far.</summary>
     public string Output => string.Join('\n', _output);
@@ -90,7 +90,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
 
     private static AppHostProcess Begin(string program, string[] arguments, int dashboardPort, int apiPort)
     {
-        var mark = Guid.NewGuid().ToString("N");
+        var marker = Guid.NewGuid().ToString("N");
 
         // Restore the default signal handling. A shell's background jobs can ignore these signals, and child processes inherit that
         // setting.
@@ -101,7 +101,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        start.Environment[MarkVariable] = mark;
+        start.Environment[MarkerVariable] = marker;
         start.Environment["ASPNETCORE_URLS"] = $"http://localhost:{dashboardPort}";
 
         // Ignore the developer certificate so that the test behaves the same on every machine.
@@ -114,7 +114,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
             start.Environment.Remove(name);
         }
 
-        var apphost = new AppHostProcess(new Process { StartInfo = start, EnableRaisingEvents = true }, mark, new Uri($"http://localhost:{apiPort}"));
+        var apphost = new AppHostProcess(new Process { StartInfo = start, EnableRaisingEvents = true }, marker, new Uri($"http://localhost:{apiPort}"));
         apphost._process.OutputDataReceived += (_, line) => apphost.Collect(line.Data);
         apphost._process.ErrorDataReceived += (_, line) => apphost.Collect(line.Data);
         apphost._process.Start();
@@ -133,12 +133,12 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         {
             // Output can still arrive after HasExited becomes true. This task also waits for the remaining output.
             var ended = _process.WaitForExitAsync();
-            await Eventually.Is(() => _output.Any(line.IsMatch) || ended.IsCompleted, StartDeadline);
+            await Eventually.Is(() => _output.Any(line.IsMatch) || ended.IsCompleted, StartTimeout);
         }
-        catch (TimeoutException late)
+        catch (TimeoutException timeout)
         {
             throw new InvalidOperationException(
-                $"The AppHost did not print '{line}' within {StartDeadline.TotalSeconds} s:\n{Output}", late);
+                $"The AppHost did not print '{line}' within {StartTimeout.TotalSeconds} s:\n{Output}", timeout);
         }
 
         if (!_output.Any(line.IsMatch))
@@ -148,13 +148,13 @@ public sealed partial class AppHostProcess : IAsyncDisposable
     }
 
     /// <summary>Returns the command lines of the application's running processes, keyed by process ID.</summary>
-    public IReadOnlyDictionary<int, string> LivingProcesses()
+    public IReadOnlyDictionary<int, string> GetRunningProcesses()
     {
         var found = new Dictionary<int, string>();
         var foldersBefore = _nodeFolders;
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
-            if (int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var id) && IsOfThisRun(folder))
+            if (int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var id) && BelongsToRun(folder))
             {
                 found[id] = ReadOrEmpty($"{folder}/cmdline").Replace('\0', ' ');
                 if (found[id].Contains("AppHost.dll", StringComparison.Ordinal))
@@ -165,16 +165,16 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         }
 
         // Process IDs wrap around, so servers can be listed before the AppHost. Scan again if this pass discovered their directory prefix.
-        return _nodeFolders == foldersBefore ? found : LivingProcesses();
+        return _nodeFolders == foldersBefore ? found : GetRunningProcesses();
     }
 
     /// <summary>Sends one of the <see cref="Signals"/> to the top-level process.</summary>
     public void Signal(int signal) => Signals.Send(_process.Id, signal);
 
     /// <summary>Waits until all of the application's processes have exited, and returns the exit code of the top-level process.</summary>
-    public async Task<int> WaitForEndAsync()
+    public async Task<int> WaitForExitAsync()
     {
-        await Eventually.Is(() => _process.HasExited && LivingProcesses().Count == 0, StopDeadline);
+        await Eventually.Is(() => _process.HasExited && GetRunningProcesses().Count == 0, StopTimeout);
 
         // Wait for any remaining output.
         await _process.WaitForExitAsync();
@@ -188,7 +188,7 @@ public sealed partial class AppHostProcess : IAsyncDisposable
             Signal(Signals.Terminate);
         }
 
-        await Eventually.Is(() => _process.HasExited && LivingProcesses().Count == 0, StopDeadline);
+        await Eventually.Is(() => _process.HasExited && GetRunningProcesses().Count == 0, StopTimeout);
         _process.Dispose();
     }
 
@@ -209,12 +209,12 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         }
     }
 
-    private bool IsOfThisRun(string process) =>
-        ReadOrEmpty($"{process}/environ").Contains($"{MarkVariable}={Mark}", StringComparison.Ordinal)
-        || (WorkingFolderOf(process) is var folder
-            && ((_nodeFolders is { } temporary && folder.StartsWith(temporary, StringComparison.Ordinal)) || (KeptData is { } kept && folder.StartsWith(kept, StringComparison.Ordinal))));
+    private bool BelongsToRun(string process) =>
+        ReadOrEmpty($"{process}/environ").Contains($"{MarkerVariable}={Marker}", StringComparison.Ordinal)
+        || (GetWorkingDirectory(process) is var folder
+            && ((_nodeFolders is { } temporary && folder.StartsWith(temporary, StringComparison.Ordinal)) || (DataDirectory is { } kept && folder.StartsWith(kept, StringComparison.Ordinal))));
 
-    private static string WorkingFolderOf(string process)
+    private static string GetWorkingDirectory(string process)
     {
         try
         {

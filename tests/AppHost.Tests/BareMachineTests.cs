@@ -15,10 +15,10 @@ public sealed partial class BareMachineTests
 
     private static readonly string[] Missing = ["redis-", "valkey-", "docker", "podman", "apt", "sudo"];
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public async Task RaftNode_runs_three_topologies_and_the_terminal_the_API_and_the_dashboard_name_the_need_of_the_others()
+    public async Task Without_Redis_three_topologies_run_on_RaftNode_and_the_others_report_what_is_missing()
     {
         using var programs = new TemporaryDirectory();
         LinkOtherPrograms(programs.Path);
@@ -30,14 +30,14 @@ public sealed partial class BareMachineTests
         using var api = run.CreateApiClient();
         foreach (var route in (string[])["cache", "master-replica/cache", "raft/cache", "raft-node/cache"])
         {
-            await Eventually.Is(() => WritesAndReadsAsync(api, route), Patience);
+            await Eventually.Is(() => WritesAndReadsAsync(api, route), WaitTimeout);
         }
 
         foreach (var route in (string[])["sentinel/cache?key=a", "sentinel/near-cache?key=a", "cluster/nodes", "fillcluster"])
         {
-            using var refusal = await api.GetAsync(route);
-            Assert.Equal(HttpStatusCode.BadRequest, refusal.StatusCode);
-            Assert.Contains(Cause, await refusal.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            using var response = await api.GetAsync(route);
+            Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
+            Assert.Contains(Cause, await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
         // The near cache is disabled, so it reports no statistics. This shows that the AppHost passed the setting to the API.

@@ -16,11 +16,11 @@ public sealed class Browser : IAsyncDisposable
     }
 
     /// <summary>The timeout for page actions and assertions, in milliseconds. A failover takes a few seconds on a busy machine.</summary>
-    private const float PatienceMilliseconds = 30_000;
+    private const float TimeoutMilliseconds = 30_000;
 
     public static async Task<Browser> StartAsync()
     {
-        Assertions.SetDefaultExpectTimeout(PatienceMilliseconds);
+        Assertions.SetDefaultExpectTimeout(TimeoutMilliseconds);
         var playwright = await Playwright.CreateAsync();
         var browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
         {
@@ -58,7 +58,7 @@ public sealed class Browser : IAsyncDisposable
             ViewportSize = new ViewportSize { Width = 1600, Height = 1000 },
             ReducedMotion = ReducedMotion.Reduce,
         });
-        page.SetDefaultTimeout(PatienceMilliseconds);
+        page.SetDefaultTimeout(TimeoutMilliseconds);
 
         // Clear browser storage so that collapsed rows and selected resources don't carry over to the next test.
         await page.AddInitScriptAsync("sessionStorage.clear(); localStorage.clear();");

@@ -26,7 +26,7 @@ public sealed class ClientsTests(SharedRun run)
     }
 
     [Fact]
-    public async Task Redis_cli_is_sent_by_any_member_of_a_raft_group_to_the_leader()
+    public async Task Every_Raft_node_redirects_redis_cli_to_the_leader()
     {
         foreach (var member in Endpoints((await NodesAsync())["raft"]))
         {

@@ -9,7 +9,7 @@ public sealed class DashboardPage(IPage page, Uri login)
     /// The time to wait for a click to take effect, in milliseconds. The page normally responds in under a second, but can take several
     /// seconds on a busy machine.
     /// </summary>
-    private const float EffectMilliseconds = 10_000;
+    private const float ClickTimeoutMilliseconds = 10_000;
 
     private const int MaxClicks = 3;
 
@@ -58,20 +58,20 @@ public sealed class DashboardPage(IPage page, Uri login)
     /// <param name="isNested">
     /// Whether the command is in the <c>Commands</c> submenu, which is used for resources that have many commands.
     /// </param>
-    public async Task ChooseAsync(string resource, string command, ILocator effect, bool isNested = false)
+    public async Task RunCommandAsync(string resource, string command, ILocator effect, bool isNested = false)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                await Row(resource).Locator("fluent-button[aria-label='Actions']").ClickAsync(new LocatorClickOptions { Timeout = EffectMilliseconds });
+                await Row(resource).Locator("fluent-button[aria-label='Actions']").ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
                 if (isNested)
                 {
-                    await MenuItem("Commands").HoverAsync(new LocatorHoverOptions { Timeout = EffectMilliseconds });
+                    await MenuItem("Commands").HoverAsync(new LocatorHoverOptions { Timeout = ClickTimeoutMilliseconds });
                 }
 
-                await MenuItem(command).ClickAsync(new LocatorClickOptions { Timeout = EffectMilliseconds });
-                await effect.WaitForAsync(new LocatorWaitForOptions { Timeout = EffectMilliseconds });
+                await MenuItem(command).ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
+                await effect.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
                 return;
             }
             catch (TimeoutException) when (attempt < MaxClicks)
@@ -110,7 +110,7 @@ public sealed class DashboardPage(IPage page, Uri login)
             await span.ClickAsync();
             try
             {
-                await detail.WaitForAsync(new LocatorWaitForOptions { Timeout = EffectMilliseconds });
+                await detail.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
                 return;
             }
             catch (TimeoutException) when (attempt < MaxClicks)

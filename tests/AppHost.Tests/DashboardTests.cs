@@ -27,7 +27,7 @@ public sealed class DashboardTests(SharedRun run)
     private static readonly string[] RaftNodes = ["raft-1", "raft-2", "raft-3"];
 
     [Fact]
-    public async Task Topologies_stand_with_their_nodes_below_them_all_running_and_healthy()
+    public async Task All_topologies_and_nodes_are_shown_as_running()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
 
@@ -40,7 +40,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task A_topology_folds_its_nodes_away()
+    public async Task Collapsing_a_topology_hides_its_nodes()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
 
@@ -50,7 +50,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task The_console_of_a_node_shows_what_it_says()
+    public async Task The_console_page_shows_the_output_of_a_node()
     {
         var dashboard = await OpenAsync("/consolelogs/resource/cluster-1");
 
@@ -64,22 +64,22 @@ public sealed class DashboardTests(SharedRun run)
     [InlineData("cluster")]
     [InlineData("raft")]
     [InlineData("raft-node")]
-    public async Task A_request_can_be_followed_to_the_command_and_the_node_that_answered(string mode)
+    public async Task A_request_trace_shows_the_command_and_the_node_that_served_it(string mode)
     {
         using var api = run.AppHost.CreateApiClient();
-        var (trace, answer) = await WriteInTraceAsync(api, $"{mode}/cache");
+        var (trace, response) = await WriteInTraceAsync(api, $"{mode}/cache");
 
         var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
         await Assertions.Expect(dashboard.Span("POST /{mode}/cache", "api")).ToHaveCountAsync(1);
         await dashboard.OpenSpanAsync("SET", detail: dashboard.Page.GetByText("db.operation.name").First);
 
-        var port = ((string)answer["servedBy"]!).Split(':')[^1];
+        var port = ((string)response["servedBy"]!).Split(':')[^1];
         await Assertions.Expect(dashboard.Page.GetByText(port).First).ToBeVisibleAsync();
         await dashboard.ScreenshotAsync($"trace-{mode}");
     }
 
     [Fact]
-    public async Task The_metrics_of_requests_and_of_commands_are_there()
+    public async Task Request_and_command_metrics_are_shown()
     {
         using var api = run.AppHost.CreateApiClient();
         using var written = await api.PostAsJsonAsync("cluster/cache", new { key = "measured", value = "twice" });
@@ -93,7 +93,7 @@ public sealed class DashboardTests(SharedRun run)
     [Theory]
     [InlineData("sentinel", "Topology", "Keys", "Memory", "Operations per second")]
     [InlineData("raft-1", "Role", "Term", "Commit index", "Keys")]
-    public async Task Details_say_what_an_operator_looks_for_first(string resource, params string[] names)
+    public async Task The_details_pane_shows_the_key_properties_of_a_resource(string resource, params string[] names)
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         await dashboard.Row(resource).GetByText(resource, new LocatorGetByTextOptions { Exact = true }).ClickAsync();
@@ -104,7 +104,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task The_servers_of_a_topology_have_metrics_under_its_name()
+    public async Task Server_metrics_are_listed_under_the_topology_name()
     {
         var dashboard = await OpenAsync("/metrics/resource/sentinel");
         await dashboard.Instrument("redis.operations").ClickAsync();
@@ -113,7 +113,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task RaftNode_tells_its_metrics_itself()
+    public async Task RaftNode_exports_its_own_metrics()
     {
         using var api = run.AppHost.CreateApiClient();
         using var written = await api.PostAsJsonAsync("raft-node/cache", new { key = "measured", value = "twice" });
@@ -128,7 +128,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task RaftNode_tells_its_part_of_a_request()
+    public async Task RaftNode_adds_its_span_to_a_request_trace()
     {
         using var api = run.AppHost.CreateApiClient();
         var (trace, _) = await WriteInTraceAsync(api, "raft-node/cache");
@@ -140,7 +140,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task A_write_can_be_followed_to_the_disks_of_all_members_of_a_Raft_group()
+    public async Task A_write_trace_has_an_append_span_for_every_Raft_node()
     {
         using var api = run.AppHost.CreateApiClient();
         var (trace, _) = await WriteInTraceAsync(api, "raft/cache");
@@ -157,7 +157,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task RaftNode_tells_its_log_as_text_and_in_structure()
+    public async Task RaftNode_writes_console_logs_and_structured_logs()
     {
         var dashboard = await OpenAsync($"/consolelogs/resource/{RaftNode}");
         await Assertions.Expect(dashboard.Page.GetByText("Ready to accept connections").First).ToBeVisibleAsync();
@@ -188,14 +188,14 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var killed = await MasterAsync(dashboard);
 
-        await dashboard.ChooseAsync(killed, "Kill", effect: dashboard.Yes, isNested: true);
+        await dashboard.RunCommandAsync(killed, "Kill", effect: dashboard.Yes, isNested: true);
         await dashboard.Yes.ClickAsync();
 
         await Assertions.Expect(dashboard.State(killed)).Not.ToHaveAttributeAsync("title", "Running");
         await Eventually.Is(async () => await MasterAsync(dashboard) != killed, TimeSpan.FromSeconds(30));
         await dashboard.ScreenshotAsync("killed");
 
-        await dashboard.ChooseAsync(killed, "Start", effect: dashboard.Row(killed).Locator("td[col-index='2'][title='Running']"));
+        await dashboard.RunCommandAsync(killed, "Start", effect: dashboard.Row(killed).Locator("td[col-index='2'][title='Running']"));
 
         await Assertions.Expect(dashboard.Link(killed)).ToContainTextAsync("replica");
         await Assertions.Expect(dashboard.State(killed)).ToHaveAttributeAsync("title", "Running");
@@ -225,13 +225,13 @@ public sealed class DashboardTests(SharedRun run)
         var waiting = dashboard.Row(spare).Locator("td[col-index='2'][title='Resource is not configured to start automatically.']");
         await Assertions.Expect(waiting).ToHaveCountAsync(1);
 
-        await dashboard.ChooseAsync("raft", "Add node", effect: dashboard.Row(spare).Locator("td[col-index='2']:not([title^='Resource is not'])"), isNested: true);
+        await dashboard.RunCommandAsync("raft", "Add node", effect: dashboard.Row(spare).Locator("td[col-index='2']:not([title^='Resource is not'])"), isNested: true);
 
         await Assertions.Expect(dashboard.Link(spare)).ToContainTextAsync("follower");
         await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
         await dashboard.ScreenshotAsync("node-added");
 
-        await dashboard.ChooseAsync(spare, "Remove node", effect: dashboard.Yes, isNested: true);
+        await dashboard.RunCommandAsync(spare, "Remove node", effect: dashboard.Yes, isNested: true);
         await dashboard.Yes.ClickAsync();
 
         await Assertions.Expect(dashboard.State(spare)).ToHaveAttributeAsync("title", "Executable is no longer running.");
@@ -241,19 +241,19 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
-    public async Task A_leader_that_is_cut_off_is_replaced_and_heals_and_the_page_shows_it()
+    public async Task The_dashboard_shows_a_partitioned_leader_being_replaced_and_healed()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var cutOff = await LeaderAsync(dashboard);
 
-        await dashboard.ChooseAsync(cutOff, "Partition from peers", effect: dashboard.Yes, isNested: true);
+        await dashboard.RunCommandAsync(cutOff, "Partition from peers", effect: dashboard.Yes, isNested: true);
         await dashboard.Yes.ClickAsync();
 
         await Assertions.Expect(dashboard.Link(cutOff)).ToContainTextAsync("partitioned");
         await Eventually.Is(async () => await LeaderAsync(dashboard) != cutOff, TimeSpan.FromSeconds(30));
         await dashboard.ScreenshotAsync("partitioned");
 
-        await dashboard.ChooseAsync(cutOff, "Heal", effect: dashboard.Link(cutOff).Filter(new LocatorFilterOptions { HasText = "follower" }), isNested: true);
+        await dashboard.RunCommandAsync(cutOff, "Heal", effect: dashboard.Link(cutOff).Filter(new LocatorFilterOptions { HasText = "follower" }), isNested: true);
 
         await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
     }
@@ -267,16 +267,16 @@ public sealed class DashboardTests(SharedRun run)
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(route, UriKind.Relative));
         request.Content = JsonContent.Create(new { key = "traced", value = "once" });
         request.Headers.Add("traceparent", $"00-{trace}-{ActivitySpanId.CreateRandom().ToHexString()}-01");
-        using var answer = await api.SendAsync(request);
-        answer.EnsureSuccessStatusCode();
-        return (trace, JsonNode.Parse(await answer.Content.ReadAsStringAsync())!);
+        using var response = await api.SendAsync(request);
+        response.EnsureSuccessStatusCode();
+        return (trace, JsonNode.Parse(await response.Content.ReadAsStringAsync())!);
     }
 
-    private static Task<string> MasterAsync(DashboardPage dashboard) => NodeThatShowsAsync(dashboard, SentinelDataNodes, "master");
+    private static Task<string> MasterAsync(DashboardPage dashboard) => FindNodeByRoleAsync(dashboard, SentinelDataNodes, "master");
 
-    private static Task<string> LeaderAsync(DashboardPage dashboard) => NodeThatShowsAsync(dashboard, RaftNodes, "leader");
+    private static Task<string> LeaderAsync(DashboardPage dashboard) => FindNodeByRoleAsync(dashboard, RaftNodes, "leader");
 
-    private static async Task<string> NodeThatShowsAsync(DashboardPage dashboard, IEnumerable<string> nodes, string role)
+    private static async Task<string> FindNodeByRoleAsync(DashboardPage dashboard, IEnumerable<string> nodes, string role)
     {
         foreach (var node in nodes)
         {

@@ -13,9 +13,9 @@ public sealed class RestartTests : IDisposable
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("kept-data-");
 
     [Fact]
-    public async Task Everything_forms_again_from_kept_data_and_has_it_all()
+    public async Task All_topologies_restore_their_persistent_data_after_a_restart()
     {
-        var foldersBefore = EndingTests.TemporaryFolders();
+        var foldersBefore = ShutdownTests.GetTempDirectories();
         await using (var first = await AppHostProcess.StartAsync(Arguments()))
         {
             using var api = first.CreateApiClient();
@@ -25,8 +25,8 @@ public sealed class RestartTests : IDisposable
                 written.EnsureSuccessStatusCode();
             }
 
-            first.KeptData = _data.FullName;
-            await EndingTests.EndAsync(first, Signals.Terminate, foldersBefore);
+            first.DataDirectory = _data.FullName;
+            await ShutdownTests.AssertCleanShutdownAsync(first, Signals.Terminate, foldersBefore);
         }
 
         await using var second = await AppHostProcess.StartAsync(Arguments());
@@ -34,12 +34,12 @@ public sealed class RestartTests : IDisposable
         using var again = second.CreateApiClient();
         foreach (var mode in Modes)
         {
-            var answer = JsonNode.Parse(await again.GetStringAsync($"{mode}/cache?key=kept"))!;
-            Assert.Equal($"by {mode}", (string?)answer["value"]);
+            var response = JsonNode.Parse(await again.GetStringAsync($"{mode}/cache?key=kept"))!;
+            Assert.Equal($"by {mode}", (string?)response["value"]);
         }
 
-        second.KeptData = _data.FullName;
-        await EndingTests.EndAsync(second, Signals.Interrupt, foldersBefore);
+        second.DataDirectory = _data.FullName;
+        await ShutdownTests.AssertCleanShutdownAsync(second, Signals.Interrupt, foldersBefore);
     }
 
     public void Dispose() => _data.Delete(recursive: true);

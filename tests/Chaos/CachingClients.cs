@@ -18,15 +18,15 @@ internal sealed class CachingClients : IAsyncDisposable
     private readonly Counter[] _counters = [.. Enumerable.Range(0, 8).Select(number => new Counter($"cached:{number}"))];
     private readonly HangingLinks _links = new();
     private readonly IRedisConnection[] _clients;
-    private readonly Action<string> _tell;
+    private readonly Action<string> _log;
     private long _reads;
     private long _localReads;
     private long _staleReads;
     private long _lostWrites;
 
-    public CachingClients(RaftGroupServers group, Action<string> tell)
+    public CachingClients(RaftGroupServers group, Action<string> log)
     {
-        _tell = tell;
+        _log = log;
         var options = new RedisOptions
         {
             Mode = RedisMode.Raft,
@@ -45,32 +45,32 @@ internal sealed class CachingClients : IAsyncDisposable
         ];
     }
 
-    public Task RunAsync(int seed, CancellationToken ending) => Task.WhenAll(
-        [HangAsync(new Random(seed), ending), .. _clients.Select((client, index) => UseAsync(client, new Random(seed + index), ending))]);
+    public Task RunAsync(int seed, CancellationToken stopToken) => Task.WhenAll(
+        [HangAsync(new Random(seed), stopToken), .. _clients.Select((client, index) => UseAsync(client, new Random(seed + index), stopToken))]);
 
     /// <summary>Compares the final counter values with the acknowledged increments after the group has recovered.</summary>
     /// <returns>A summary of the run's statistics.</returns>
     /// <exception cref="ViolationException">A read was stale or a write was lost.</exception>
     /// <exception cref="TimeoutException">The near cache didn't resume serving reads in time.</exception>
-    public async Task<string> JudgeAsync(TimeSpan healedWithin)
+    public async Task<string> VerifyAsync(TimeSpan healedWithin)
     {
         foreach (var counter in _counters)
         {
             ReadResult last = default;
             await Eventually.Is(async () => (last = await _clients[0].ReadAsync(counter.Key)).IsLocal, healedWithin);
-            _lostWrites += Math.Max(0, counter.Highest - NumberOf(last));
+            _lostWrites += Math.Max(0, counter.Highest - ParseCounter(last));
         }
 
-        var figures = $"{_clients.Length} caching clients: {_reads} reads, {_localReads} local, {_staleReads} stale; "
+        var summary = $"{_clients.Length} caching clients: {_reads} reads, {_localReads} local, {_staleReads} stale; "
             + $"{_counters.Sum(counter => counter.Acknowledged.Count)} writes, {_lostWrites} lost";
-        ViolationException.Require(_lostWrites == 0, "I1", figures);
-        ViolationException.Require(_staleReads == 0, "I2", figures);
-        return figures;
+        ViolationException.Require(_lostWrites == 0, "I1", summary);
+        ViolationException.Require(_staleReads == 0, "I2", summary);
+        return summary;
     }
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_clients.Select(client => client.DisposeAsync().AsTask()));
 
-    private static long NumberOf(ReadResult read) => long.Parse(read.Text ?? "0", CultureInfo.InvariantCulture);
+    private static long ParseCounter(ReadResult read) => long.Parse(read.Text ?? "0", CultureInfo.InvariantCulture);
 
     private static Task PauseAsync(int milliseconds) => Task.Delay(TimeSpan.FromMilliseconds(milliseconds), TimeProvider.System);
 
@@ -78,9 +78,9 @@ internal sealed class CachingClients : IAsyncDisposable
     /// Periodically stalls one client's connections. On a single machine, invalidations are faster than disk writes, so only a stalled
     /// connection reveals whether writes wait for them.
     /// </summary>
-    private async Task HangAsync(Random random, CancellationToken ending)
+    private async Task HangAsync(Random random, CancellationToken stopToken)
     {
-        while (!ending.IsCancellationRequested)
+        while (!stopToken.IsCancellationRequested)
         {
             await PauseAsync(random.Next(200, 2000));
             _links.Hang();
@@ -89,10 +89,10 @@ internal sealed class CachingClients : IAsyncDisposable
         }
     }
 
-    private async Task UseAsync(IRedisConnection writer, Random random, CancellationToken ending)
+    private async Task UseAsync(IRedisConnection writer, Random random, CancellationToken stopToken)
     {
         var reads = new List<Task>();
-        while (!ending.IsCancellationRequested)
+        while (!stopToken.IsCancellationRequested)
         {
             var counter = _counters[random.Next(_counters.Length)];
             if (random.Next(8) == 0)
@@ -121,7 +121,7 @@ internal sealed class CachingClients : IAsyncDisposable
                 if (!counter.Acknowledged.Add(value) || value <= floor)
                 {
                     _lostWrites++;
-                    _tell($"{counter.Key} was incremented to {value} a second time");
+                    _log($"{counter.Key} was incremented to {value} a second time");
                 }
             }
         }
@@ -139,13 +139,13 @@ internal sealed class CachingClients : IAsyncDisposable
             var read = await client.ReadAsync(counter.Key);
             lock (_lock)
             {
-                counter.Highest = Math.Max(counter.Highest, NumberOf(read));
+                counter.Highest = Math.Max(counter.Highest, ParseCounter(read));
                 _reads++;
                 _localReads += read.IsLocal ? 1 : 0;
-                if (NumberOf(read) < floor)
+                if (ParseCounter(read) < floor)
                 {
                     _staleReads++;
-                    _tell($"{counter.Key} returned {read.Text} after {floor}, from {read.ServedBy}{(read.IsLocal ? ", cached" : "")}");
+                    _log($"{counter.Key} returned {read.Text} after {floor}, from {read.ServedBy}{(read.IsLocal ? ", cached" : "")}");
                 }
             }
         }

@@ -12,22 +12,22 @@ namespace Chaos;
 internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history, int number, Random random) : IDisposable
 {
     /// <summary>The time to wait for a server before switching to another one.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(3);
 
     private TcpClient? _socket;
     private RespReader _reader = new();
     private byte[] _buffer = new byte[64 * 1024];
     private int _count;
     private int? _port;
-    private long _answeredAt = Stopwatch.GetTimestamp();
+    private long _lastReplyAt = Stopwatch.GetTimestamp();
 
     /// <summary>Gets the longest interval during which the client received no reply.</summary>
     public TimeSpan LongestGap { get; private set; }
 
-    public async Task RunAsync(CancellationToken ending)
+    public async Task RunAsync(CancellationToken stopToken)
     {
         string? watched = null;
-        while (!ending.IsCancellationRequested)
+        while (!stopToken.IsCancellationRequested)
         {
             // Connect before recording the operation, so that a connection failure doesn't count as an unknown outcome.
             if (!await TryConnectAsync())
@@ -37,7 +37,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
             }
 
             var operation = history.Begin(number, watched);
-            await TryAskAsync(operation);
+            await TryExecuteAsync(operation);
             watched = operation is { Watches: true, Result: { } read } && read.StartsWith('$') ? read[1..] : null;
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1, 15)), TimeProvider.System, CancellationToken.None);
         }
@@ -47,7 +47,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
 
     /// <summary>Retries a read until it succeeds.</summary>
     /// <exception cref="ViolationException">The read didn't succeed in time (invariant I7).</exception>
-    public async Task ReadAtLastAsync(Operation operation, TimeSpan within)
+    public async Task ReadWithRetryAsync(Operation operation, TimeSpan within)
     {
         var start = Stopwatch.GetTimestamp();
         while (operation.Result is null)
@@ -63,7 +63,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
 
             var attempt = operation with { HasFailed = false };
             history.Begin(attempt);
-            if (await TryAskAsync(attempt))
+            if (await TryExecuteAsync(attempt))
             {
                 return;
             }
@@ -72,21 +72,21 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
 
     public void Dispose() => _socket?.Dispose();
 
-    private async Task<bool> TryAskAsync(Operation operation)
+    private async Task<bool> TryExecuteAsync(Operation operation)
     {
         try
         {
-            using var patience = new CancellationTokenSource(Patience);
-            await _socket!.GetStream().WriteAsync(operation.ToBytes(), patience.Token);
+            using var timeout = new CancellationTokenSource(ReplyTimeout);
+            await _socket!.GetStream().WriteAsync(operation.ToBytes(), timeout.Token);
             RespValue reply = default;
             string? error = null;
             for (var i = 0; i < operation.Replies; i++)
             {
-                reply = await ReceiveAsync(patience.Token);
+                reply = await ReceiveAsync(timeout.Token);
                 error ??= reply.IsError ? reply.AsString() : null;
             }
 
-            Answered();
+            RecordReply();
             if (error is null && reply.IsNull && (operation.Expected is not null || operation.IsTransaction))
             {
                 // The server aborted the transaction because a watched key may have changed.
@@ -96,32 +96,32 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
 
             if (error is null)
             {
-                history.Succeed(operation, Operation.TextOf(reply));
+                history.Succeed(operation, Operation.FormatReply(reply));
                 return true;
             }
 
-            Take(error, operation);
+            HandleError(error, operation);
         }
-        catch (Exception problem) when (problem is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception exception) when (exception is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
         {
             // The operation may or may not have been applied.
-            Leave();
+            Disconnect();
         }
 
         return false;
     }
 
-    private void Take(string error, Operation operation)
+    private void HandleError(string error, Operation operation)
     {
-        if (HonestErrors.IsUnknown(error))
+        if (ErrorChecker.IsUnknown(error))
         {
-            Leave();
+            Disconnect();
             return;
         }
 
-        HonestErrors.Judge(error, operation);
+        ErrorChecker.Check(error, operation);
         history.Fail(operation);
-        Leave();
+        Disconnect();
         if (error.Split(' ') is ["MOVED", _, var address])
         {
             _port = int.Parse(address.AsSpan(address.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
@@ -135,44 +135,44 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
             return true;
         }
 
-        Leave();
+        Disconnect();
         var servers = group.Servers;
         var port = _port ?? servers[random.Next(servers.Count)].Endpoint.Port;
         _port = null;
         try
         {
-            using var patience = new CancellationTokenSource(Patience);
+            using var timeout = new CancellationTokenSource(ReplyTimeout);
             _socket = new TcpClient { NoDelay = true };
-            await _socket.ConnectAsync("127.0.0.1", port, patience.Token);
+            await _socket.ConnectAsync("127.0.0.1", port, timeout.Token);
             _reader = new RespReader();
             _count = 0;
             return true;
         }
-        catch (Exception problem) when (problem is SocketException or OperationCanceledException)
+        catch (Exception exception) when (exception is SocketException or OperationCanceledException)
         {
-            Leave();
+            Disconnect();
             return false;
         }
     }
 
-    private void Leave()
+    private void Disconnect()
     {
         _socket?.Dispose();
         _socket = null;
     }
 
-    private void Answered()
+    private void RecordReply()
     {
-        var gap = Stopwatch.GetElapsedTime(_answeredAt);
+        var gap = Stopwatch.GetElapsedTime(_lastReplyAt);
         LongestGap = gap > LongestGap ? gap : LongestGap;
-        _answeredAt = Stopwatch.GetTimestamp();
+        _lastReplyAt = Stopwatch.GetTimestamp();
     }
 
-    private async Task<RespValue> ReceiveAsync(CancellationToken patience)
+    private async Task<RespValue> ReceiveAsync(CancellationToken timeout)
     {
         while (true)
         {
-            if (TryTake(out var value))
+            if (TryParseReply(out var value))
             {
                 return value;
             }
@@ -182,17 +182,17 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
                 Array.Resize(ref _buffer, 2 * _count);
             }
 
-            var received = await _socket!.GetStream().ReadAsync(_buffer.AsMemory(_count), patience);
+            var received = await _socket!.GetStream().ReadAsync(_buffer.AsMemory(_count), timeout);
             _count += received > 0 ? received : throw new IOException("the server has closed the connection");
         }
     }
 
-    private bool TryTake(out RespValue value)
+    private bool TryParseReply(out RespValue value)
     {
         ReadOnlySpan<byte> unread = _buffer.AsSpan(0, _count);
-        var isWhole = _reader.TryRead(ref unread, out value);
+        var isComplete = _reader.TryRead(ref unread, out value);
         unread.CopyTo(_buffer);
         _count = unread.Length;
-        return isWhole;
+        return isComplete;
     }
 }

@@ -39,8 +39,8 @@ internal sealed class ChaosCommand(IReadOnlyList<string> arguments)
         return failed == 0 ? 0 : 1;
     }
 
-    private static bool IsFinding(Exception problem) =>
-        problem is ViolationException or TimeoutException or InvalidOperationException or IOException or RedisException;
+    private static bool IsTestFailure(Exception exception) =>
+        exception is ViolationException or TimeoutException or InvalidOperationException or IOException or RedisException;
 
     private async Task<bool> TryChaosAsync(int seed)
     {
@@ -50,9 +50,9 @@ internal sealed class ChaosCommand(IReadOnlyList<string> arguments)
             Console.WriteLine($"seed {seed}: {await run.RunAsync()}");
             return true;
         }
-        catch (Exception problem) when (IsFinding(problem))
+        catch (Exception exception) when (IsTestFailure(exception))
         {
-            Console.WriteLine($"seed {seed} FAILED: {problem.Message}\n{run.Story}");
+            Console.WriteLine($"seed {seed} FAILED: {exception.Message}\n{run.EventLog}");
             return false;
         }
     }
@@ -64,9 +64,9 @@ internal sealed class ChaosCommand(IReadOnlyList<string> arguments)
             Console.WriteLine($"{_load}: {await load(new LoadRun(_nodes, TimeSpan.FromSeconds(_seconds)))}");
             return true;
         }
-        catch (Exception problem) when (IsFinding(problem))
+        catch (Exception exception) when (IsTestFailure(exception))
         {
-            Console.WriteLine($"{_load} FAILED: {problem.Message}");
+            Console.WriteLine($"{_load} FAILED: {exception.Message}");
             return false;
         }
     }

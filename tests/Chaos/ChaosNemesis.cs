@@ -8,16 +8,16 @@ namespace Chaos;
 /// Injects faults into a Raft group of real processes: kills, pauses, network partitions, full restarts, leadership transfers and node
 /// replacements.
 /// </summary>
-internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action<string> tell)
+internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action<string> log)
 {
     /// <summary>The timeout for administrative commands. A membership change waits for a quorum, which may never be available.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(5);
 
     private readonly HashSet<RaftNodeProcess> _dead = [];
     private readonly HashSet<RaftNodeProcess> _paused = [];
 
     /// <summary>The node whose removal has an unknown outcome, or <see langword="null"/> if there is none.</summary>
-    private (RaftNodeProcess Server, string Id)? _perhapsRemoved;
+    private (RaftNodeProcess Server, string Id)? _pendingRemoval;
 
     /// <summary>Gets the number of faults injected so far.</summary>
     public int Faults { get; private set; }
@@ -31,16 +31,16 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
             switch (random.Next(8))
             {
                 case 0:
-                    await KillAsync(Any());
+                    await KillAsync(PickServer());
                     break;
                 case 1:
-                    Pause(Any());
+                    Pause(PickServer());
                     break;
                 case 2:
-                    await CutOffAsync();
+                    await PartitionAsync();
                     break;
                 case 3:
-                    await PairAsync();
+                    await CutLinkAsync();
                     break;
                 case 4:
                     await TransferAsync();
@@ -49,7 +49,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
                     await KillAllAsync();
                     break;
                 case 6:
-                    await AskAsync(Any(), "RAFT.SNAPSHOT");
+                    await SendAsync(PickServer(), "RAFT.SNAPSHOT");
                     break;
                 default:
                     await ReplaceAsync();
@@ -68,7 +68,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
     /// <summary>Repairs all active faults.</summary>
     public async Task HealAsync()
     {
-        tell("healing all faults");
+        log("healing all faults");
         foreach (var server in _paused)
         {
             server.Resume();
@@ -83,19 +83,19 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         _dead.Clear();
         foreach (var server in group.Servers)
         {
-            await AskAsync(server, "RAFT.DEBUG", "CUTOFF");
+            await SendAsync(server, "RAFT.DEBUG", "CUTOFF");
         }
 
-        if (_perhapsRemoved is var (removed, id) && await group.LeaderAsync() is var leader && leader != removed
-            && !(await AskAsync(leader, "RAFT.INFO")).Contains($"id={id},", StringComparison.Ordinal))
+        if (_pendingRemoval is var (removed, id) && await group.LeaderAsync() is var leader && leader != removed
+            && !(await SendAsync(leader, "RAFT.INFO")).Contains($"id={id},", StringComparison.Ordinal))
         {
-            await JoinAgainAsync(removed, id, leader);
+            await RejoinAsync(removed, id, leader);
         }
 
-        _perhapsRemoved = null;
+        _pendingRemoval = null;
     }
 
-    private RaftNodeProcess Any() => group.Servers[random.Next(group.Servers.Count)];
+    private RaftNodeProcess PickServer() => group.Servers[random.Next(group.Servers.Count)];
 
     private async Task KillAsync(RaftNodeProcess server)
     {
@@ -105,7 +105,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
             server.Resume();
         }
 
-        tell($"{server.Endpoint} is killed");
+        log($"{server.Endpoint} is killed");
         await server.KillAsync();
         _dead.Add(server);
     }
@@ -122,44 +122,44 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
     {
         if (!_dead.Contains(server) && _paused.Add(server))
         {
-            tell($"{server.Endpoint} is paused");
+            log($"{server.Endpoint} is paused");
             server.Pause();
         }
     }
 
     /// <summary>Splits the nodes into two random partitions.</summary>
-    private async Task CutOffAsync()
+    private async Task PartitionAsync()
     {
-        var ids = await IdsAsync();
+        var ids = await GetNodeIdsAsync();
         var side = ids.Keys.Where(_ => random.Next(2) == 0).ToHashSet();
-        tell($"{string.Join(' ', side.Select(server => server.Endpoint))} are partitioned");
+        log($"{string.Join(' ', side.Select(server => server.Endpoint))} are partitioned");
         foreach (var server in ids.Keys)
         {
-            await AskAsync(server, ["RAFT.DEBUG", "CUTOFF", .. ids.Where(other => side.Contains(other.Key) != side.Contains(server)).Select(other => other.Value)]);
+            await SendAsync(server, ["RAFT.DEBUG", "CUTOFF", .. ids.Where(other => side.Contains(other.Key) != side.Contains(server)).Select(other => other.Value)]);
         }
     }
 
     /// <summary>Cuts the link between two servers. Both can still communicate with all other servers.</summary>
-    private async Task PairAsync()
+    private async Task CutLinkAsync()
     {
-        var ids = await IdsAsync();
+        var ids = await GetNodeIdsAsync();
         if (ids.Count < 2)
         {
             return;
         }
 
         var pair = ids.OrderBy(_ => random.Next()).Take(2).ToArray();
-        tell($"{pair[0].Key.Endpoint} and {pair[1].Key.Endpoint} are partitioned from each other");
-        await AskAsync(pair[0].Key, "RAFT.DEBUG", "CUTOFF", pair[1].Value);
+        log($"{pair[0].Key.Endpoint} and {pair[1].Key.Endpoint} are partitioned from each other");
+        await SendAsync(pair[0].Key, "RAFT.DEBUG", "CUTOFF", pair[1].Value);
     }
 
     private async Task TransferAsync()
     {
         foreach (var server in Alive())
         {
-            if (await AskAsync(server, "RAFT.TRANSFER_LEADER") is "OK")
+            if (await SendAsync(server, "RAFT.TRANSFER_LEADER") is "OK")
             {
-                tell($"{server.Endpoint} transferred leadership");
+                log($"{server.Endpoint} transferred leadership");
                 return;
             }
         }
@@ -168,8 +168,8 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
     /// <summary>Removes a node and rejoins it with a new ID at the same address (scenario J11).</summary>
     private async Task ReplaceAsync()
     {
-        var ids = await IdsAsync();
-        if (ids.Count < group.Servers.Count || _perhapsRemoved is not null)
+        var ids = await GetNodeIdsAsync();
+        if (ids.Count < group.Servers.Count || _pendingRemoval is not null)
         {
             return;
         }
@@ -177,35 +177,35 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         var (server, id) = ids.ElementAt(random.Next(ids.Count));
         foreach (var other in ids.Keys.Where(other => other != server))
         {
-            if (await AskAsync(other, "RAFT.NODE", "REMOVE", id) is "OK")
+            if (await SendAsync(other, "RAFT.NODE", "REMOVE", id) is "OK")
             {
-                await JoinAgainAsync(server, id, other);
+                await RejoinAsync(server, id, other);
                 return;
             }
 
             // The node may have been removed even though no successful reply arrived.
-            _perhapsRemoved = (server, id);
+            _pendingRemoval = (server, id);
         }
     }
 
-    private async Task JoinAgainAsync(RaftNodeProcess server, string id, RaftNodeProcess other)
+    private async Task RejoinAsync(RaftNodeProcess server, string id, RaftNodeProcess other)
     {
-        tell($"{server.Endpoint}: node {id} was removed and is rejoining");
-        _perhapsRemoved = null;
+        log($"{server.Endpoint}: node {id} was removed and is rejoining");
+        _pendingRemoval = null;
         await server.KillAsync();
-        Directory.Delete(Path.Combine(server.Folder, "raft"), recursive: true);
+        Directory.Delete(Path.Combine(server.DataDirectory, "raft"), recursive: true);
         await group.RestartAsync(server);
-        tell($"{server.Endpoint} joins: {await AskAsync(server, "RAFT.CLUSTER", "JOIN", $"{other.Endpoint}")}");
+        log($"{server.Endpoint} joins: {await SendAsync(server, "RAFT.CLUSTER", "JOIN", $"{other.Endpoint}")}");
     }
 
     private IEnumerable<RaftNodeProcess> Alive() => group.Servers.Where(server => !_dead.Contains(server) && !_paused.Contains(server));
 
-    private async Task<Dictionary<RaftNodeProcess, string>> IdsAsync()
+    private async Task<Dictionary<RaftNodeProcess, string>> GetNodeIdsAsync()
     {
         var ids = new Dictionary<RaftNodeProcess, string>();
         foreach (var server in Alive())
         {
-            var info = await AskAsync(server, "RAFT.INFO");
+            var info = await SendAsync(server, "RAFT.INFO");
             if (info.Split("\r\n").FirstOrDefault(line => line.StartsWith("raft_node_id:", StringComparison.Ordinal)) is { } line && line != "raft_node_id:0")
             {
                 ids.Add(server, line["raft_node_id:".Length..]);
@@ -218,7 +218,7 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
     /// <summary>
     /// Sends a command to a server that may be down or unresponsive. Failures are returned as text instead of being thrown.
     /// </summary>
-    private async Task<string> AskAsync(RaftNodeProcess server, params string[] words)
+    private async Task<string> SendAsync(RaftNodeProcess server, params string[] words)
     {
         if (_dead.Contains(server) || _paused.Contains(server))
         {
@@ -227,11 +227,11 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
 
         try
         {
-            return (await RaftGroupServers.AskAsync(server, words).WaitAsync(Patience)).ToString();
+            return (await RaftGroupServers.SendAsync(server, words).WaitAsync(CommandTimeout)).ToString();
         }
-        catch (Exception problem) when (problem is RedisException or TimeoutException)
+        catch (Exception exception) when (exception is RedisException or TimeoutException)
         {
-            return problem.Message;
+            return exception.Message;
         }
     }
 }

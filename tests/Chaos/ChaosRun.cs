@@ -17,18 +17,18 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
     /// The time within which the group must recover after the last fault (invariant I7). Elections take about half a second, but the test
     /// machine may be heavily loaded.
     /// </summary>
-    private static readonly TimeSpan HealedWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly StringBuilder _story = new();
+    private readonly StringBuilder _eventLog = new();
 
     /// <summary>Gets the timestamped log of injected faults and other events.</summary>
-    public string Story
+    public string EventLog
     {
         get
         {
-            lock (_story)
+            lock (_eventLog)
             {
-                return _story.ToString();
+                return _eventLog.ToString();
             }
         }
     }
@@ -40,18 +40,18 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         // For odd seeds, followers forward requests to the leader.
         await using var group = await RaftGroupServers.FormAsync(
             nodes, "--raft.log-max-file-size", "1mb", "--busy-wait-microseconds", "0", "--raft.follower-proxy", seed % 2 == 0 ? "no" : "yes");
-        foreach (var request in Programs.Loads)
+        foreach (var request in LuaWrappers.Loads)
         {
             // Retry, because the leader can change at any time on a heavily loaded machine.
-            await Eventually.Is(async () => !(await RaftGroupServers.AskAsync(await group.LeaderAsync(), request)).IsError);
+            await Eventually.Is(async () => !(await RaftGroupServers.SendAsync(await group.LeaderAsync(), request)).IsError);
         }
 
         var history = new SharedHistory(new Random(seed));
-        using var ending = new CancellationTokenSource();
+        using var stop = new CancellationTokenSource();
         var clients = Enumerable.Range(1, Clients).Select(number => new ChaosClient(group, history, number, new Random(seed + number))).ToArray();
-        await using var caching = new CachingClients(group, Tell);
-        Task[] running = [.. clients.Select(client => client.RunAsync(ending.Token)), caching.RunAsync(seed, ending.Token)];
-        var nemesis = new ChaosNemesis(group, new Random(seed), Tell);
+        await using var caching = new CachingClients(group, Log);
+        Task[] running = [.. clients.Select(client => client.RunAsync(stop.Token)), caching.RunAsync(seed, stop.Token)];
+        var nemesis = new ChaosNemesis(group, new Random(seed), Log);
         try
         {
             await nemesis.RunAsync(duration);
@@ -59,7 +59,7 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         }
         finally
         {
-            await ending.CancelAsync();
+            await stop.CancelAsync();
         }
 
         await Task.WhenAll(running);
@@ -68,11 +68,11 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         var reader = new ChaosClient(group, history, 0, new Random(seed));
         foreach (var read in Workload.ReadAll())
         {
-            await reader.ReadAtLastAsync(read, HealedWithin);
+            await reader.ReadWithRetryAsync(read, RecoveryTimeout);
         }
 
-        var undecided = Judge(history.Operations);
-        var cached = await caching.JudgeAsync(HealedWithin);
+        var undecided = CheckHistory(history.Operations);
+        var cached = await caching.VerifyAsync(RecoveryTimeout);
         await WaitForEqualDataAsync(group);
         return $"{history.Operations.Count} operations, {history.Succeeded} succeeded, {history.Unknown} with unknown outcome; "
             + $"{nemesis.Faults} faults, longest gap between replies {clients.Max(client => client.LongestGap.TotalSeconds):F1} s; "
@@ -83,60 +83,60 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
     {
         try
         {
-            await Eventually.Is(async () => (await DigestsAsync(group)).Distinct().Count() == 1, HealedWithin);
+            await Eventually.Is(async () => (await GetDigestsAsync(group)).Distinct().Count() == 1, RecoveryTimeout);
         }
         catch (TimeoutException)
         {
             foreach (var server in group.Servers)
             {
-                Tell($"{server.Endpoint} INFO raft:\n{await AnswerOfAsync(server, "INFO", "raft")}");
-                Tell($"digest: {await AnswerOfAsync(server, "DEBUG", "DIGEST")}, error output:\n{server.Errors}");
+                Log($"{server.Endpoint} INFO raft:\n{await QueryAsync(server, "INFO", "raft")}");
+                Log($"digest: {await QueryAsync(server, "DEBUG", "DIGEST")}, error output:\n{server.Errors}");
             }
 
             throw;
         }
     }
 
-    private static List<string> Judge(IReadOnlyList<Operation> operations)
+    private static List<string> CheckHistory(IReadOnlyList<Operation> operations)
     {
-        NothingLost.Judge(operations);
+        DurabilityChecker.Check(operations);
         return
         [
             .. from keys in operations.Where(operation => operation.Keys.Length > 0).GroupBy(operation => operation.Keys, StringComparer.Ordinal)
-               where !Linearizability.TryJudge(keys.Key, [.. keys])
+               where !Linearizability.TryCheck(keys.Key, [.. keys])
                select keys.Key,
         ];
     }
 
-    private static async Task<IReadOnlyList<string>> DigestsAsync(RaftGroupServers group)
+    private static async Task<IReadOnlyList<string>> GetDigestsAsync(RaftGroupServers group)
     {
         var digests = new List<string>();
         foreach (var server in group.Servers)
         {
-            digests.Add((await RaftGroupServers.AskAsync(server, "DEBUG", "DIGEST")).AsString());
+            digests.Add((await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString());
         }
 
         return digests;
     }
 
     /// <summary>Sends a command to a server that may be unresponsive, and returns the reply or the error message.</summary>
-    private static async Task<string> AnswerOfAsync(RaftNodeProcess server, params string[] request)
+    private static async Task<string> QueryAsync(RaftNodeProcess server, params string[] request)
     {
         try
         {
-            return (await RaftGroupServers.AskAsync(server, request).WaitAsync(HealedWithin)).ToString();
+            return (await RaftGroupServers.SendAsync(server, request).WaitAsync(RecoveryTimeout)).ToString();
         }
-        catch (Exception problem) when (problem is RedisException or TimeoutException)
+        catch (Exception exception) when (exception is RedisException or TimeoutException)
         {
-            return problem.Message;
+            return exception.Message;
         }
     }
 
-    private void Tell(string what)
+    private void Log(string message)
     {
-        lock (_story)
+        lock (_eventLog)
         {
-            _story.AppendLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.fff} {what}");
+            _eventLog.AppendLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.fff} {message}");
         }
     }
 }

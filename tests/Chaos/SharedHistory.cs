@@ -21,7 +21,7 @@ internal sealed class SharedHistory(Random random)
     {
         lock (_lock)
         {
-            var operation = _workload.Draw(client, watched);
+            var operation = _workload.Next(client, watched);
             _history.Invoke(operation);
             return operation;
         }

@@ -8,14 +8,14 @@ namespace Conformance.Tests;
 public sealed partial class AclRuleTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
     [Fact]
-    public async Task Rules_may_name_every_command_and_category_of_a_newer_server()
+    public async Task ACL_rules_accept_every_command_and_category_of_newer_servers()
     {
         var definitions = (await Task.WhenAll(NewerServer.All.Select(CommandDefinition.RecordedAsync))).SelectMany(one => one.Values);
         var names = definitions.SelectMany(one => Category().Matches(one.Info).Select(match => match.Value).Append(one.Name)).Distinct();
         var rules = string.Join(' ', names.Select(name => $"+{name} -{name}"));
         await using var connection = await RawConnection.OpenAsync(servers.RaftNode, RespVersion.Resp3);
 
-        var reply = await connection.AskAsync(Encoding.ASCII.GetBytes($"ACL SETUSER newer {rules}\r\n"));
+        var reply = await connection.ExecuteAsync(Encoding.ASCII.GetBytes($"ACL SETUSER newer {rules}\r\n"));
 
         Assert.Equal("+OK\r\n", Encoding.ASCII.GetString(reply));
     }

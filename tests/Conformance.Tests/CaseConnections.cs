@@ -7,7 +7,7 @@ namespace Conformance.Tests;
 internal sealed class CaseConnections(RedisEndpoint endpoint, RespVersion version) : IAsyncDisposable
 {
     /// <summary>The name of the internal connection that is used only for synchronization.</summary>
-    private const string Own = "(own)";
+    private const string SyncConnection = "(own)";
 
     private readonly Dictionary<string, RawConnection> _connections = [];
 
@@ -17,14 +17,14 @@ internal sealed class CaseConnections(RedisEndpoint endpoint, RespVersion versio
         if (!_connections.TryGetValue(name, out var connection))
         {
             _connections[name] = connection = await RawConnection.OpenAsync(endpoint, version);
-            await connection.AskAsync("PING\r\n"u8.ToArray());
+            await connection.ExecuteAsync("PING\r\n"u8.ToArray());
         }
 
         return connection;
     }
 
     /// <summary>Executes a step and returns its reply, or <see langword="null"/> if the step doesn't expect one.</summary>
-    public async Task<byte[]?> PlayAsync(Step step)
+    public async Task<byte[]?> ExecuteAsync(Step step)
     {
         var connection = await GetAsync(step.Connection);
         if (step.Closes)
@@ -34,20 +34,20 @@ internal sealed class CaseConnections(RedisEndpoint endpoint, RespVersion versio
         }
         else if (step.HasReply)
         {
-            return await connection.AskAsync(step);
+            return await connection.ExecuteAsync(step);
         }
         else
         {
             await connection.SendAsync(step.Request);
         }
 
-        await PassAsync();
+        await SyncAsync();
         return null;
     }
 
     /// <summary>Waits until the server has processed everything sent so far, using a <c>PING</c> on a separate connection.</summary>
     /// <remarks>The server can read connections in any order, but it serves all ready connections before it sends any reply.</remarks>
-    private async Task PassAsync() => await (await GetAsync(Own)).AskAsync("PING\r\n"u8.ToArray());
+    private async Task SyncAsync() => await (await GetAsync(SyncConnection)).ExecuteAsync("PING\r\n"u8.ToArray());
 
     public async ValueTask DisposeAsync()
     {

@@ -15,17 +15,17 @@ internal static class CaseFolder
         Environment.GetEnvironmentVariable(RecordVariable) is { } files && (files == "1" || files.Split(',').Contains(file));
 
     /// <summary>Returns the names of all case files in a directory.</summary>
-    public static TheoryData<string> FilesOf(string folder) => new(NamesIn(folder));
+    public static TheoryData<string> GetFiles(string folder) => new(GetNames(folder));
 
     /// <summary>
     /// Returns the case files to run against a reference server: those recorded from Redis 7.0, and any that are currently being recorded.
     /// </summary>
-    public static TheoryData<string> ReferenceFilesOf(string folder) =>
-        new(NamesIn(folder).Where(file => IsRecording(file) || NewerServer.Of(PathOf(folder, file)) is null));
+    public static TheoryData<string> GetReferenceFiles(string folder) =>
+        new(GetNames(folder).Where(file => IsRecording(file) || NewerServer.Of(GetPath(folder, file)) is null));
 
-    public static string PathOf(string folder, string file) => Path.Combine(Folder(folder), file + ".txt");
+    public static string GetPath(string folder, string file) => Path.Combine(Folder(folder), file + ".txt");
 
-    private static IEnumerable<string> NamesIn(string folder) =>
+    private static IEnumerable<string> GetNames(string folder) =>
         Directory.GetFiles(Folder(folder), "*.txt").Select(path => Path.GetFileNameWithoutExtension(path)).Order(StringComparer.Ordinal);
 
     private static string Folder(string name, [CallerFilePath] string source = "") => Path.Combine(Path.GetDirectoryName(source)!, name);

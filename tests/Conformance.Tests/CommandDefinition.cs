@@ -13,14 +13,14 @@ internal sealed record CommandDefinition(string Name, string Info, string Argume
     public static async Task<Dictionary<string, CommandDefinition>> ReadAsync(RedisEndpoint endpoint)
     {
         var arguments = new Dictionary<string, string>();
-        Add(await AskAsync(endpoint, "COMMAND DOCS"));
-        return (await AskAsync(endpoint, "COMMAND")).AsArray()
-            .SelectMany(row => row.AsArray()[9].AsArray().Prepend(row))
-            .Select(row => row.AsArray())
-            .Select(row => new CommandDefinition(
-                row[0].AsString(),
-                string.Join("; ", Fields.Select((field, index) => $"{field} {Text(row[index + 1])}")),
-                arguments[row[0].AsString()]))
+        Add(await QueryAsync(endpoint, "COMMAND DOCS"));
+        return (await QueryAsync(endpoint, "COMMAND")).AsArray()
+            .SelectMany(entry => entry.AsArray()[9].AsArray().Prepend(entry))
+            .Select(entry => entry.AsArray())
+            .Select(entry => new CommandDefinition(
+                entry[0].AsString(),
+                string.Join("; ", Fields.Select((field, index) => $"{field} {Text(entry[index + 1])}")),
+                arguments[entry[0].AsString()]))
             .ToDictionary(definition => definition.Name);
 
         void Add(RespValue commands)
@@ -41,7 +41,7 @@ internal sealed record CommandDefinition(string Name, string Info, string Argume
     public static async Task<Dictionary<string, CommandDefinition>> RecordedAsync(NewerServer server)
     {
         var file = server.Variable.ToLowerInvariant();
-        var path = CaseFolder.PathOf("Definitions", file);
+        var path = CaseFolder.GetPath("Definitions", file);
         if (CaseFolder.IsRecording(file))
         {
             await using var process = await server.StartAsync();
@@ -78,10 +78,10 @@ internal sealed record CommandDefinition(string Name, string Info, string Argume
         return $"{token}:{type}:{(parts.IsNull ? name : $"({Sequence(parts)})")}<{string.Join(',', flags.Order(StringComparer.Ordinal))}>";
     }
 
-    private static async Task<RespValue> AskAsync(RedisEndpoint endpoint, string command)
+    private static async Task<RespValue> QueryAsync(RedisEndpoint endpoint, string command)
     {
         await using var connection = await RawConnection.OpenAsync(endpoint, RespVersion.Resp3);
-        ReadOnlySpan<byte> reply = await connection.AskAsync(System.Text.Encoding.ASCII.GetBytes(command + "\r\n"));
+        ReadOnlySpan<byte> reply = await connection.ExecuteAsync(System.Text.Encoding.ASCII.GetBytes(command + "\r\n"));
         return new RespReader().TryRead(ref reply, out var value) ? value : throw new FormatException($"{command}: incomplete reply.");
     }
 

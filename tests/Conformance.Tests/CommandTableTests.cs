@@ -27,11 +27,11 @@ public sealed partial class CommandTableTests(ServersUnderTest servers) : IClass
     [Fact]
     public async Task The_documentation_lists_exactly_the_commands_and_options_that_are_missing()
     {
-        var ours = (await CommandDefinition.ReadAsync(servers.RaftNode)).Values.SelectMany(FeaturesOf).ToHashSet();
+        var ours = (await CommandDefinition.ReadAsync(servers.RaftNode)).Values.SelectMany(GetFeatures).ToHashSet();
         var missing = new List<string>();
         foreach (var server in NewerServer.All)
         {
-            missing.AddRange((await CommandDefinition.RecordedAsync(server)).Values.SelectMany(FeaturesOf).Except(ours));
+            missing.AddRange((await CommandDefinition.RecordedAsync(server)).Values.SelectMany(GetFeatures).Except(ours));
         }
 
         var listed = MissingCommands.All.SelectMany(row => row.Names).ToArray();
@@ -45,7 +45,7 @@ public sealed partial class CommandTableTests(ServersUnderTest servers) : IClass
     }
 
     /// <summary>Returns a command's name, plus one entry for each of its keyword options in the form <c>NAME KEYWORD</c>.</summary>
-    private static IEnumerable<string> FeaturesOf(CommandDefinition definition)
+    private static IEnumerable<string> GetFeatures(CommandDefinition definition)
     {
         var name = definition.Name.ToUpperInvariant().Replace('|', ' ');
         return Keyword().Matches(definition.Arguments).Select(keyword => $"{name} {keyword.Value}").Prepend(name);

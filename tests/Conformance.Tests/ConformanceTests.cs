@@ -8,21 +8,21 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
 {
     private static readonly RespVersion[] Versions = [RespVersion.Resp2, RespVersion.Resp3];
 
-    public static TheoryData<string> Files { get; } = CaseFolder.FilesOf("Cases");
+    public static TheoryData<string> Files { get; } = CaseFolder.GetFiles("Cases");
 
-    public static TheoryData<string> ReferenceFiles { get; } = CaseFolder.ReferenceFilesOf("Cases");
+    public static TheoryData<string> ReferenceFiles { get; } = CaseFolder.GetReferenceFiles("Cases");
 
     [Theory]
     [MemberData(nameof(ReferenceFiles))]
-    public async Task The_replies_of_redis_are_those_of_the_table(string file)
+    public async Task Redis_replies_match_the_case_file(string file)
     {
-        var cases = CaseFile.Read(PathOf(file));
-        await using var newer = NewerServer.Of(PathOf(file)) is { } server ? await server.StartAsync(ServersUnderTest.Notifications) : null;
+        var cases = CaseFile.Read(GetPath(file));
+        await using var newer = NewerServer.Of(GetPath(file)) is { } server ? await server.StartAsync(ServersUnderTest.Notifications) : null;
         var reference = newer?.Endpoint ?? servers.Redis;
         if (CaseFolder.IsRecording(file))
         {
             await RecordAsync(cases, reference);
-            CaseFile.Write(PathOf(file), cases);
+            CaseFile.Write(GetPath(file), cases);
         }
 
         AssertNone(await DifferencesAsync(cases, reference));
@@ -30,10 +30,10 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
 
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task Our_replies_are_those_of_the_table(string file) =>
-        AssertNone(await DifferencesAsync(CaseFile.Read(PathOf(file)), servers.RaftNode));
+    public async Task RaftNode_replies_match_the_case_file(string file) =>
+        AssertNone(await DifferencesAsync(CaseFile.Read(GetPath(file)), servers.RaftNode));
 
-    private static string PathOf(string file) => CaseFolder.PathOf("Cases", file);
+    private static string GetPath(string file) => CaseFolder.GetPath("Cases", file);
 
     private static void AssertNone(List<string> differences)
     {
@@ -47,7 +47,7 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
     {
         foreach (var version in Versions)
         {
-            await PlayAsync(cases, endpoint, version, (_, step, reply) => step.SetReply(version, Normal(step, reply)));
+            await RunCasesAsync(cases, endpoint, version, (_, step, reply) => step.SetReply(version, Normalize(step, reply)));
         }
     }
 
@@ -56,9 +56,9 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
         var differences = new List<string>();
         foreach (var version in Versions)
         {
-            await PlayAsync(cases, endpoint, version, (@case, step, reply) =>
+            await RunCasesAsync(cases, endpoint, version, (@case, step, reply) =>
             {
-                var (expected, actual) = (step.Expected(version), Normal(step, reply));
+                var (expected, actual) = (step.Expected(version), Normalize(step, reply));
                 if (expected != actual)
                 {
                     differences.Add($"{@case.Title} ({version})\n  {step.Text}\n  expected {expected}\n  actual   {actual}");
@@ -69,22 +69,22 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
         return differences;
     }
 
-    private static async Task PlayAsync(
-        IReadOnlyList<Case> cases, RedisEndpoint endpoint, RespVersion version, Action<Case, Step, string> take)
+    private static async Task RunCasesAsync(
+        IReadOnlyList<Case> cases, RedisEndpoint endpoint, RespVersion version, Action<Case, Step, string> onReply)
     {
         foreach (var @case in cases)
         {
             await using var connections = new CaseConnections(endpoint, version);
-            await (await connections.GetAsync("")).AskAsync("FLUSHALL\r\n"u8.ToArray());
+            await (await connections.GetAsync("")).ExecuteAsync("FLUSHALL\r\n"u8.ToArray());
             foreach (var step in @case.Steps)
             {
-                if (await connections.PlayAsync(step) is { } reply)
+                if (await connections.ExecuteAsync(step) is { } reply)
                 {
-                    take(@case, step, reply.Length == 0 ? CaseFile.End : Notation.Format(reply));
+                    onReply(@case, step, reply.Length == 0 ? CaseFile.End : Notation.Format(reply));
                 }
             }
         }
     }
 
-    private static string Normal(Step step, string reply) => step.IsUnordered ? Elements.Sorted(reply) : reply;
+    private static string Normalize(Step step, string reply) => step.IsUnordered ? Elements.Sorted(reply) : reply;
 }

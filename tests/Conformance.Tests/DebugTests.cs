@@ -23,7 +23,7 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
     [InlineData("HSET k a 1 b two", "CONFIG SET hash-max-listpack-entries 1")]
     [InlineData("ZADD k 1 a 2.5 b")]
     [InlineData("ZADD k 1 a 2.5 b", "CONFIG SET zset-max-listpack-entries 1")]
-    public async Task What_it_tells_of_a_value_is_what_redis_tells(string request, string setting = "PING")
+    public async Task DEBUG_OBJECT_matches_Redis(string request, string setting = "PING")
     {
         var expected = await DescribeAsync(servers.Redis, setting, request);
 
@@ -35,7 +35,7 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
     [InlineData("no")]
     [InlineData("yes")]
     [InlineData("local")]
-    public async Task It_is_allowed_and_refused_as_by_redis(string access)
+    public async Task DEBUG_and_protected_configs_are_allowed_or_rejected_as_in_Redis(string access)
     {
         await using var redis = await RedisProcess.StartAsync($"enable-debug-command {access}", $"enable-protected-configs {access}", "requirepass secret");
         await using var raftNode = await RaftNodeProcess.StartAsync("--enable-debug-command", access, "--enable-protected-configs", access, "--requirepass", "secret");
@@ -45,36 +45,36 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
             "CONFIG SET dbfilename other.rdb timeout 5", "CONFIG GET dbfilename", "CONFIG GET timeout", "CONFIG SET dir /",
         ];
 
-        Assert.Equal(await AskAsync(redis.Endpoint, RespVersion.Resp2, requests), await AskAsync(raftNode.Endpoint, RespVersion.Resp2, requests));
+        Assert.Equal(await ExecuteAllAsync(redis.Endpoint, RespVersion.Resp2, requests), await ExecuteAllAsync(raftNode.Endpoint, RespVersion.Resp2, requests));
     }
 
     [Fact]
-    public async Task A_push_comes_before_the_reply()
+    public async Task DEBUG_PROTOCOL_push_matches_Redis()
     {
         string[] requests = ["DEBUG PROTOCOL push", ""];
 
         Assert.Equal(
-            await AskAsync(servers.Redis, RespVersion.Resp3, requests),
-            await AskAsync(servers.RaftNode, RespVersion.Resp3, requests));
+            await ExecuteAllAsync(servers.Redis, RespVersion.Resp3, requests),
+            await ExecuteAllAsync(servers.RaftNode, RespVersion.Resp3, requests));
         Assert.Equal(
-            await AskAsync(servers.Redis, RespVersion.Resp2, requests[0]),
-            await AskAsync(servers.RaftNode, RespVersion.Resp2, requests[0]));
+            await ExecuteAllAsync(servers.Redis, RespVersion.Resp2, requests[0]),
+            await ExecuteAllAsync(servers.RaftNode, RespVersion.Resp2, requests[0]));
     }
 
     [Fact]
-    public async Task Another_history_has_another_name()
+    public async Task DEBUG_CHANGE_REPL_ID_changes_the_replication_ID()
     {
         const string Name = "master_replid:";
-        var replies = await AskAsync(servers.RaftNode, RespVersion.Resp2, "INFO replication", "DEBUG CHANGE-REPL-ID", "INFO replication");
+        var replies = await ExecuteAllAsync(servers.RaftNode, RespVersion.Resp2, "INFO replication", "DEBUG CHANGE-REPL-ID", "INFO replication");
 
-        Assert.NotEqual(NameIn(replies[0]), NameIn(replies[2]));
+        Assert.NotEqual(GetReplicationId(replies[0]), GetReplicationId(replies[2]));
 
-        static string NameIn(string info) => info.Split(Name)[1].Split('|')[0];
+        static string GetReplicationId(string info) => info.Split(Name)[1].Split('|')[0];
     }
 
     private static async Task<string> DescribeAsync(RedisEndpoint endpoint, string setting, string request)
     {
-        var replies = await AskAsync(
+        var replies = await ExecuteAllAsync(
             endpoint,
             RespVersion.Resp2,
             "FLUSHALL", setting, request, "DEBUG OBJECT k", "CONFIG SET list-max-listpack-size -2 hash-max-listpack-entries 512 zset-max-listpack-entries 128");
@@ -87,13 +87,13 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
     [GeneratedRegex("0x[0-9a-f]+|lru:[0-9]+ lru_seconds_idle:[0-9]+", RegexOptions.NonBacktracking)]
     private static partial Regex Varying();
 
-    private static async Task<IReadOnlyList<string>> AskAsync(RedisEndpoint endpoint, RespVersion version, params string[] requests)
+    private static async Task<IReadOnlyList<string>> ExecuteAllAsync(RedisEndpoint endpoint, RespVersion version, params string[] requests)
     {
         await using var connection = await RawConnection.OpenAsync(endpoint, version);
         var replies = new List<string>();
         foreach (var request in requests)
         {
-            replies.Add(Notation.Format(await connection.AskAsync(request.Length == 0 ? [] : Encoding.ASCII.GetBytes(request + "\r\n"))));
+            replies.Add(Notation.Format(await connection.ExecuteAsync(request.Length == 0 ? [] : Encoding.ASCII.GetBytes(request + "\r\n"))));
         }
 
         return replies;

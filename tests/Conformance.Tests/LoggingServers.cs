@@ -22,8 +22,8 @@ public sealed class LoggingServers : IAsyncLifetime
     {
         _redis = await RedisProcess.StartAsync(Configuration(_redisFolder));
         _raftNode = await RaftNodeProcess.StartAsync("--dir", _raftNodeFolder.Path, "--appendonly", "yes", "--appendfsync", "no");
-        Redis = new LoggingServer(_redis.Endpoint, LogOf(_redisFolder));
-        RaftNode = new LoggingServer(_raftNode.Endpoint, LogOf(_raftNodeFolder));
+        Redis = new LoggingServer(_redis.Endpoint, OpenLog(_redisFolder));
+        RaftNode = new LoggingServer(_raftNode.Endpoint, OpenLog(_raftNodeFolder));
     }
 
     /// <inheritdoc/>
@@ -37,7 +37,7 @@ public sealed class LoggingServers : IAsyncLifetime
 
     internal static string[] Configuration(TemporaryDirectory folder) => [$"dir {folder.Path}", "appendonly yes", "appendfsync no"];
 
-    internal static LogText LogOf(TemporaryDirectory folder) => new(Path.Combine(folder.Path, "appendonlydir"));
+    internal static LogText OpenLog(TemporaryDirectory folder) => new(Path.Combine(folder.Path, "appendonlydir"));
 }
 
 /// <summary>Pairs a server with a reader for its AOF.</summary>

@@ -20,23 +20,23 @@ public sealed partial class MonitorTests(ServersUnderTest servers) : IClassFixtu
     ];
 
     [Fact]
-    public async Task Monitor_shows_what_redis_shows() => Assert.Equal(await ShownAsync(servers.Redis), await ShownAsync(servers.RaftNode));
+    public async Task MONITOR_output_matches_Redis() => Assert.Equal(await CaptureAsync(servers.Redis), await CaptureAsync(servers.RaftNode));
 
-    private static async Task<IReadOnlyList<string>> ShownAsync(RedisEndpoint endpoint)
+    private static async Task<IReadOnlyList<string>> CaptureAsync(RedisEndpoint endpoint)
     {
         await using var monitor = await RawConnection.OpenAsync(endpoint, RespVersion.Resp2);
         await using var client = await RawConnection.OpenAsync(endpoint, RespVersion.Resp2);
-        await client.AskAsync("FLUSHALL\r\n"u8.ToArray());
-        await monitor.AskAsync("MONITOR\r\n"u8.ToArray());
+        await client.ExecuteAsync("FLUSHALL\r\n"u8.ToArray());
+        await monitor.ExecuteAsync("MONITOR\r\n"u8.ToArray());
         foreach (var request in Requests)
         {
-            await client.AskAsync(Encoding.ASCII.GetBytes(request + "\r\n"));
+            await client.ExecuteAsync(Encoding.ASCII.GetBytes(request + "\r\n"));
         }
 
         var shown = new List<string>();
         do
         {
-            shown.Add(TimeAndAddress().Replace(Encoding.ASCII.GetString(await monitor.AskAsync([])), "+time [${database} address] "));
+            shown.Add(TimeAndAddress().Replace(Encoding.ASCII.GetString(await monitor.ExecuteAsync([])), "+time [${database} address] "));
         }
         while (!shown[^1].Contains("\"last\"", StringComparison.Ordinal));
         return shown;

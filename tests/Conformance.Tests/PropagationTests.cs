@@ -8,22 +8,22 @@ namespace Conformance.Tests;
 /// </summary>
 public sealed class PropagationTests(LoggingServers servers) : IClassFixture<LoggingServers>
 {
-    public static TheoryData<string> Files { get; } = CaseFolder.FilesOf("Propagation");
+    public static TheoryData<string> Files { get; } = CaseFolder.GetFiles("Propagation");
 
-    public static TheoryData<string> ReferenceFiles { get; } = CaseFolder.ReferenceFilesOf("Propagation");
+    public static TheoryData<string> ReferenceFiles { get; } = CaseFolder.GetReferenceFiles("Propagation");
 
     [Theory]
     [MemberData(nameof(ReferenceFiles))]
-    public async Task The_log_of_redis_is_that_of_the_table(string file)
+    public async Task The_Redis_AOF_matches_the_case_file(string file)
     {
-        var path = CaseFolder.PathOf("Propagation", file);
+        var path = CaseFolder.GetPath("Propagation", file);
         var cases = CaseFile.Read(path);
         using var folder = new TemporaryDirectory();
         await using var newer = NewerServer.Of(path) is { } server ? await server.StartAsync(LoggingServers.Configuration(folder)) : null;
-        var reference = newer is null ? servers.Redis : new LoggingServer(newer.Endpoint, LoggingServers.LogOf(folder));
+        var reference = newer is null ? servers.Redis : new LoggingServer(newer.Endpoint, LoggingServers.OpenLog(folder));
         if (CaseFolder.IsRecording(file))
         {
-            await PlayAsync(cases, reference, (_, step, text) => step.SetReply(text));
+            await RunCasesAsync(cases, reference, (_, step, text) => step.SetReply(text));
             CaseFile.Write(path, cases);
         }
 
@@ -32,13 +32,13 @@ public sealed class PropagationTests(LoggingServers servers) : IClassFixture<Log
 
     [Theory]
     [MemberData(nameof(Files))]
-    public Task Our_log_is_that_of_the_table(string file) =>
-        AssertAsync(CaseFile.Read(CaseFolder.PathOf("Propagation", file)), servers.RaftNode);
+    public Task The_RaftNode_AOF_matches_the_case_file(string file) =>
+        AssertAsync(CaseFile.Read(CaseFolder.GetPath("Propagation", file)), servers.RaftNode);
 
     private static async Task AssertAsync(IReadOnlyList<Case> cases, LoggingServer server)
     {
         var differences = new List<string>();
-        await PlayAsync(cases, server, (@case, step, text) =>
+        await RunCasesAsync(cases, server, (@case, step, text) =>
         {
             if (step.Expected(RespVersion.Resp2) != text)
             {
@@ -51,19 +51,19 @@ public sealed class PropagationTests(LoggingServers servers) : IClassFixture<Log
         }
     }
 
-    private static async Task PlayAsync(IReadOnlyList<Case> cases, LoggingServer server, Action<Case, Step, string> take)
+    private static async Task RunCasesAsync(IReadOnlyList<Case> cases, LoggingServer server, Action<Case, Step, string> onStep)
     {
         foreach (var @case in cases)
         {
             await using var connections = new CaseConnections(server.Endpoint, RespVersion.Resp2);
-            await (await connections.GetAsync("")).AskAsync("FLUSHALL\r\n"u8.ToArray());
+            await (await connections.GetAsync("")).ExecuteAsync("FLUSHALL\r\n"u8.ToArray());
             _ = server.Log.ReadNew(sentAt: 0);
             foreach (var step in @case.Steps)
             {
                 var sentAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-                if (await connections.PlayAsync(step) is not null)
+                if (await connections.ExecuteAsync(step) is not null)
                 {
-                    take(@case, step, server.Log.ReadNew(sentAt));
+                    onStep(@case, step, server.Log.ReadNew(sentAt));
                 }
             }
         }

@@ -11,7 +11,7 @@ namespace Conformance.Tests;
 internal sealed class RawConnection : IAsyncDisposable
 {
     /// <summary>The reply timeout, which makes a test fail instead of hang when a server doesn't respond.</summary>
-    private static readonly TimeSpan ReplyDeadline = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The TCP client. Nagle's algorithm is disabled so that a request isn't delayed until the previous one is acknowledged.
@@ -28,22 +28,22 @@ internal sealed class RawConnection : IAsyncDisposable
         connection._received = new BufferedStream(connection._client.GetStream());
         if (version == RespVersion.Resp3)
         {
-            await connection.AskAsync("HELLO 3\r\n"u8.ToArray());
+            await connection.ExecuteAsync("HELLO 3\r\n"u8.ToArray());
         }
 
         return connection;
     }
 
     /// <summary>Sends a step's request and returns the reply. If the reply times out, the exception message identifies the step.</summary>
-    public async Task<byte[]> AskAsync(Step step)
+    public async Task<byte[]> ExecuteAsync(Step step)
     {
         try
         {
-            return await AskAsync(step.Request);
+            return await ExecuteAsync(step.Request);
         }
-        catch (OperationCanceledException late)
+        catch (OperationCanceledException exception)
         {
-            throw new TimeoutException($"Timed out waiting for a reply to {step.Text}", late);
+            throw new TimeoutException($"Timed out waiting for a reply to {step.Text}", exception);
         }
     }
 
@@ -53,9 +53,9 @@ internal sealed class RawConnection : IAsyncDisposable
     /// <summary>
     /// Sends a request and returns the raw reply. If the server closes the connection, returns the bytes received so far.
     /// </summary>
-    public async Task<byte[]> AskAsync(byte[] request)
+    public async Task<byte[]> ExecuteAsync(byte[] request)
     {
-        using var deadline = new CancellationTokenSource(ReplyDeadline);
+        using var deadline = new CancellationTokenSource(ReplyTimeout);
         await SendAsync(request);
         _reply.Clear();
         await ReadValueAsync(deadline.Token);
@@ -77,7 +77,7 @@ internal sealed class RawConnection : IAsyncDisposable
         }
 
         var type = (char)_reply[start];
-        var length = type is '$' or '=' or '!' or '*' or '%' or '~' or '>' or '|' ? LengthOf(start) : 0;
+        var length = type is '$' or '=' or '!' or '*' or '%' or '~' or '>' or '|' ? ParseLength(start) : 0;
         switch (type)
         {
             case '$' or '=' or '!' when length >= 0:
@@ -107,7 +107,7 @@ internal sealed class RawConnection : IAsyncDisposable
         return true;
     }
 
-    private int LengthOf(int start) => int.Parse(
+    private int ParseLength(int start) => int.Parse(
         System.Text.Encoding.ASCII.GetString([.. _reply.Skip(start + 1).TakeWhile(character => character != '\r')]),
         CultureInfo.InvariantCulture);
 

@@ -53,7 +53,7 @@ internal sealed class Step
         var isUnordered = line.StartsWith(UnorderedStart, StringComparison.Ordinal);
         var isSent = line.StartsWith(SendStart, StringComparison.Ordinal);
         var words = line[(isUnordered ? UnorderedStart.Length : isSent ? SendStart.Length : 1)..];
-        return new Step(RequestOf(words)) { Text = text, Connection = connection, IsUnordered = isUnordered, HasReply = !isSent };
+        return new Step(EncodeRequest(words)) { Text = text, Connection = connection, IsUnordered = isUnordered, HasReply = !isSent };
     }
 
     /// <summary>Returns the expected reply for a protocol version, in case file notation.</summary>
@@ -90,7 +90,7 @@ internal sealed class Step
         !HasReply ? []
         : Replies[0] == Replies[1] && Replies[0] is not ['>', ..] ? [Replies[0]!] : [$"2 {Replies[0]}", $"3 {Replies[1]}"];
 
-    private static byte[] RequestOf(string line)
+    private static byte[] EncodeRequest(string line)
     {
         if (!InlineWords.TrySplit(Encoding.UTF8.GetBytes(line), out var words))
         {

@@ -11,25 +11,25 @@ internal static class ContainerEngine
     public const string RaftNodeImage = "raftnode-test";
     public const string RaftNodeTag = "local";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the reason that the Redis container tests can't run on this machine, or null if they can.</summary>
-    public static string? Problem { get; } = ProblemOf(new ContainerImage(Image, Tag), "build-image.sh");
+    public static string? SkipReason { get; } = GetSkipReason(new ContainerImage(Image, Tag), "build-image.sh");
 
     /// <summary>Gets the reason that the RaftNode container tests can't run on this machine, or null if they can.</summary>
-    public static string? RaftNodeProblem { get; } = ProblemOf(
+    public static string? RaftNodeSkipReason { get; } = GetSkipReason(
         new ContainerImage(RaftNodeImage, RaftNodeTag), "build-project-images.sh RaftNode");
 
     /// <summary>Runs the container engine's CLI and returns its output. Fails the test if the command fails.</summary>
     public static async Task<string> RunAsync(params string[] arguments)
     {
-        var result = await Task.Run(() => BoundedProcess.Run(Limit, Machine.ContainerRuntime.Command, arguments));
-        Assert.True(result.Succeeded, $"{string.Join(' ', arguments)}: {result.Problem}");
+        var result = await Task.Run(() => ProcessRunner.Run(CommandTimeout, Machine.ContainerRuntime.Command, arguments));
+        Assert.True(result.Succeeded, $"{string.Join(' ', arguments)}: {result.Error}");
         return result.Output;
     }
 
-    private static string? ProblemOf(ContainerImage image, string script) => Machine.ContainerRuntime.Problem
-        ?? (Machine.WhyNoImage(Machine.ContainerRuntime, image) is { } missing
+    private static string? GetSkipReason(ContainerImage image, string script) => Machine.ContainerRuntime.Error
+        ?? (Machine.GetImageError(Machine.ContainerRuntime, image) is { } missing
             ? $"{missing}. Run tests/containers/{script} to build it."
             : null);
 }
@@ -41,7 +41,7 @@ internal static class ContainerEngine
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class ContainerFactAttribute : FactAttribute
 {
-    public ContainerFactAttribute() => Skip = ContainerEngine.Problem;
+    public ContainerFactAttribute() => Skip = ContainerEngine.SkipReason;
 }
 
 /// <summary>
@@ -51,12 +51,12 @@ internal sealed class ContainerFactAttribute : FactAttribute
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class RaftNodeContainerFactAttribute : FactAttribute
 {
-    public RaftNodeContainerFactAttribute() => Skip = ContainerEngine.RaftNodeProblem;
+    public RaftNodeContainerFactAttribute() => Skip = ContainerEngine.RaftNodeSkipReason;
 }
 
 /// <inheritdoc cref="ContainerFactAttribute"/>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class ContainerTheoryAttribute : TheoryAttribute
 {
-    public ContainerTheoryAttribute() => Skip = ContainerEngine.Problem;
+    public ContainerTheoryAttribute() => Skip = ContainerEngine.SkipReason;
 }

@@ -20,29 +20,29 @@ internal sealed class TestApplication : IAsyncDisposable
     /// The time limit for the application's startup and all later waits. A topology starts in about three seconds on an idle machine, but
     /// tests run in parallel.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
 
     private readonly KitApplication _kit;
     private readonly DistributedApplication _application;
-    private readonly CancellationTokenSource _patience = new(Patience);
+    private readonly CancellationTokenSource _timeout = new(TestTimeout);
     private readonly Task _starting;
 
     private TestApplication(KitApplication kit)
     {
         _kit = kit;
         _application = kit.Application;
-        _starting = _application.StartAsync(_patience.Token);
+        _starting = _application.StartAsync(_timeout.Token);
     }
 
     public ResourceNotificationService Notifications => _application.ResourceNotifications;
 
     public IServiceProvider Services => _application.Services;
 
-    public CancellationToken Deadline => _patience.Token;
+    public CancellationToken Deadline => _timeout.Token;
 
     /// <summary>Starts an application without waiting for startup to complete.</summary>
     public static async Task<TestApplication> BeginAsync(Action<IDistributedApplicationBuilder> configure) =>
-        new(await KitApplication.BuildAsync(KitApplication.Describe(configure)));
+        new(await KitApplication.BuildAsync(KitApplication.CreateBuilder(configure)));
 
     /// <summary>Starts an application with one topology and waits until the topology is healthy.</summary>
     public static async Task<TestApplication> StartAsync<T>(
@@ -80,15 +80,15 @@ internal sealed class TestApplication : IAsyncDisposable
     public Task WaitUntilHealthyAsync(string name)
     {
         var healthy = Notifications.WaitForResourceHealthyAsync(name, WaitBehavior.StopOnResourceUnavailable, Deadline);
-        return ExplainedAsync($"{name} to be healthy", Task.WhenAny(
+        return WaitWithReportAsync($"{name} to be healthy", Task.WhenAny(
             healthy, _starting.ContinueWith(starting => starting.IsFaulted ? starting : healthy, TaskScheduler.Default).Unwrap()).Unwrap());
     }
 
     /// <summary>Waits until a resource property matches a predicate, and returns the property's value.</summary>
-    public async Task<string> WaitForPropertyAsync(string resource, string property, Func<string?, bool> isWanted)
+    public async Task<string> WaitForPropertyAsync(string resource, string property, Func<string?, bool> predicate)
     {
-        var snapshot = await WaitForAsync(resource, snapshot => isWanted(Value(snapshot, property)), $"the expected value of {property}");
-        return Value(snapshot, property)!;
+        var snapshot = await WaitForAsync(resource, snapshot => predicate(GetProperty(snapshot, property)), $"the expected value of {property}");
+        return GetProperty(snapshot, property)!;
     }
 
     public Task<CustomResourceSnapshot> WaitForStateAsync(string resource, string state) =>
@@ -96,16 +96,16 @@ internal sealed class TestApplication : IAsyncDisposable
 
     /// <summary>Waits until a resource's snapshot matches a predicate, and returns that snapshot.</summary>
     public async Task<CustomResourceSnapshot> WaitForAsync(
-        string resource, Func<CustomResourceSnapshot, bool> isWanted, [CallerArgumentExpression(nameof(isWanted))] string what = "")
+        string resource, Func<CustomResourceSnapshot, bool> predicate, [CallerArgumentExpression(nameof(predicate))] string description = "")
     {
-        var wait = Notifications.WaitForResourceAsync(resource, update => isWanted(update.Snapshot), Deadline);
-        await ExplainedAsync($"{resource}: {what}", wait);
+        var wait = Notifications.WaitForResourceAsync(resource, update => predicate(update.Snapshot), Deadline);
+        await WaitWithReportAsync($"{resource}: {description}", wait);
         return (await wait).Snapshot;
     }
 
     public Task WaitForRoleAsync(string node, string role) => WaitForPropertyAsync(node, NodeStatus.RoleProperty, value => value == role);
 
-    public Task<string?> PropertyAsync(string resource, string property) => SnapshotAsync(resource, snapshot => Value(snapshot, property));
+    public Task<string?> PropertyAsync(string resource, string property) => SnapshotAsync(resource, snapshot => GetProperty(snapshot, property));
 
     public Task<string?> StateAsync(string resource) => SnapshotAsync(resource, snapshot => snapshot.State?.Text);
 
@@ -130,17 +130,17 @@ internal sealed class TestApplication : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _patience.CancelAsync();
+        await _timeout.CancelAsync();
         await _starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _kit.DisposeAsync();
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     /// <summary>
     /// Awaits a task. If the task fails, adds the state of every resource to the exception so that the failure can be diagnosed from the
     /// test log.
     /// </summary>
-    private async Task ExplainedAsync(string what, Task wait)
+    private async Task WaitWithReportAsync(string description, Task wait)
     {
         try
         {
@@ -148,13 +148,13 @@ internal sealed class TestApplication : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            throw new InvalidOperationException($"Failed while waiting for {what}: {failure.Message}\n{_kit.Report}", failure);
+            throw new InvalidOperationException($"Failed while waiting for {description}: {failure.Message}\n{_kit.Report}", failure);
         }
     }
 
     private async Task<string?> SnapshotAsync(string resource, Func<CustomResourceSnapshot, string?> read) =>
         read((await Notifications.WaitForResourceAsync(resource, _ => true, Deadline)).Snapshot);
 
-    private static string? Value(CustomResourceSnapshot snapshot, string property) =>
+    private static string? GetProperty(CustomResourceSnapshot snapshot, string property) =>
         snapshot.Properties.FirstOrDefault(one => one.Name == property)?.Value as string;
 }

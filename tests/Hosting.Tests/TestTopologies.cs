@@ -32,13 +32,13 @@ internal static class TestTopologies
     /// <summary>Waits until the dashboard shows a leader for the Raft group, and returns the leader's name.</summary>
     public static async Task<string> LeaderAsync(TestApplication application, string group = "cache")
     {
-        const string mark = ", leader ";
+        const string marker = ", leader ";
         var summary = await application.WaitForPropertyAsync(
-            group, NodeStatus.TopologyProperty, value => value?.Contains(mark, StringComparison.Ordinal) == true);
-        return summary.Split(mark)[1].Split(',')[0];
+            group, NodeStatus.TopologyProperty, value => value?.Contains(marker, StringComparison.Ordinal) == true);
+        return summary.Split(marker)[1].Split(',')[0];
     }
 
-    public static async Task AKilledMasterIsReplacedAndComesBackAsAReplica(TestApplication application, RedisMode mode)
+    public static async Task AssertKilledMasterRejoinsAsync(TestApplication application, RedisMode mode)
     {
         await application.ExecuteAsync("cache-1", NodeCommands.Kill);
         await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value is not null

@@ -40,7 +40,7 @@ public abstract class ContextContract(Implementation implementation) : ContractS
     }
 
     [Fact]
-    public async Task Only_ours_completes_the_context_from_the_default_options()
+    public async Task Only_RedisLib_fills_the_context_from_the_default_options()
     {
         var hour = TimeSpan.FromHours(1);
         var cache = Deployment.Start(hybrid => hybrid.Services.Configure<HybridCacheOptions>(
@@ -49,9 +49,9 @@ public abstract class ContextContract(Implementation implementation) : ContractS
 
         await GetAsync(cache, Key, "value", context => seen = context);
 
-        Assert.Equal(IsOurs ? hour : null, seen.Expiration);
-        Assert.Equal(IsOurs ? DisableCompression : null, seen.Flags);
-        Assert.Equal(60, await Deployment.SharedMinutesAsync(Key));
+        Assert.Equal(IsRedisLib ? hour : null, seen.Expiration);
+        Assert.Equal(IsRedisLib ? DisableCompression : null, seen.Flags);
+        Assert.Equal(60, await Deployment.GetTtlMinutesAsync(Key));
     }
 
     [Theory]
@@ -61,7 +61,7 @@ public abstract class ContextContract(Implementation implementation) : ContractS
     {
         await GetAsync(First, Key, "value", context => context.Expiration = TimeSpan.FromMinutes(minutes));
 
-        Assert.Equal(minutes, await Deployment.SharedMinutesAsync(Key));
+        Assert.Equal(minutes, await Deployment.GetTtlMinutesAsync(Key));
     }
 
     [Fact]
@@ -127,12 +127,12 @@ public abstract class ContextContract(Implementation implementation) : ContractS
     }
 
     protected static Task<string> GetAsync(
-        HybridCache cache, string key, string value, Action<HybridCacheEntryContext> choose, HybridCacheEntryOptions? options = null) =>
+        HybridCache cache, string key, string value, Action<HybridCacheEntryContext> configure, HybridCacheEntryOptions? options = null) =>
         cache.GetOrCreateAsync(
             key,
             (HybridCacheEntryContext context, CancellationToken _) =>
             {
-                choose(context);
+                configure(context);
                 return ValueTask.FromResult(value);
             },
             options,
@@ -164,14 +164,14 @@ public sealed class RedisLibContextTests() : ContextContract(Implementation.Redi
     }
 
     [Fact]
-    public async Task The_tags_outlast_an_expiration_that_the_factory_has_extended()
+    public async Task Tags_outlive_an_expiration_that_the_factory_extended()
     {
         var day = TimeSpan.FromDays(1);
 
         await GetAsync(First, Key, "value", context => context.Expiration = day);
         await GetAsync(First, "local", "value", context => context.Expiration = day, new() { Flags = DisableDistributedCache });
 
-        Assert.True(await Deployment.TimeToLiveAsync("hybrid-tag:tag") > day);
-        await Eventually.Is(async () => await Deployment.TimeToLiveAsync("hybrid-private:local") > day);
+        Assert.True(await Deployment.GetTtlAsync("hybrid-tag:tag") > day);
+        await Eventually.Is(async () => await Deployment.GetTtlAsync("hybrid-private:local") > day);
     }
 }

@@ -3,7 +3,7 @@ namespace RaftNode.Tests;
 public sealed class Crc32CTests
 {
     [Fact]
-    public void The_values_of_its_specification_come_out()
+    public void The_checksum_matches_the_RFC_test_vectors()
     {
         // The test vectors from RFC 3720, appendix B.4, and the standard CRC-32C check value.
         Assert.Equal(0xE3069283u, Crc32C.Append(0, "123456789"u8));
@@ -13,7 +13,7 @@ public sealed class Crc32CTests
     }
 
     [Fact]
-    public void It_is_the_same_in_whatever_parts_bytes_come()
+    public void The_checksum_is_the_same_however_the_input_is_split()
     {
         var bytes = new byte[100];
         new Random(1).NextBytes(bytes);

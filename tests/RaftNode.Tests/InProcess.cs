@@ -14,21 +14,21 @@ namespace RaftNode.Tests;
 internal static class InProcess
 {
     /// <summary>Arguments that set an election timeout long enough to tolerate stalls on a busy machine.</summary>
-    public static readonly string[] Steady = ["--raft.election-timeout", "2000"];
+    public static readonly string[] LongElectionTimeout = ["--raft.election-timeout", "2000"];
 
-    public static Task<RaftNodeProcess> StartAsync(params string[] arguments) => RaftNodeProcess.StartByAsync(RunAsync, arguments);
+    public static Task<RaftNodeProcess> StartAsync(params string[] arguments) => RaftNodeProcess.StartWithAsync(RunAsync, arguments);
 
     /// <inheritdoc cref="RaftGroupServers.StartAsync"/>
-    public static Task<RaftGroupServers> StartMembersAsync(int count, params string[] settings) =>
-        RaftGroupServers.StartByAsync(RunAsync, count, settings);
+    public static Task<RaftGroupServers> StartNodesAsync(int count, params string[] settings) =>
+        RaftGroupServers.StartWithAsync(RunAsync, count, settings);
 
     /// <inheritdoc cref="RaftGroupServers.FormAsync(int, string[])"/>
     public static Task<RaftGroupServers> FormGroupAsync(int count = 3, params string[] settings) =>
-        RaftGroupServers.FormByAsync(RunAsync, count, settings);
+        RaftGroupServers.FormWithAsync(RunAsync, count, settings);
 
     private static async Task<IServerRun> RunAsync(string[] arguments)
     {
-        var setup = ServerSetup.Read(CommandLine.Read(["--busy-wait-microseconds", "0", .. Steady, .. arguments]));
+        var setup = ServerSetup.Read(CommandLine.Read(["--busy-wait-microseconds", "0", .. LongElectionTimeout, .. arguments]));
         var server = new EmbeddedServer(setup, testClock: null, NullLogger.Instance);
 
         // A startup failure is reported to the caller through the Errors property.
@@ -40,11 +40,11 @@ internal static class InProcess
     {
         public int ProcessId => throw new NotSupportedException("An in-process server has no process ID. Use RaftNodeProcess.StartAsync.");
 
-        public bool IsRunning => !server.Ended.IsCompleted;
+        public bool IsRunning => !server.Stopped.IsCompleted;
 
         public int ExitCode => Errors.Length == 0 ? 0 : 1;
 
-        public string Errors => IsRunning ? "" : $"{server.Ended.Result}";
+        public string Errors => IsRunning ? "" : $"{server.Stopped.Result}";
 
         public void Send(int signal)
         {
@@ -66,7 +66,7 @@ internal static class InProcess
             }
         }
 
-        public Task WaitForEndAsync() => server.Ended;
+        public Task WaitForExitAsync() => server.Stopped;
 
         public void Dispose()
         {

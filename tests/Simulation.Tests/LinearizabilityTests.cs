@@ -9,24 +9,24 @@ public sealed class LinearizabilityTests
     private long _events;
 
     [Fact]
-    public void A_counter_is_judged_with_many_increments_that_nobody_knows_of() =>
-        Assert.True(Linearizability.TryJudge("n0", [.. Enumerable.Range(0, 40).Select(_ => Asked("INCR", "n0")), Told("$20", "GET", "n0"), Told(":21", "INCR", "n0")]));
+    public void A_counter_with_many_unacknowledged_increments_is_checked_within_the_step_limit() =>
+        Assert.True(Linearizability.TryCheck("n0", [.. Enumerable.Range(0, 40).Select(_ => Pending("INCR", "n0")), Completed("$20", "GET", "n0"), Completed(":21", "INCR", "n0")]));
 
     /// <summary>
     /// Every lock could have expired at any time, but none did before its release. Only the final read reveals that the first <c>DEL</c>
     /// took effect last.
     /// </summary>
     [Fact]
-    public void Many_locks_are_judged_that_may_have_expired()
+    public void Many_locks_that_may_have_expired_are_checked_within_the_step_limit()
     {
-        List<Operation> history = [Asked("DEL", "x0")];
+        List<Operation> history = [Pending("DEL", "x0")];
         for (var i = 0; i < 40; i++)
         {
-            history.Add(Told("+OK", "SET", "x0", $"v{i}", "NX", "PX", "50"));
-            history.Add(Told(":1", "DEL", "x0"));
+            history.Add(Completed("+OK", "SET", "x0", $"v{i}", "NX", "PX", "50"));
+            history.Add(Completed(":1", "DEL", "x0"));
         }
 
-        Assert.True(Linearizability.TryJudge("x0", [.. history, Told("+OK", "SET", "x0", "last"), Told("_", "GET", "x0")]));
+        Assert.True(Linearizability.TryCheck("x0", [.. history, Completed("+OK", "SET", "x0", "last"), Completed("_", "GET", "x0")]));
     }
 
     /// <summary>
@@ -36,38 +36,38 @@ public sealed class LinearizabilityTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Thousands_of_operations_on_a_lock_are_judged(int seed) => Assert.True(Linearizability.TryJudge("x0", LockHistory(new Random(seed), operations: 4000)));
+    public void Thousands_of_lock_operations_are_checked_within_the_step_limit(int seed) => Assert.True(Linearizability.TryCheck("x0", LockHistory(new Random(seed), operations: 4000)));
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_lock_that_two_have_had_at_the_same_time_is_found_among_thousands_of_operations(int seed)
+    public void A_lock_with_two_owners_is_detected_among_thousands_of_operations(int seed)
     {
         var history = LockHistory(new Random(seed), operations: 4000);
         var reads = history.Where(operation => operation.Commands[0][0] == "GET" && operation.Result?[0] == '$').ToArray();
         reads[reads.Length / 2].Result = reads[(reads.Length / 2) - 50].Result;
 
-        Assert.Throws<ViolationException>(() => Linearizability.TryJudge("x0", history));
+        Assert.Throws<ViolationException>(() => Linearizability.TryCheck("x0", history));
     }
 
     [Theory]
     [InlineData(":4", true)]
     [InlineData(":3", false)]
-    public void A_value_that_nobody_has_seen_has_its_length(string length, bool isRight)
+    public void A_value_that_was_never_read_keeps_its_length(string length, bool isValid)
     {
-        Operation[] history = [Asked("SET", "s0", "v3"), Told(length, "APPEND", "s0", "v9"), Told("+OK", "SET", "s0", "v10")];
+        Operation[] history = [Pending("SET", "s0", "v3"), Completed(length, "APPEND", "s0", "v9"), Completed("+OK", "SET", "s0", "v10")];
 
-        Assert.Equal(isRight, Record.Exception(() => Linearizability.TryJudge("s0", history)) is null);
+        Assert.Equal(isValid, Record.Exception(() => Linearizability.TryCheck("s0", history)) is null);
     }
 
     [Fact]
-    public void More_than_was_ever_added_is_found() =>
-        Assert.Throws<ViolationException>(() => Linearizability.TryJudge("n0", [Asked("INCR", "n0"), Told(":3", "INCR", "n0")]));
+    public void A_counter_above_the_number_of_increments_is_detected() =>
+        Assert.Throws<ViolationException>(() => Linearizability.TryCheck("n0", [Pending("INCR", "n0"), Completed(":3", "INCR", "n0")]));
 
     [Fact]
-    public void An_old_value_after_a_new_one_is_found() =>
-        Assert.Throws<ViolationException>(() => Linearizability.TryJudge("s0", [Told("+OK", "SET", "s0", "a"), Told("+OK", "SET", "s0", "b"), Told("$a", "GET", "s0")]));
+    public void A_stale_read_is_detected() =>
+        Assert.Throws<ViolationException>(() => Linearizability.TryCheck("s0", [Completed("+OK", "SET", "s0", "a"), Completed("+OK", "SET", "s0", "b"), Completed("$a", "GET", "s0")]));
 
     /// <summary>Generates a linearizable history in which clients acquire, read and release a lock that can expire.</summary>
     private static List<Operation> LockHistory(Random random, int operations)
@@ -119,7 +119,7 @@ public sealed class LinearizabilityTests
         }
     }
 
-    private Operation Asked(params string[] command) => new(1, command[1], [command]) { InvokedAt = _events++ };
+    private Operation Pending(params string[] command) => new(1, command[1], [command]) { InvokedAt = _events++ };
 
-    private Operation Told(string result, params string[] command) => new(1, command[1], [command]) { InvokedAt = _events++, CompletedAt = _events++, Result = result };
+    private Operation Completed(string result, params string[] command) => new(1, command[1], [command]) { InvokedAt = _events++, CompletedAt = _events++, Result = result };
 }

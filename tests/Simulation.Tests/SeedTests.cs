@@ -7,43 +7,43 @@ namespace Simulation.Tests;
 /// </summary>
 public sealed class SeedTests
 {
-    private const int SeedsATest = 20;
+    private const int SeedsPerTest = 20;
 
-    public static TheoryData<int> Batches => [.. Enumerable.Range(1, 24).Select(batch => batch * SeedsATest)];
+    public static TheoryData<int> Batches => [.. Enumerable.Range(1, 24).Select(batch => batch * SeedsPerTest)];
 
     [Fact]
-    public void Whatever_happens_a_group_looks_like_one_server_that_loses_nothing() => Live(firstSeed: 0);
+    public void A_group_is_linearizable_and_loses_no_writes_under_random_faults() => RunSeeds(firstSeed: 0);
 
     [Theory]
     [Trait("Duration", "Long")]
     [MemberData(nameof(Batches))]
-    public void That_holds_in_many_more_lives(int firstSeed) => Live(firstSeed);
+    public void All_invariants_hold_for_many_more_seeds(int firstSeed) => RunSeeds(firstSeed);
 
     [Fact]
-    public void A_stale_read_from_a_near_cache_is_found()
+    public void A_stale_read_from_a_near_cache_is_detected()
     {
-        var runs = new SeedRuns(first: 0, SeedsATest) { Mutant = () => new Mutant { ClientDefect = ClientDefect.KeepsEntries } };
-        runs.Run((_, _) => { }, mostFailures: 1);
-        Assert.Contains(runs.Failed.Values, problem => problem.StartsWith("I2", StringComparison.Ordinal));
+        var runs = new SeedRunner(first: 0, SeedsPerTest) { Mutant = () => new Mutant { ClientDefect = ClientDefect.KeepsEntries } };
+        runs.Run((_, _) => { }, maxFailures: 1);
+        Assert.Contains(runs.Failed.Values, error => error.StartsWith("I2", StringComparison.Ordinal));
     }
 
     [Theory]
     [InlineData(3)]
     [InlineData(8)]
-    public void A_seed_gives_the_same_life_again(int seed) => Assert.Equal(TraceOf(seed), TraceOf(seed));
+    public void The_same_seed_produces_the_same_trace(int seed) => Assert.Equal(GetTrace(seed), GetTrace(seed));
 
-    private static void Live(int firstSeed)
+    private static void RunSeeds(int firstSeed)
     {
-        var runs = new SeedRuns(firstSeed, SeedsATest);
-        runs.Run((_, _) => { }, mostFailures: 1);
+        var runs = new SeedRunner(firstSeed, SeedsPerTest);
+        runs.Run((_, _) => { }, maxFailures: 1);
         Assert.Empty(runs.Failed.Select(failure =>
             $"seed {failure.Key}: {failure.Value}\ndotnet run -c Release --project tests/Simulation -- --seed {failure.Key} --trace"));
     }
 
-    private static string TraceOf(int seed)
+    private static string GetTrace(int seed)
     {
         using var trace = new StringWriter();
-        new LifeStory(new LifeSettings(seed) { Trace = trace }).Tell();
+        new SimulationRun(new SimulationSettings(seed) { Trace = trace }).Run();
         return trace.ToString();
     }
 }

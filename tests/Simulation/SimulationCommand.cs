@@ -32,14 +32,14 @@ internal sealed class SimulationCommand(string[] arguments)
     public int Run()
     {
         Prepare();
-        if (NumberOf("--seed") is { } seed)
+        if (GetIntOption("--seed") is { } seed)
         {
             return RunOne(seed);
         }
 
-        if (NumberOf("--seeds") is { } count)
+        if (GetIntOption("--seeds") is { } count)
         {
-            return RunMany(NumberOf("--from") ?? 0, count);
+            return RunMany(GetIntOption("--from") ?? 0, count);
         }
 
         if (arguments.Contains("--mutants"))
@@ -53,16 +53,16 @@ internal sealed class SimulationCommand(string[] arguments)
 
     private int RunOne(int seed)
     {
-        var story = new LifeStory(new LifeSettings(seed) { Mutant = MakeMutant(), Trace = arguments.Contains("--trace") ? Console.Out : null });
+        var run = new SimulationRun(new SimulationSettings(seed) { Mutant = MakeMutant(), Trace = arguments.Contains("--trace") ? Console.Out : null });
         try
         {
-            story.Tell();
-            Console.WriteLine($"seed {seed}: {story.Summary}");
+            run.Run();
+            Console.WriteLine($"seed {seed}: {run.Summary}");
             return 0;
         }
-        catch (ViolationException problem)
+        catch (ViolationException error)
         {
-            Console.WriteLine($"seed {seed}: {problem.Message}\n{story.Summary}");
+            Console.WriteLine($"seed {seed}: {error.Message}\n{run.Summary}");
             return 1;
         }
     }
@@ -70,9 +70,9 @@ internal sealed class SimulationCommand(string[] arguments)
     private int RunMany(int first, int count)
     {
         var start = Stopwatch.GetTimestamp();
-        var runs = new SeedRuns(first, count) { Mutant = MakeMutant };
-        runs.Run((seed, problem) =>
-            Console.WriteLine($"seed {seed}: {problem}\nTo reproduce: {CommandOf(seed, ValueOf("--mutant"))} --trace"));
+        var runs = new SeedRunner(first, count) { Mutant = MakeMutant };
+        runs.Run((seed, error) =>
+            Console.WriteLine($"seed {seed}: {error}\nTo reproduce: {FormatCommand(seed, GetOption("--mutant"))} --trace"));
         Console.WriteLine($"{runs.Summary}, in {Stopwatch.GetElapsedTime(start).TotalSeconds:F1} s");
         Console.WriteLine($"{runs.Passed} passed, {runs.Failed.Count} failed");
         return runs.Failed.Count == 0 ? 0 : 1;
@@ -80,15 +80,15 @@ internal sealed class SimulationCommand(string[] arguments)
 
     private int RunMutants()
     {
-        var chosen = AllMutants.List.Where(mutant => mutant.Name.Contains(ValueOf("--mutants") ?? "", StringComparison.Ordinal)).ToList();
+        var chosen = AllMutants.List.Where(mutant => mutant.Name.Contains(GetOption("--mutants") ?? "", StringComparison.Ordinal)).ToList();
         var width = AllMutants.List.Max(mutant => mutant.Name.Length);
         var found = chosen.Count(mutant =>
         {
-            var seed = Find(mutant.Make, out var problem);
-            Console.WriteLine($"{mutant.Name.PadRight(width)}  {(seed is null ? "  -" : $"{seed,3}")}  {problem}");
+            var seed = Find(mutant.Make, out var error);
+            Console.WriteLine($"{mutant.Name.PadRight(width)}  {(seed is null ? "  -" : $"{seed,3}")}  {error}");
             return seed is not null;
         });
-        Console.WriteLine($"To reproduce, use the mutant's seed in: {CommandOf(0, "NAME")}\n{found} passed, {chosen.Count - found} failed");
+        Console.WriteLine($"To reproduce, use the mutant's seed in: {FormatCommand(0, "NAME")}\n{found} passed, {chosen.Count - found} failed");
         return found > 0 && found == chosen.Count ? 0 : 1;
     }
 
@@ -96,41 +96,41 @@ internal sealed class SimulationCommand(string[] arguments)
     /// Searches for the first seed that fails with the mutant, and verifies that the same seed passes without the mutant.
     /// </summary>
     /// <returns>The seed, or <see langword="null"/> if the mutant wasn't detected.</returns>
-    private static int? Find(Func<Mutant> make, out string problem)
+    private static int? Find(Func<Mutant> make, out string error)
     {
-        var runs = new SeedRuns(first: 0, MutantSeeds) { Mutant = make };
-        runs.Run((_, _) => { }, mostFailures: 1);
+        var runs = new SeedRunner(first: 0, MutantSeeds) { Mutant = make };
+        runs.Run((_, _) => { }, maxFailures: 1);
         if (runs.Failed.Count == 0)
         {
-            problem = $"NOT detected in {MutantSeeds} runs";
+            error = $"NOT detected in {MutantSeeds} runs";
             return null;
         }
 
-        (var seed, problem) = runs.Failed.First();
-        problem = problem.Split('\n')[0];
-        if (make().NeedsCaches && !problem.StartsWith("I2", StringComparison.Ordinal))
+        (var seed, error) = runs.Failed.First();
+        error = error.Split('\n')[0];
+        if (make().NeedsCaches && !error.StartsWith("I2", StringComparison.Ordinal))
         {
-            problem = $"NOT detected as a stale read: seed {seed}: {problem}";
+            error = $"NOT detected as a stale read: seed {seed}: {error}";
             return null;
         }
 
-        var sound = new SeedRuns(seed, count: 1);
-        sound.Run((_, _) => { });
-        if (sound.Passed == 1)
+        var baseline = new SeedRunner(seed, count: 1);
+        baseline.Run((_, _) => { });
+        if (baseline.Passed == 1)
         {
             return seed;
         }
 
-        problem = $"NOT detected: seed {seed} also fails without the mutant: {sound.Failed[seed]}";
+        error = $"NOT detected: seed {seed} also fails without the mutant: {baseline.Failed[seed]}";
         return null;
     }
 
-    private static string CommandOf(int seed, string? mutant) =>
+    private static string FormatCommand(int seed, string? mutant) =>
         $"dotnet run -c Release --project tests/Simulation -- --seed {seed}{(mutant is null ? "" : $" --mutant \"{mutant}\"")}";
 
-    private Mutant MakeMutant() => ValueOf("--mutant") is { } name ? AllMutants.Find(name)() : Mutant.None;
+    private Mutant MakeMutant() => GetOption("--mutant") is { } name ? AllMutants.Find(name)() : Mutant.None;
 
-    private int? NumberOf(string option) => ValueOf(option) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
+    private int? GetIntOption(string option) => GetOption(option) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
 
-    private string? ValueOf(string option) => Array.IndexOf(arguments, option) is >= 0 and var at && at + 1 < arguments.Length ? arguments[at + 1] : null;
+    private string? GetOption(string option) => Array.IndexOf(arguments, option) is >= 0 and var at && at + 1 < arguments.Length ? arguments[at + 1] : null;
 }

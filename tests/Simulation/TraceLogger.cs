@@ -4,7 +4,7 @@ using Simulation.Nodes;
 namespace Simulation;
 
 /// <summary>Writes a server's log messages to the simulation trace.</summary>
-internal sealed class TraceLogger(Life life, SimulatedNode node) : ILogger
+internal sealed class TraceLogger(Simulator simulator, SimulatedNode node) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
@@ -12,5 +12,5 @@ internal sealed class TraceLogger(Life life, SimulatedNode node) : ILogger
     public bool IsEnabled(LogLevel logLevel) => true;
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        life.Trace($"{node.Name} logs: {formatter(state, exception)}");
+        simulator.Trace($"{node.Name} logs: {formatter(state, exception)}");
 }

@@ -24,25 +24,25 @@ internal sealed record Tuning
     /// <summary>Gets the maximum number of log bytes to cache in memory.</summary>
     public long CachedLogBytes { get; init; } = long.MaxValue;
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ElectionMilliseconds" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.ElectionMilliseconds" />
     public int ElectionMilliseconds { get; init; } = 300;
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.HasQuorumReads" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.HasQuorumReads" />
     public bool HasQuorumReads { get; init; } = true;
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.IsProxy" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.IsProxy" />
     public bool IsProxy { get; init; }
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ProxyMilliseconds" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.ProxyMilliseconds" />
     public int ProxyMilliseconds { get; init; } = 10_000;
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.LongRequestBytes" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.LargeRequestBytes" />
     public int LongRequestBytes { get; init; } = int.MaxValue;
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ChunkBytes" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.ChunkBytes" />
     public int ChunkBytes { get; init; } = 1000;
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ChunksInFlightBytes" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.ChunksInFlightBytes" />
     public long ChunksInFlightBytes { get; init; } = long.MaxValue / 4;
 
     /// <summary>Gets the value of the <c>tracking-table-max-keys</c> setting. Zero means no limit.</summary>
@@ -50,22 +50,22 @@ internal sealed record Tuning
 
     public RetryLimits Retries { get; init; } = new();
 
-    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.LeasePenalty" />
-    public TimeSpan LeasePenalty { get; init; } = new GroupSettings().LeasePenalty;
+    /// <inheritdoc cref="RaftNode.Raft.Host.RaftHostSettings.LeasePenalty" />
+    public TimeSpan LeasePenalty { get; init; } = new RaftHostSettings().LeasePenalty;
 
     /// <summary>
     /// Generates random settings with small limits and short timeouts, so that even a short run hits the limits and covers many events.
     /// </summary>
-    public static Tuning Draw(Random random, bool hasCaches) => new()
+    public static Tuning CreateRandom(Random random, bool hasCaches) => new()
     {
-        ElectionMilliseconds = random.Next(2) == 0 ? GroupSettings.LeastElectionMilliseconds : 300,
+        ElectionMilliseconds = random.Next(2) == 0 ? RaftHostSettings.MinElectionMilliseconds : 300,
         HasQuorumReads = random.Next(4) > 0,
         IsProxy = random.Next(2) == 0,
         ProxyMilliseconds = random.Next(100, 3000),
         Log = new LogLimits
         {
             SegmentBytes = random.Next(500, 20_000),
-            PlaceBytes = random.Next(10, random.Next(2) == 0 ? 100 : 2000),
+            IndexSpacingBytes = random.Next(10, random.Next(2) == 0 ? 100 : 2000),
             RecoveredBytes = random.Next(4000),
         },
         Core = new RaftSettings
@@ -73,7 +73,7 @@ internal sealed record Tuning
             AppendBytes = random.Next(2) == 0 ? 1 : random.Next(1, 2000),
             WindowBytes = random.Next(1, 8000),
             WindowMessages = random.Next(1, 8),
-            SnapshotPartBytes = random.Next(50, 2000),
+            SnapshotChunkBytes = random.Next(50, 2000),
             SpareVoterDelay = TimeSpan.FromMilliseconds(random.Next(0, random.Next(2) == 0 ? 6 : 60)),
             CommittedDelay = TimeSpan.FromMilliseconds(random.Next(0, 60)),
             MaxReadRounds = random.Next(1, 5),

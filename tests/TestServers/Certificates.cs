@@ -13,7 +13,7 @@ public sealed class Certificates : IDisposable
     private static readonly TimeSpan Validity = TimeSpan.FromDays(1);
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly X509Certificate2 _authority;
+    private readonly X509Certificate2 _ca;
 
     /// <summary>Creates the CA and a server certificate for the loopback address.</summary>
     public Certificates()
@@ -25,8 +25,8 @@ public sealed class Certificates : IDisposable
 
         // All test CAs have the same subject name, so a bundle that contains two of them needs key identifiers to distinguish them.
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        _authority = request.CreateSelfSigned(Now - Validity - Validity, Now + Validity);
-        File.WriteAllText(AuthorityFile, _authority.ExportCertificatePem());
+        _ca = request.CreateSelfSigned(Now - Validity - Validity, Now + Validity);
+        File.WriteAllText(AuthorityFile, _ca.ExportCertificatePem());
         (ServerFile, ServerKeyFile) = Issue("server", IPAddress.Loopback.ToString());
     }
 
@@ -72,9 +72,9 @@ public sealed class Certificates : IDisposable
 
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
-            _authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+            _ca, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         var end = hasExpired ? Now - Validity : Now + (Validity / 2);
-        using var certificate = request.Create(_authority, end - (Validity / 2), end, RandomNumberGenerator.GetBytes(8));
+        using var certificate = request.Create(_ca, end - (Validity / 2), end, RandomNumberGenerator.GetBytes(8));
         return Write(name, certificate, key);
     }
 
@@ -105,7 +105,7 @@ public sealed class Certificates : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _authority.Dispose();
+        _ca.Dispose();
         _directory.Dispose();
     }
 }

@@ -27,7 +27,7 @@ public sealed class ClusterServers : ServerGroup
     public override TopologySpecification Specification => new()
     {
         Mode = RedisMode.Cluster,
-        DataNodes = NodesOf(DataNodes),
+        DataNodes = ToNodes(DataNodes),
         Masters = Masters,
         Password = Password,
         Tls = Certificates?.Tls,
@@ -68,8 +68,8 @@ public sealed class ClusterServers : ServerGroup
 
         // The target claims the slot with an epoch above all epochs it knows, so wait until it knows the source's epoch.
         // Otherwise, a delayed ping can leave the slot without an owner.
-        await Eventually.Is(async () => await EpochAsync(from, "my") is var epoch
-            && await EpochAsync(to, "current") >= epoch && await EpochAsync(to, "my") != epoch);
+        await Eventually.Is(async () => await GetEpochAsync(from, "my") is var epoch
+            && await GetEpochAsync(to, "current") >= epoch && await GetEpochAsync(to, "my") != epoch);
         var myId = RedisCommand.Create("CLUSTER", "MYID");
         await to.ExecuteAsync(RedisCommand.Create("CLUSTER", "SETSLOT", slot, "IMPORTING", (await from.ExecuteAsync(myId)).AsBytes()));
         await from.ExecuteAsync(RedisCommand.Create("CLUSTER", "SETSLOT", slot, "MIGRATING", (await to.ExecuteAsync(myId)).AsBytes()));
@@ -78,7 +78,7 @@ public sealed class ClusterServers : ServerGroup
         bool Serves(NodeDescription node) => node.Slots.Any(slots => slots.First <= slot && slot <= slots.Last);
     }
 
-    private static async Task<long> EpochAsync(NodeConnection node, string kind)
+    private static async Task<long> GetEpochAsync(NodeConnection node, string kind)
     {
         var info = (await node.ExecuteAsync(RedisCommand.Create("CLUSTER", "INFO"))).AsString();
         return long.Parse(info.Split($"cluster_{kind}_epoch:")[1].Split('\r')[0]);

@@ -18,8 +18,8 @@ public static class Eventually
     /// <summary>Waits until the condition is true.</summary>
     /// <exception cref="TimeoutException">The timeout expired. The message includes the condition's source text.</exception>
     public static Task Is(
-        Func<bool> condition, TimeSpan? deadline = null, [CallerArgumentExpression(nameof(condition))] string what = "") =>
-        Is(() => Task.FromResult(condition()), deadline, what);
+        Func<bool> condition, TimeSpan? deadline = null, [CallerArgumentExpression(nameof(condition))] string expression = "") =>
+        Is(() => Task.FromResult(condition()), deadline, expression);
 
     /// <summary>
     /// Waits until an asynchronous condition is true. An attempt that throws or times out counts as false, and the last attempt's exception
@@ -27,17 +27,17 @@ public static class Eventually
     /// </summary>
     /// <inheritdoc cref="Is(Func{bool}, TimeSpan?, string)" path="/exception"/>
     public static async Task Is(
-        Func<Task<bool>> condition, TimeSpan? deadline = null, [CallerArgumentExpression(nameof(condition))] string what = "")
+        Func<Task<bool>> condition, TimeSpan? deadline = null, [CallerArgumentExpression(nameof(condition))] string expression = "")
     {
         ArgumentNullException.ThrowIfNull(condition);
-        var patience = deadline ?? DefaultDeadline;
+        var timeout = deadline ?? DefaultDeadline;
         var start = TimeProvider.System.GetTimestamp();
         Exception? last = null;
         do
         {
             try
             {
-                if (await condition().WaitAsync(patience))
+                if (await condition().WaitAsync(timeout))
                 {
                     return;
                 }
@@ -52,8 +52,8 @@ public static class Eventually
             var waited = (int)TimeProvider.System.GetElapsedTime(start).TotalMilliseconds;
             await Task.Delay(Math.Clamp(waited / 20, ShortestPauseMilliseconds, LongestPauseMilliseconds));
         }
-        while (TimeProvider.System.GetElapsedTime(start) < patience);
+        while (TimeProvider.System.GetElapsedTime(start) < timeout);
 
-        throw new TimeoutException($"Timed out after {patience.TotalSeconds:F1} s waiting for: {what}", last);
+        throw new TimeoutException($"Timed out after {timeout.TotalSeconds:F1} s waiting for: {expression}", last);
     }
 }

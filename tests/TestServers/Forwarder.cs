@@ -11,7 +11,7 @@ namespace TestServers;
 public sealed class Forwarder : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _stopping = new();
     private readonly Task _serving;
 
     /// <summary>Starts listening on a free loopback port.</summary>
@@ -31,10 +31,10 @@ public sealed class Forwarder : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync();
+        await _stopping.CancelAsync();
         await _serving;
         _listener.Stop();
-        _ending.Dispose();
+        _stopping.Dispose();
     }
 
     private async Task ServeAsync()
@@ -44,7 +44,7 @@ public sealed class Forwarder : IAsyncDisposable
         {
             while (true)
             {
-                connections.Add(ForwardAsync(await _listener.AcceptTcpClientAsync(_ending.Token)));
+                connections.Add(ForwardAsync(await _listener.AcceptTcpClientAsync(_stopping.Token)));
             }
         }
         catch (OperationCanceledException)
@@ -60,9 +60,9 @@ public sealed class Forwarder : IAsyncDisposable
         {
             try
             {
-                await server.ConnectAsync(Target.Host, Target.Port, _ending.Token);
+                await server.ConnectAsync(Target.Host, Target.Port, _stopping.Token);
                 await Task.WhenAny(
-                    client.GetStream().CopyToAsync(server.GetStream(), _ending.Token), server.GetStream().CopyToAsync(client.GetStream(), _ending.Token));
+                    client.GetStream().CopyToAsync(server.GetStream(), _stopping.Token), server.GetStream().CopyToAsync(client.GetStream(), _stopping.Token));
             }
             catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
             {

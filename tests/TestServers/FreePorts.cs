@@ -39,7 +39,7 @@ public static class FreePorts
     {
         var directory = UserState.Find("ports");
         PrivateFiles.CreateDirectory(directory);
-        if (LockFile.TryHold(Path.Combine(directory, $"{first}"), FileMode.OpenOrCreate) is not { } file)
+        if (LockFile.TryAcquire(Path.Combine(directory, $"{first}"), FileMode.OpenOrCreate) is not { } file)
         {
             return false;
         }

@@ -7,7 +7,7 @@ namespace TestServers;
 public sealed class HangingLinks : TimeProvider
 {
     /// <summary>The maximum duration of a stall, which ensures that a failed test can still close its connection.</summary>
-    private static readonly TimeSpan LongestHang = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxHang = TimeSpan.FromSeconds(60);
 
     private volatile TaskCompletionSource? _resumed;
 
@@ -20,7 +20,7 @@ public sealed class HangingLinks : TimeProvider
     /// <inheritdoc/>
     public override long GetTimestamp()
     {
-        if (Thread.CurrentThread.Name?.StartsWith("redis ", StringComparison.Ordinal) == true && _resumed?.Task.Wait(LongestHang) == false)
+        if (Thread.CurrentThread.Name?.StartsWith("redis ", StringComparison.Ordinal) == true && _resumed?.Task.Wait(MaxHang) == false)
         {
             Resume();
         }

@@ -20,5 +20,5 @@ public interface IServerRun : IDisposable
     /// <summary>Sends one of the <see cref="Signals"/> to the server, or emulates the signal for an in-process server.</summary>
     void Send(int signal);
 
-    Task WaitForEndAsync();
+    Task WaitForExitAsync();
 }

@@ -10,7 +10,7 @@ public sealed class MasterReplicaServers : ServerGroup
     public override TopologySpecification Specification => new()
     {
         Mode = RedisMode.MasterReplica,
-        DataNodes = NodesOf(DataNodes),
+        DataNodes = ToNodes(DataNodes),
         Password = Password,
         Tls = Certificates?.Tls,
     };

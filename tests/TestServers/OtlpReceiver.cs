@@ -51,20 +51,20 @@ public sealed class OtlpReceiver : IAsyncDisposable
                 await call.Request.InputStream.CopyToAsync(body);
                 if (call.Request.Url!.AbsolutePath == "/v1/traces")
                 {
-                    Take(body.ToArray());
+                    ParseSpans(body.ToArray());
                 }
 
                 call.Response.Close();
             }
         }
-        catch (Exception end) when (end is HttpListenerException or ObjectDisposedException)
+        catch (Exception exception) when (exception is HttpListenerException or ObjectDisposedException)
         {
             // The listener was stopped because the test has finished.
         }
     }
 
     /// <summary>Parses an OTLP trace export request. The field numbers come from opentelemetry/proto/trace/v1/trace.proto.</summary>
-    private void Take(ReadOnlyMemory<byte> request)
+    private void ParseSpans(ReadOnlyMemory<byte> request)
     {
         foreach (var resourceSpans in ProtobufMessage.Read(request).Messages(1))
         {

@@ -24,7 +24,7 @@ internal sealed class ProcessRun(Process process, ConcurrentQueue<string> errors
 
     public void Send(int signal) => Signals.Send(process.Id, signal);
 
-    public Task WaitForEndAsync() => process.WaitForExitAsync();
+    public Task WaitForExitAsync() => process.WaitForExitAsync();
 
     public void Dispose() => process.Dispose();
 }

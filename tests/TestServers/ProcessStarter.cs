@@ -23,7 +23,7 @@ internal static class ProcessStarter
     /// <summary>Starts a process with additional environment variables and passes each line of its standard error to a callback.</summary>
     /// <inheritdoc cref="StartAsync(string, IEnumerable{string})" path="/exception"/>
     public static Task<Process> StartAsync(
-        string program, Action<string> takeError, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
+        string program, Action<string> onErrorLine, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
     {
         var start = new ProcessStartInfo("setpriv", ["--pdeathsig", "KILL", program, .. arguments])
         {
@@ -37,18 +37,18 @@ internal static class ProcessStarter
         }
 
         var result = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Requests.Add((start, takeError, result));
+        Requests.Add((start, onErrorLine, result));
         return result.Task;
     }
 
     private static void Run()
     {
-        foreach (var (start, takeError, result) in Requests.GetConsumingEnumerable())
+        foreach (var (start, onErrorLine, result) in Requests.GetConsumingEnumerable())
         {
             try
             {
                 var process = new Process { StartInfo = start };
-                process.ErrorDataReceived += (_, line) => takeError(line.Data ?? "");
+                process.ErrorDataReceived += (_, line) => onErrorLine(line.Data ?? "");
                 process.Start();
                 process.BeginOutputReadLine();
                 process.BeginErrorReadLine();

@@ -37,10 +37,10 @@ public sealed class RaftGroupServers : IAsyncDisposable
 
     /// <summary>Starts servers without joining them into a Raft group.</summary>
     public static Task<RaftGroupServers> StartAsync(int count, params string[] settings) =>
-        StartByAsync(ProcessRun.With(environment: null), count, settings);
+        StartWithAsync(ProcessRun.With(environment: null), count, settings);
 
     /// <inheritdoc cref="StartAsync"/>
-    public static async Task<RaftGroupServers> StartByAsync(StartServer start, int count, params string[] settings)
+    public static async Task<RaftGroupServers> StartWithAsync(StartServer start, int count, params string[] settings)
     {
         var group = new RaftGroupServers { Start = start };
         try
@@ -61,12 +61,12 @@ public sealed class RaftGroupServers : IAsyncDisposable
 
     /// <summary>Starts servers and forms a Raft group. The first server bootstraps the group and the others join it.</summary>
     public static Task<RaftGroupServers> FormAsync(int count = 3, params string[] settings) =>
-        FormByAsync(ProcessRun.With(environment: null), count, settings);
+        FormWithAsync(ProcessRun.With(environment: null), count, settings);
 
     /// <inheritdoc cref="FormAsync(int, string[])"/>
-    public static async Task<RaftGroupServers> FormByAsync(StartServer start, int count, params string[] settings)
+    public static async Task<RaftGroupServers> FormWithAsync(StartServer start, int count, params string[] settings)
     {
-        var group = await StartByAsync(start, count, settings);
+        var group = await StartWithAsync(start, count, settings);
         try
         {
             await group.FormAsync();
@@ -88,7 +88,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
     public async Task<RaftNodeProcess> AddServerAsync(IReadOnlyDictionary<string, string>? environment, params string[] settings)
     {
         string[] arguments = ["--raft.enabled", "yes", PortSetting, $"{FreePorts.Next()}", "--raft.secret", Secret, .. settings];
-        var process = await RaftNodeProcess.StartByAsync(environment is null ? Start : ProcessRun.With(environment), arguments);
+        var process = await RaftNodeProcess.StartWithAsync(environment is null ? Start : ProcessRun.With(environment), arguments);
         _servers.Add((process, arguments));
         return process;
     }
@@ -118,7 +118,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
         {
             foreach (var server in Servers.Where(server => server.IsRunning && server != except))
             {
-                var reply = await AskAsync(server, "ROLE");
+                var reply = await SendAsync(server, "ROLE");
                 if (!reply.IsError && reply.AsArray()[0].AsString() == "master")
                 {
                     leader = server;
@@ -148,27 +148,27 @@ public sealed class RaftGroupServers : IAsyncDisposable
     /// <summary>Returns the value of a field in the server's <c>RAFT.INFO</c> output.</summary>
     public static async Task<string?> InfoAsync(RaftNodeProcess server, string name)
     {
-        var info = await AskAsync(server, "RAFT.INFO");
+        var info = await SendAsync(server, "RAFT.INFO");
         return info.AsString().Split("\r\n").FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..];
     }
 
     /// <summary>Sends a command to a server on a new connection and returns the reply.</summary>
-    public static async Task<RespValue> AskAsync(RaftNodeProcess server, params string[] words)
+    public static async Task<RespValue> SendAsync(RaftNodeProcess server, params string[] words)
     {
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromSeconds(15) });
         await connection.WaitUntilConnectedAsync();
         return await connection.SendAsync(RedisCommand.Create(words[0], [.. words.Skip(1).Select(word => (RedisArgument)word)]));
     }
 
-    /// <summary>Calls <see cref="AskAsync"/> and returns the reply as text.</summary>
-    public static async Task<string> AskTextAsync(RaftNodeProcess server, params string[] words) => (await AskAsync(server, words)).ToString();
+    /// <summary>Calls <see cref="SendAsync"/> and returns the reply as text.</summary>
+    public static async Task<string> SendForTextAsync(RaftNodeProcess server, params string[] words) => (await SendAsync(server, words)).ToString();
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));
 
     private static async Task ExpectOkAsync(RaftNodeProcess server, params string[] words)
     {
-        var reply = await AskAsync(server, words);
+        var reply = await SendAsync(server, words);
         if (reply.IsError)
         {
             throw new InvalidOperationException($"{string.Join(' ', words)} on {server.Endpoint}: {reply.AsString()}");

@@ -13,10 +13,10 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     public const string BuildVariable = "RAFTNODE_BUILD";
 
     /// <summary>The startup timeout, which allows for loading millions of keys on a busy machine.</summary>
-    private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The timeout for a graceful shutdown, including persisting data. A slower shutdown is treated as a bug.</summary>
-    private static readonly TimeSpan EndDeadline = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly StartServer _start;
@@ -32,7 +32,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     public RedisEndpoint Endpoint { get; private set; }
 
     /// <summary>Gets the server's data directory.</summary>
-    public string Folder => _directory.Path;
+    public string DataDirectory => _directory.Path;
 
     /// <summary>Gets the server's process ID.</summary>
     public int ProcessId => _run!.ProcessId;
@@ -55,12 +55,12 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     /// <param name="environment">Additional environment variables for the server.</param>
     /// <param name="arguments">Additional command-line settings.</param>
     public static Task<RaftNodeProcess> StartAsync(IReadOnlyDictionary<string, string>? environment, params string[] arguments) =>
-        StartByAsync(ProcessRun.With(environment), arguments);
+        StartWithAsync(ProcessRun.With(environment), arguments);
 
     /// <inheritdoc cref="StartAsync(string[])"/>
     /// <param name="start">The delegate that starts and restarts the server.</param>
     /// <param name="arguments">Additional command-line settings.</param>
-    public static async Task<RaftNodeProcess> StartByAsync(StartServer start, params string[] arguments)
+    public static async Task<RaftNodeProcess> StartWithAsync(StartServer start, params string[] arguments)
     {
         var server = new RaftNodeProcess(new RedisEndpoint("127.0.0.1", FreePorts.Next()), start);
         try
@@ -83,7 +83,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
             _run!.Send(Signals.Kill);
         }
 
-        await _run!.WaitForEndAsync();
+        await _run!.WaitForExitAsync();
     }
 
     /// <summary>Suspends the process with SIGSTOP. The kernel still accepts data for the server, but the server doesn't respond.</summary>
@@ -93,7 +93,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     public void Resume() => _run!.Send(Signals.Continue);
 
     /// <summary>Shuts the server down gracefully with SIGTERM and waits for the process to exit.</summary>
-    public Task StopAsync() => EndAsync(_run!);
+    public Task StopAsync() => ShutDownAsync(_run!);
 
     /// <summary>Restarts the server on the same port with its existing data, killing it first if it is running.</summary>
     /// <inheritdoc cref="StartAsync(string[])"/>
@@ -120,7 +120,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         {
             try
             {
-                await EndAsync(_run);
+                await ShutDownAsync(_run);
             }
             finally
             {
@@ -130,7 +130,7 @@ public sealed class RaftNodeProcess : IAsyncDisposable
         }
     }
 
-    private async Task EndAsync(IServerRun run)
+    private async Task ShutDownAsync(IServerRun run)
     {
         if (run.IsRunning)
         {
@@ -140,28 +140,28 @@ public sealed class RaftNodeProcess : IAsyncDisposable
             run.Send(Signals.Continue);
         }
 
-        using var patience = new CancellationTokenSource(EndDeadline);
+        using var timeout = new CancellationTokenSource(ShutdownTimeout);
         try
         {
-            await run.WaitForEndAsync().WaitAsync(patience.Token);
+            await run.WaitForExitAsync().WaitAsync(timeout.Token);
         }
-        catch (OperationCanceledException late)
+        catch (OperationCanceledException exception)
         {
             run.Send(Signals.Kill);
             throw new InvalidOperationException(
-                $"RaftNode on {Endpoint} did not exit within {EndDeadline.TotalSeconds} s of SIGTERM.", late);
+                $"RaftNode on {Endpoint} did not exit within {ShutdownTimeout.TotalSeconds} s of SIGTERM.", exception);
         }
     }
 
     private async Task RunAsync(string[] arguments)
     {
         string[] file = arguments is [var first, ..] && !first.StartsWith("--", StringComparison.Ordinal) ? [first] : [];
-        string[] defaults = ["--port", $"{Endpoint.Port}", "--dir", Folder, "--save", "", "--enable-debug-command", "local"];
+        string[] defaults = ["--port", $"{Endpoint.Port}", "--dir", DataDirectory, "--save", "", "--enable-debug-command", "local"];
         _run = await _start([.. file, .. defaults, .. arguments.Skip(file.Length)]);
-        await Eventually.Is(async () => !IsRunning || (await Ping.SendAsync(Endpoint)).Length > 0, StartDeadline);
+        await Eventually.Is(async () => !IsRunning || (await Ping.SendAsync(Endpoint)).Length > 0, StartTimeout);
         if (!IsRunning)
         {
-            await _run.WaitForEndAsync();
+            await _run.WaitForExitAsync();
             throw new InvalidOperationException($"RaftNode on {Endpoint} exited with code {ExitCode}:\n{Errors}");
         }
     }

@@ -16,7 +16,7 @@ public sealed class RedisProcess : IAsyncDisposable
     private const int StartAttempts = 5;
 
     /// <summary>The startup timeout, which allows for loading millions of keys on a busy machine.</summary>
-    private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly RedisProcessOptions _options;
@@ -165,7 +165,7 @@ public sealed class RedisProcess : IAsyncDisposable
         _process = await ProcessStarter.StartAsync(_options.Executable, arguments);
         try
         {
-            await Eventually.Is(async () => !IsRunning || await AnswersAsync(), StartDeadline);
+            await Eventually.Is(async () => !IsRunning || await IsReadyAsync(), StartTimeout);
         }
         catch (TimeoutException exception)
         {
@@ -180,7 +180,7 @@ public sealed class RedisProcess : IAsyncDisposable
     }
 
     /// <summary>Determines whether the server is ready. Any reply other than <c>LOADING</c> counts, including <c>NOAUTH</c>.</summary>
-    private async Task<bool> AnswersAsync()
+    private async Task<bool> IsReadyAsync()
     {
         if (_options.Certificates is not null)
         {

@@ -15,8 +15,8 @@ public sealed class SentinelServers : ServerGroup
     public override TopologySpecification Specification => new()
     {
         Mode = RedisMode.Sentinel,
-        DataNodes = NodesOf(DataNodes),
-        Sentinels = NodesOf(Sentinels),
+        DataNodes = ToNodes(DataNodes),
+        Sentinels = ToNodes(Sentinels),
         ServiceName = ServiceName,
         Password = Password,
         Tls = Certificates?.Tls,

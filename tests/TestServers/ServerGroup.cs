@@ -32,7 +32,7 @@ public abstract class ServerGroup : IAsyncDisposable
     }
 
     /// <summary>Converts server processes to the node list of a topology specification.</summary>
-    protected static IReadOnlyList<TopologyNode> NodesOf(IEnumerable<RedisProcess> processes) =>
+    protected static IReadOnlyList<TopologyNode> ToNodes(IEnumerable<RedisProcess> processes) =>
         [.. processes.Select(process => new TopologyNode(process.Endpoint))];
 
     /// <summary>Starts several identically configured processes in parallel.</summary>

@@ -12,7 +12,7 @@ public sealed class TemporaryDirectory : IDisposable
 
     private static int count;
 
-    static TemporaryDirectory() => RemoveThoseOfDeadProcesses();
+    static TemporaryDirectory() => RemoveOrphans();
 
     public TemporaryDirectory()
     {
@@ -24,7 +24,7 @@ public sealed class TemporaryDirectory : IDisposable
 
     public void Dispose() => Remove(Path);
 
-    private static void RemoveThoseOfDeadProcesses()
+    private static void RemoveOrphans()
     {
         foreach (var path in Directory.EnumerateDirectories(System.IO.Path.GetTempPath(), Prefix + "*"))
         {

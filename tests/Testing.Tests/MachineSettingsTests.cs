@@ -83,7 +83,7 @@ public sealed class MachineSettingsTests
     }
 
     [Fact]
-    public Task A_missing_temporary_directory_is_named() => WithTemporaryPathAsync("/no-such-directory", async () =>
+    public Task The_error_for_a_missing_temporary_directory_includes_its_path() => WithTemporaryPathAsync("/no-such-directory", async () =>
     {
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeServer.StartAsync());
         Assert.Contains("/no-such-directory", failure.Message, StringComparison.Ordinal);

@@ -6,10 +6,10 @@ namespace Testing.Tests;
 /// <summary>Tests outage measurement by using fake calls that succeed or fail on demand.</summary>
 public sealed class OutageTests
 {
-    private static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(1);
 
     [Fact]
-    public async Task Calls_that_fail_meanwhile_are_counted_and_their_gap_is_measured()
+    public async Task Failed_calls_are_counted_and_the_gap_is_measured()
     {
         var isDown = false;
         var failures = 0;
@@ -46,45 +46,45 @@ public sealed class OutageTests
     }
 
     [Fact]
-    public async Task An_answer_with_a_status_of_failure_is_a_failure()
+    public async Task An_HTTP_error_status_counts_as_a_failure()
     {
-        var answers = 0;
+        var responses = 0;
         var outage = await Outage.MeasureAsync(
             () => Task.CompletedTask,
-            () => Task.FromResult(new HttpResponseMessage(++answers == 2 ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.OK)));
+            () => Task.FromResult(new HttpResponseMessage(++responses == 2 ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.OK)));
         Assert.Equal(1, outage.Failed);
         Assert.Contains("503", Assert.Single(outage.Errors), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task An_outage_that_does_not_end_is_an_error_that_says_what_the_calls_said()
+    public async Task An_outage_that_never_ends_times_out_with_the_call_errors()
     {
         var calls = 0;
         var endless = await Assert.ThrowsAsync<TimeoutException>(() => Outage.MeasureAsync(
             () => Task.CompletedTask,
             () => ++calls == 1 ? Task.CompletedTask : Task.FromException(new InvalidOperationException("no master")),
-            ShortPatience));
+            ShortTimeout));
         Assert.Equal("No call has succeeded for 1 s, although the fault is over: no master", endless.Message);
     }
 
     [Fact]
-    public async Task A_call_that_never_returns_is_an_outage_too()
+    public async Task A_call_that_never_returns_counts_as_an_outage()
     {
         var calls = 0;
         await Assert.ThrowsAsync<TimeoutException>(() => Outage.MeasureAsync(
-            () => Task.CompletedTask, () => ++calls == 1 ? Task.CompletedTask : new TaskCompletionSource().Task, ShortPatience));
+            () => Task.CompletedTask, () => ++calls == 1 ? Task.CompletedTask : new TaskCompletionSource().Task, ShortTimeout));
     }
 
     [Fact]
-    public async Task What_prevents_the_fault_is_told_and_not_the_calls()
+    public async Task An_error_from_fault_injection_is_propagated()
     {
-        var refusal = await Assert.ThrowsAsync<NotSupportedException>(() => Outage.MeasureAsync(
+        var exception = await Assert.ThrowsAsync<NotSupportedException>(() => Outage.MeasureAsync(
             () => Task.FromException(new NotSupportedException("nobody takes over")), () => Task.CompletedTask));
-        Assert.Equal("nobody takes over", refusal.Message);
+        Assert.Equal("nobody takes over", exception.Message);
     }
 
     [Fact]
-    public async Task Nothing_is_broken_before_a_call_has_succeeded()
+    public async Task The_fault_is_not_injected_until_a_call_has_succeeded()
     {
         var isBroken = false;
         var never = await Assert.ThrowsAsync<TimeoutException>(() => Outage.MeasureAsync(
@@ -94,7 +94,7 @@ public sealed class OutageTests
                 return Task.CompletedTask;
             },
             () => Task.FromException(new InvalidOperationException("wrong address")),
-            ShortPatience));
+            ShortTimeout));
         Assert.Equal("No call has succeeded for 1 s, before any fault was injected: wrong address", never.Message);
         Assert.False(isBroken);
     }

@@ -9,7 +9,7 @@ namespace Testing.Tests;
 public sealed class RaftNodeGroupTests
 {
     [Fact]
-    public async Task A_write_survives_the_leader()
+    public async Task A_write_survives_the_loss_of_the_leader()
     {
         await using var group = await RaftNodeGroup.StartAsync();
         await using var client = RedisConnection.Create(group.Options);
@@ -25,7 +25,7 @@ public sealed class RaftNodeGroupTests
     }
 
     [Fact]
-    public async Task A_jump_of_the_clock_ends_keys_and_no_term()
+    public async Task Advancing_the_clock_expires_keys_without_changing_the_term()
     {
         var clock = new FakeTimeProvider();
         await using var group = await RaftNodeGroup.StartAsync(
@@ -44,7 +44,7 @@ public sealed class RaftNodeGroupTests
     }
 
     [Fact]
-    public async Task Leaders_hand_over_and_are_replaced_while_the_clock_stands_still()
+    public async Task Leadership_transfers_and_elections_work_while_the_clock_is_frozen()
     {
         await using var group = await RaftNodeGroup.StartAsync(new() { Clock = new FakeTimeProvider() });
         await using var client = RedisConnection.Create(group.Options);
@@ -60,6 +60,6 @@ public sealed class RaftNodeGroupTests
     }
 
     [Fact]
-    public Task A_group_without_ports_is_refused() =>
+    public Task A_group_without_ports_is_rejected() =>
         Assert.ThrowsAsync<ArgumentException>(() => RaftNodeGroup.StartAsync(new() { HasPort = false }));
 }

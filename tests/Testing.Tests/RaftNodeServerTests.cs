@@ -11,7 +11,7 @@ namespace Testing.Tests;
 public sealed class RaftNodeServerTests
 {
     [Fact]
-    public async Task A_key_expires_when_the_test_says_so()
+    public async Task A_key_expires_when_the_test_advances_the_clock()
     {
         var clock = new FakeTimeProvider();
         await using var redis = await RaftNodeServer.StartAsync(new() { Clock = clock });
@@ -25,24 +25,24 @@ public sealed class RaftNodeServerTests
     }
 
     [Fact]
-    public async Task A_blocking_command_times_out_when_the_test_says_so()
+    public async Task A_blocking_command_times_out_when_the_test_advances_the_clock()
     {
         var clock = new FakeTimeProvider();
         await using var redis = await RaftNodeServer.StartAsync(new() { Clock = clock });
-        var (brief, patient) = (redis.AskAsync("BLPOP", "jobs", "0.001"), redis.AskAsync("BLPOP", "jobs", "3600"));
+        var (shortWait, longWait) = (redis.AskAsync("BLPOP", "jobs", "0.001"), redis.AskAsync("BLPOP", "jobs", "3600"));
         await redis.WaitUntilBlockedAsync(2);
 
         clock.Advance(TimeSpan.FromMinutes(59));
-        Assert.True((await brief).IsNull);
+        Assert.True((await shortWait).IsNull);
         await redis.WaitUntilBlockedAsync();
         clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.True((await patient).IsNull);
+        Assert.True((await longWait).IsNull);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Both_clients_reach_it_with_a_port_or_none_and_after_a_restart(bool hasPort)
+    public async Task Both_clients_connect_over_TCP_or_a_Unix_socket_across_a_restart(bool hasPort)
     {
         await using var redis = await RaftNodeServer.StartAsync(
             new() { HasPort = hasPort, Settings = ["requirepass sésame", "appendonly yes"] });
@@ -59,7 +59,7 @@ public sealed class RaftNodeServerTests
     }
 
     [Fact]
-    public async Task The_limit_of_memory_counts_for_one_server()
+    public async Task The_memory_limit_applies_to_each_server_separately()
     {
         await using var small = await RaftNodeServer.StartAsync(new() { Settings = ["maxmemory 1mb"] });
         await using var large = await RaftNodeServer.StartAsync();
@@ -67,12 +67,12 @@ public sealed class RaftNodeServerTests
 
         await small.AskAsync("SETRANGE", "key", "2000000", "x");
 
-        var refusal = await Assert.ThrowsAnyAsync<RedisLib.RedisException>(() => small.AskAsync("SET", "other", "x"));
-        Assert.Contains("OOM", refusal.Message, StringComparison.Ordinal);
+        var exception = await Assert.ThrowsAnyAsync<RedisLib.RedisException>(() => small.AskAsync("SET", "other", "x"));
+        Assert.Contains("OOM", exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public Task Servers_side_by_side_have_their_own_data_counts_and_ends() => Task.WhenAll(Enumerable.Range(0, 16).Select(async _ =>
+    public Task Concurrent_servers_have_separate_data_statistics_and_lifetimes() => Task.WhenAll(Enumerable.Range(0, 16).Select(async _ =>
     {
         await using var redis = await RaftNodeServer.StartAsync();
         Assert.Equal(1, (await redis.AskAsync("EVAL", "return redis.call('INCR', 'visits')", "0")).AsInt64());
@@ -82,7 +82,7 @@ public sealed class RaftNodeServerTests
     }));
 
     [Fact]
-    public async Task The_culture_of_the_test_does_not_reach_the_server()
+    public async Task The_test_culture_does_not_affect_the_server()
     {
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         culture.NumberFormat.NegativeSign = "minus";
@@ -93,7 +93,7 @@ public sealed class RaftNodeServerTests
     }
 
     [Fact]
-    public async Task A_busy_server_leaves_no_memory_connection_or_folder()
+    public async Task Disposing_a_busy_server_releases_its_memory_connections_and_directory()
     {
         const string Fill = """
             for i = 1, 600 do
@@ -118,14 +118,14 @@ public sealed class RaftNodeServerTests
     }
 
     [Fact]
-    public async Task A_start_that_fails_names_the_cause()
+    public async Task A_failed_start_reports_the_cause()
     {
         await using var first = await RaftNodeServer.StartAsync();
 
-        Assert.Contains("Settings[0]: maxmemory", await ProblemOfAsync("maxmemory much"), StringComparison.Ordinal);
-        Assert.Contains("cannot listen", await ProblemOfAsync($"port {first.Endpoint.Port}"), StringComparison.Ordinal);
+        Assert.Contains("Settings[0]: maxmemory", await GetStartErrorAsync("maxmemory much"), StringComparison.Ordinal);
+        Assert.Contains("cannot listen", await GetStartErrorAsync($"port {first.Endpoint.Port}"), StringComparison.Ordinal);
 
-        static async Task<string> ProblemOfAsync(string line) =>
+        static async Task<string> GetStartErrorAsync(string line) =>
             (await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeServer.StartAsync(new() { Settings = [line] }))).Message;
     }
 

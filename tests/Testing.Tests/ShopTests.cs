@@ -20,19 +20,19 @@ public sealed class ShopTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_program_listens_when_the_start_is_done_and_gets_each_request_once()
+    public async Task An_app_is_listening_after_startup_and_requests_are_not_retried()
     {
         // Disable Aspire's proxy, which would accept the connection and hold it until the app is listening.
         await using var shop = await TestApplication.StartAsync(app => app.AddProject<Projects.Shop>("api", launchProfileName: null)
             .WithHttpEndpoint(port: FreePorts.Next(), isProxied: false).WithReference(app.AddRedisServer("cache")), output.WriteLine);
         using var api = shop.CreateHttpClient("api");
-        using var refusal = await api.PostAsync("/attempts", content: null);
-        Assert.Contains("attempt 1", await refusal.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        using var response = await api.PostAsync("/attempts", content: null);
+        Assert.Contains("attempt 1", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task An_AppHost_that_there_is_runs_in_a_test()
+    public async Task An_existing_AppHost_runs_in_a_test()
     {
         string[] arguments = [$"--ApiPort={FreePorts.Next()}"];
 

@@ -8,10 +8,10 @@ public sealed class StartTests
     private const string TelemetryVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
     /// <summary>A shell command that prints the telemetry endpoint from the environment.</summary>
-    private const string Told = "echo told ${" + TelemetryVariable + ":-nothing}";
+    private const string PrintEndpoint = "echo told ${" + TelemetryVariable + ":-nothing}";
 
     [Fact]
-    public async Task A_topology_that_can_not_start_is_told_with_its_reason()
+    public async Task A_topology_that_fails_to_start_is_reported_with_the_reason()
     {
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => TestApplication.StartAsync(app =>
             app.AddRedisReplication("cache").WithRuntime(RedisRuntime.Process).WithExecutable("no-such-redis-server")));
@@ -20,7 +20,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task A_program_that_fails_is_told_with_its_exit_code_and_its_last_words()
+    public async Task An_app_that_fails_is_reported_with_its_exit_code_and_output()
     {
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => TestApplication.StartAsync(app =>
             app.AddExecutable("api", "sh", ".", "-c", "echo no such table; exit 3").WithHttpEndpoint()));
@@ -29,7 +29,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task Programs_that_have_done_their_work_or_wait_for_a_command_do_not_hold_up_the_start()
+    public async Task Completed_and_explicitly_started_resources_do_not_block_startup()
     {
         await using var application = await TestApplication.StartAsync(app =>
         {
@@ -41,12 +41,12 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task Programs_send_telemetry_only_where_the_test_says()
+    public async Task Apps_get_a_telemetry_endpoint_only_if_the_test_sets_one()
     {
         await using var application = await TestApplication.StartAsync(app =>
         {
-            app.AddExecutable("silent", "sh", ".", "-c", Told).WithOtlpExporter();
-            app.AddExecutable("telling", "sh", ".", "-c", Told).WithOtlpExporter()
+            app.AddExecutable("silent", "sh", ".", "-c", PrintEndpoint).WithOtlpExporter();
+            app.AddExecutable("telling", "sh", ".", "-c", PrintEndpoint).WithOtlpExporter()
                 .WithEnvironment(TelemetryVariable, "http://localhost:4999");
         });
         await application.Application.ResourceNotifications.WaitForResourceAsync("silent", KnownResourceStates.Finished);
@@ -56,7 +56,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task The_report_is_handed_out_once_at_the_end()
+    public async Task The_report_is_written_once_on_disposal()
     {
         var output = new List<string>();
         var application = await TestApplication.StartAsync(app => app.AddRedisServer("cache"), output.Add);
@@ -69,13 +69,13 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task A_topology_that_the_application_has_not_is_told_with_those_that_it_has()
+    public async Task The_error_for_an_unknown_topology_lists_the_available_topologies()
     {
         await using var application = await TestApplication.StartAsync(app => app.AddRedisServer("cache"));
         var unknown = Assert.Throws<ArgumentException>(() => application.Topology("cash"));
         Assert.StartsWith(
             "The application has no Redis topology 'cash'. Available topologies: cache.", unknown.Message, StringComparison.Ordinal);
-        var refusal = await Assert.ThrowsAsync<NotSupportedException>(application.Topology("cache").FailOverAsync);
-        Assert.Equal("cache has no replica to fail over to. Use a topology that has replicas.", refusal.Message);
+        var exception = await Assert.ThrowsAsync<NotSupportedException>(application.Topology("cache").FailOverAsync);
+        Assert.Equal("cache has no replica to fail over to. Use a topology that has replicas.", exception.Message);
     }
 }

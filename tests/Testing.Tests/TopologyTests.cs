@@ -14,7 +14,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     [InlineData("sentinel", "replica")]
     [InlineData("cluster", "replica")]
     [InlineData("raft", "follower")]
-    public async Task Another_node_takes_over_from_a_master_that_is_killed_and_comes_back(string name, string roleAfterwards)
+    public async Task A_killed_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
     {
         var topology = await shared.HealthyAsync(name);
         var killed = await topology.MasterAsync(Key);
@@ -34,7 +34,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     [InlineData("sentinel", "replica")]
     [InlineData("cluster", "replica")]
     [InlineData("raft", "follower")]
-    public async Task Another_node_takes_over_from_a_master_that_is_paused_and_goes_on(string name, string roleAfterwards)
+    public async Task A_paused_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
     {
         var topology = await shared.HealthyAsync(name);
         var paused = await topology.MasterAsync(Key);
@@ -48,13 +48,13 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Fact]
-    public async Task Nobody_takes_over_in_a_replication_until_an_operator_fails_over()
+    public async Task A_master_replica_topology_requires_a_manual_failover()
     {
         var topology = await shared.HealthyAsync("replication");
         var master = await topology.MasterAsync();
-        var refusal = await Assert.ThrowsAsync<NotSupportedException>(topology.KillMasterAsync);
+        var exception = await Assert.ThrowsAsync<NotSupportedException>(topology.KillMasterAsync);
         Assert.StartsWith(
-            "replication doesn't support automatic failover.", refusal.Message, StringComparison.Ordinal);
+            "replication doesn't support automatic failover.", exception.Message, StringComparison.Ordinal);
         Assert.True(master.IsMaster);
 
         await master.KillAsync();
@@ -69,7 +69,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     [InlineData("sentinel")]
     [InlineData("cluster")]
     [InlineData("raft")]
-    public async Task A_planned_failover_is_done_when_another_node_is_master(string name)
+    public async Task A_planned_failover_completes_when_another_node_is_the_master(string name)
     {
         var topology = await shared.HealthyAsync(name);
         var before = topology.Masters;
@@ -81,7 +81,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Fact]
-    public async Task A_leader_that_is_cut_off_loses_its_group_but_not_its_clients()
+    public async Task A_partitioned_leader_is_replaced_but_remains_reachable_by_clients()
     {
         var topology = await shared.HealthyAsync("raft");
         var leader = await topology.MasterAsync();
@@ -96,11 +96,11 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Fact]
-    public async Task Only_a_node_of_a_raft_group_can_be_cut_off()
+    public async Task Only_a_Raft_node_can_be_partitioned()
     {
         var topology = await shared.HealthyAsync("sentinel");
-        var refusal = await Assert.ThrowsAsync<NotSupportedException>(topology.Node("sentinel-1").CutOffAsync);
-        Assert.Contains("Use PauseAsync to make it unreachable to both nodes and clients", refusal.Message, StringComparison.Ordinal);
+        var exception = await Assert.ThrowsAsync<NotSupportedException>(topology.Node("sentinel-1").CutOffAsync);
+        Assert.Contains("Use PauseAsync to make it unreachable to both nodes and clients", exception.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -109,7 +109,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     [InlineData("cluster")]
     [InlineData("raft")]
     [Trait("Duration", "Long")]
-    public async Task A_topology_whose_nodes_are_all_gone_comes_back_with_its_data(string name)
+    public async Task A_topology_recovers_its_data_after_all_nodes_are_stopped(string name)
     {
         var topology = await shared.HealthyAsync(name);
         await using var client = RedisConnection.Create(RedisConnectionString.Parse(topology.Resource.Mode, topology.ConnectionString));
@@ -123,7 +123,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Fact]
-    public async Task A_node_can_be_asked_by_itself()
+    public async Task A_command_can_be_sent_to_a_specific_node()
     {
         var topology = await shared.HealthyAsync("replication");
         var master = await topology.MasterAsync();
@@ -136,21 +136,21 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Fact]
-    public async Task A_condition_that_does_not_come_true_is_told_with_the_state_and_the_log_of_every_node()
+    public async Task A_wait_timeout_reports_the_state_and_log_of_every_node()
     {
         var topology = await shared.HealthyAsync("sentinel");
-        var late = await Assert.ThrowsAsync<TimeoutException>(() =>
+        var timeout = await Assert.ThrowsAsync<TimeoutException>(() =>
             topology.WaitUntilAsync(sentinel => sentinel.Node("sentinel-1").Role == "king", TimeSpan.FromSeconds(1)));
         Assert.Contains(
             """within 1 s: sentinel: sentinel => sentinel.Node("sentinel-1").Role == "king" """.TrimEnd(),
-            late.Message,
+            timeout.Message,
             StringComparison.Ordinal);
-        Assert.Contains("sentinel-1: Running, Healthy, role ", late.Message, StringComparison.Ordinal);
-        Assert.Matches(@"\d\d:\d\d:\d\d\.\d{3} sentinel-sentinel-1: ", late.Message);
+        Assert.Contains("sentinel-1: Running, Healthy, role ", timeout.Message, StringComparison.Ordinal);
+        Assert.Matches(@"\d\d:\d\d:\d\d\.\d{3} sentinel-sentinel-1: ", timeout.Message);
     }
 
     [Fact]
-    public async Task A_name_that_there_is_not_is_told_with_those_that_there_are()
+    public async Task The_error_for_an_unknown_node_lists_the_available_nodes()
     {
         var topology = await shared.HealthyAsync("replication");
         var unknown = Assert.Throws<ArgumentException>(() => topology.Node("replication-4"));

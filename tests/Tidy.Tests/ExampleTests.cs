@@ -3,6 +3,6 @@ namespace Tidy.Tests;
 public sealed class ExampleTests
 {
     [Fact]
-    public void The_application_in_the_manual_is_the_one_that_is_tested() =>
+    public void The_documented_sample_app_matches_the_tested_app() =>
         Assert.Contains(Repository.Read("tests/PriceList/Program.cs"), Repository.Read("docs/reference/aspnet.md"), StringComparison.Ordinal);
 }

@@ -105,12 +105,12 @@ public sealed class LayeringTests
     }
 
     [Fact]
-    public void Every_folder_rule_applies_to_some_file() => Assert.All(FolderRules, rule => Assert.NotEmpty(Repository.CSharp(rule.Folder)));
+    public void Every_directory_rule_applies_to_at_least_one_file() => Assert.All(FolderRules, rule => Assert.NotEmpty(Repository.CSharp(rule.Folder)));
 
     [Fact]
-    public void A_folder_names_only_what_its_layer_may_know()
+    public void A_directory_uses_only_the_dependencies_allowed_for_its_layer()
     {
-        var offences =
+        var violations =
             from rule in FolderRules
             from file in Repository.CSharp(rule.Folder)
             let code = Repository.ReadCode(file)
@@ -118,11 +118,11 @@ public sealed class LayeringTests
             where Regex.IsMatch(code, $@"(?<![\w.]){Regex.Escape(word)}(?!\w)|\b{Regex.Escape(word)}\.", RegexOptions.None, TimeSpan.FromSeconds(5))
             select $"{file} must not use {word} because {rule.Reason}";
 
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [Fact]
-    public void A_feature_of_the_server_is_known_to_the_list_of_features_and_to_nobody_else()
+    public void A_server_feature_is_referenced_only_by_the_feature_list()
     {
         var features = Repository.CSharp(FeatureFolders)
             .Select(file => file[FeatureFolders.Length..].Split('/'))
@@ -130,7 +130,7 @@ public sealed class LayeringTests
             .Select(path => path[0])
             .Distinct()
             .ToList();
-        var offences =
+        var violations =
             from file in Repository.CSharp("RaftNode/Engine/")
             where file != FeatureList
             let code = Repository.ReadCode(file)
@@ -140,14 +140,14 @@ public sealed class LayeringTests
             select $"{file} references the {feature} feature. Features must communicate through ServerContext.";
 
         Assert.NotEmpty(features);
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     /// <summary>
-    /// Types in a parent namespace need no using directive, so <see cref="CircleTests"/> can't detect a cycle that goes through them.
+    /// Types in a parent namespace need no using directive, so <see cref="DependencyCycleTests"/> can't detect a cycle that goes through them.
     /// </summary>
     [Fact]
-    public void No_floor_of_the_server_names_a_type_of_its_root()
+    public void No_server_subdirectory_references_a_type_in_the_server_root()
     {
         var byDepth = Repository.CSharp("RaftNode/Engine/Server/").ToLookup(file => file.Split('/').Length == 4);
         var rootTypes = $@"\b({string.Join('|', byDepth[true].Select(Path.GetFileNameWithoutExtension))})\b";
@@ -157,10 +157,10 @@ public sealed class LayeringTests
     }
 
     [Fact]
-    public void No_source_file_is_compiled_by_condition()
+    public void No_source_file_uses_conditional_compilation()
     {
-        var offences = Repository.CSharp().Where(file => Repository.Lines(file).Any(line => line.StartsWith("#if", StringComparison.Ordinal)));
+        var violations = Repository.CSharp().Where(file => Repository.Lines(file).Any(line => line.StartsWith("#if", StringComparison.Ordinal)));
 
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 }

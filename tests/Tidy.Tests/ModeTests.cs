@@ -17,7 +17,7 @@ public sealed partial class ModeTests
     /// <summary>
     /// The directories and files in each project that may reference a specific mode. All other code must work with any mode.
     /// </summary>
-    private static readonly Dictionary<string, string[]> PlacesOfModes = new()
+    private static readonly Dictionary<string, string[]> AllowedPaths = new()
     {
         ["RedisLib/"] = [ModeFolders],
         ["ApiService/"] = ["ApiService/Cluster/", "ApiService/Topologies/ConfiguredTopologies.cs"],
@@ -27,23 +27,23 @@ public sealed partial class ModeTests
     };
 
     [Fact]
-    public void Only_what_is_special_to_a_mode_names_it()
+    public void Only_mode_specific_code_references_a_specific_mode()
     {
-        var offences =
-            from project in PlacesOfModes
+        var violations =
+            from project in AllowedPaths
             from file in Repository.CSharp(project.Key)
             where !project.Value.Any(place => file.StartsWith(place, StringComparison.Ordinal))
             from Match mode in ModeValue().Matches(Repository.ReadCode(file))
             select $"{file} must not reference {mode.Value}";
 
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [Fact]
-    public void A_mode_is_known_to_the_table_of_modes_and_to_no_other_mode()
+    public void A_mode_is_referenced_only_by_the_mode_table()
     {
         var modes = Repository.CSharp(ModeFolders).Select(Path.GetDirectoryName).Distinct().Where(folder => $"{folder}/" != ModeFolders).ToList();
-        var offences =
+        var violations =
             from file in Repository.CSharp("RedisLib/")
             where file != ModeTable
             let code = Repository.ReadCode(file)
@@ -53,16 +53,16 @@ public sealed partial class ModeTests
             select $"{file} must not reference {mode}";
 
         Assert.NotEmpty(modes);
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [Fact]
-    public void A_kind_of_topology_is_known_to_no_other_and_not_to_the_mechanism_that_all_share()
+    public void Topology_specific_types_are_not_referenced_outside_their_directory()
     {
         var types = Repository.CSharp(TopologyFolders)
             .Select(file => (Folder: Path.GetDirectoryName(file)!, Type: Path.GetFileNameWithoutExtension(file)))
             .ToList();
-        var offences =
+        var violations =
             from file in Repository.CSharp("Hosting/")
             let code = Repository.ReadCode(file)
             from type in types
@@ -71,7 +71,7 @@ public sealed partial class ModeTests
             select $"{file} must not reference {type.Type}";
 
         Assert.NotEmpty(types);
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [GeneratedRegex(@"\bRedisMode\.[A-Z]\w*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]

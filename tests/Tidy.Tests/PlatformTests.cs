@@ -7,9 +7,9 @@ public sealed class PlatformTests
     /// The platform compatibility analyzer (CA1416) assumes that a native call without a platform attribute is available on every platform.
     /// </summary>
     [Fact]
-    public void Every_native_call_or_its_class_names_the_systems_that_have_it()
+    public void Every_native_call_or_its_class_declares_its_supported_platforms()
     {
-        var offences =
+        var violations =
             from file in Repository.CSharp()
             where file.Split('/')[0] is not ("tests" or "bench")
             let text = Repository.Read(file)
@@ -19,7 +19,7 @@ public sealed class PlatformTests
             where !member.Contains("SupportedOSPlatform(", StringComparison.OrdinalIgnoreCase)
             select $"{file}: {member.Trim()}";
 
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [Fact]

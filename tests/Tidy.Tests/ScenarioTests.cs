@@ -11,7 +11,7 @@ public sealed partial class ScenarioTests
     private static readonly (char Family, int Count)[] Families = [('J', 22), ('E', 10), ('K', 3), ('B', 22), ('F', 10)];
 
     [Fact]
-    public void Each_scenario_has_a_row_that_names_what_shows_it_or_why_nothing_does()
+    public void Each_scenario_lists_a_test_or_the_reason_that_it_does_not_apply()
     {
         var shown = Repository.Lines(Document)
             .Where(line => Code().IsMatch(line) || line.Contains("does not apply: ", StringComparison.Ordinal))
@@ -22,7 +22,7 @@ public sealed partial class ScenarioTests
     }
 
     [Fact]
-    public void What_shows_a_scenario_exists()
+    public void Every_test_in_the_scenario_list_exists()
     {
         var missing = Repository.Lines(Document)
             .SelectMany(line => Code().Matches(line))

@@ -9,38 +9,38 @@ public sealed partial class StyleTests
     private const int MaxFileLines = 500;
 
     [Fact]
-    public void No_file_is_longer_than_one_idea()
+    public void No_source_file_exceeds_the_line_limit()
     {
-        var offences = Repository.CSharp()
+        var violations = Repository.CSharp()
             .Select(file => (File: file, Count: Repository.Lines(file).Length))
             .Where(file => file.Count > MaxFileLines)
             .Select(file => $"{file.File} has {file.Count} lines");
 
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [Fact]
-    public void Nothing_is_left_to_do_in_the_code()
+    public void The_code_has_no_todo_markers_or_skipped_tests()
     {
-        var offences =
+        var violations =
             from file in Repository.CSharp()
             where !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal)
             from line in Repository.Lines(file)
             where Leftover().IsMatch(line)
             select $"{file}: {line.Trim()}";
 
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [Fact]
     public void Tests_wait_for_conditions_and_never_sleep()
     {
         // Delays are allowed in Eventually, which polls a condition until a timeout, and in Chaos, which waits between injected faults.
-        var offences = Repository.CSharp("tests/")
+        var violations = Repository.CSharp("tests/")
             .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal) && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal) && !file.StartsWith("tests/Chaos/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
 
-        Assert.Empty(offences);
+        Assert.Empty(violations);
     }
 
     [Fact]

@@ -13,21 +13,21 @@ public sealed partial class WordingTests
     private const int WideLinesOutsideProducts = 895;
 
     [Fact]
-    public void No_line_of_a_product_is_wider_than_140_columns() => Assert.Empty(Find(Repository.ProductCode, IsWide));
+    public void No_product_code_line_exceeds_140_columns() => Assert.Empty(Find(Repository.ProductCode, IsWide));
 
     [Fact]
-    public void Tests_and_benchmarks_get_no_more_wide_lines() =>
+    public void The_number_of_long_lines_in_tests_and_benchmarks_does_not_increase() =>
         Assert.InRange(Find(Repository.CSharp().Except(Repository.ProductCode), IsWide).Count(), 0, WideLinesOutsideProducts);
 
     [Fact]
-    public void A_comment_of_a_product_names_its_subject() => Assert.Empty(Find(Repository.ProductCode, VagueSubject().IsMatch));
+    public void Product_comments_have_no_vague_subjects() => Assert.Empty(Find(Repository.ProductCode, VagueSubject().IsMatch));
 
     private static bool IsWide(string line) => line.Length > MaxColumns;
 
-    private static IEnumerable<string> Find(IEnumerable<string> files, Func<string, bool> offends) =>
+    private static IEnumerable<string> Find(IEnumerable<string> files, Func<string, bool> isViolation) =>
         from file in files
         from line in Repository.Lines(file).Index()
-        where offends(line.Item)
+        where isViolation(line.Item)
         select $"{file}:{line.Index + 1}";
 
     [GeneratedRegex(

@@ -9,9 +9,9 @@ internal static class ExperimentalSettings
     /// <summary>Returns whether the container's entrypoint is a shell that takes the arguments as a single command line.</summary>
     public static bool RunsInShell(IResource resource) => resource is ContainerResource { ShellExecution: true };
 
-    public static IEnumerable<PublishedProbe> ProbesOf(IResource resource) =>
+    public static IEnumerable<PublishedProbe> GetProbes(IResource resource) =>
         resource.Annotations.OfType<EndpointProbeAnnotation>().Select(probe =>
-            new PublishedProbe(probe.Type.ToString(), PublishedEndpoint.Of(probe.EndpointReference), probe.Path)
+            new PublishedProbe(probe.Type.ToString(), PublishedEndpoint.From(probe.EndpointReference), probe.Path)
             {
                 InitialDelaySeconds = probe.InitialDelaySeconds,
                 PeriodSeconds = probe.PeriodSeconds,

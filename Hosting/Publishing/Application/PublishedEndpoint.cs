@@ -12,35 +12,35 @@ internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Sch
     private const int DefaultPort = 8080;
 
     /// <summary>Gets the port for external clients, or null if the endpoint is internal.</summary>
-    public int? PublicPort => Declared.IsExternal ? Given(Declared.Port) ?? Port : null;
+    public int? PublicPort => Declared.IsExternal ? NullIfZero(Declared.Port) ?? Port : null;
 
     /// <summary>Gets a value indicating whether the AppHost specifies the external port explicitly.</summary>
-    public bool HasFixedPort => Given(Declared.Port) is not null;
+    public bool HasFixedPort => NullIfZero(Declared.Port) is not null;
 
     public bool IsHttp => Scheme is "http" or "https";
 
     public bool IsUdp => Declared.Protocol == ProtocolType.Udp;
 
-    public bool HasLostTls => Scheme != Declared.UriScheme;
+    public bool IsTlsRemoved => Scheme != Declared.UriScheme;
 
-    public static PublishedEndpoint Of(EndpointReference reference) =>
-        AllOf(reference.Resource).Single(endpoint => endpoint.Declared == reference.EndpointAnnotation);
+    public static PublishedEndpoint From(EndpointReference reference) =>
+        GetAll(reference.Resource).Single(endpoint => endpoint.Declared == reference.EndpointAnnotation);
 
     /// <summary>
     /// Returns the published endpoints of a resource. Endpoints that don't specify a port are assigned the next free port.
     /// </summary>
-    public static IReadOnlyList<PublishedEndpoint> AllOf(IResource resource)
+    public static IReadOnlyList<PublishedEndpoint> GetAll(IResource resource)
     {
         var declared = resource.Annotations.OfType<EndpointAnnotation>().ToArray();
         var isProject = resource.Annotations.OfType<IProjectMetadata>().Any();
-        var ports = declared.ToDictionary(one => one, one => Given(one.TargetPort) ?? (isProject ? null : Given(one.Port)));
+        var ports = declared.ToDictionary(one => one, one => NullIfZero(one.TargetPort) ?? (isProject ? null : NullIfZero(one.Port)));
 
         // A published project has no certificate, so its default HTTPS endpoint is served over HTTP, on the port of its first HTTP
         // endpoint.
         var plain = declared.Where(one => isProject && one.UriScheme == "https" && ports[one] is null).ToArray();
         var http = Array.Find(declared, one => one.UriScheme == "http" && one.IsExternal == plain.FirstOrDefault()?.IsExternal);
-        var twin = http is null ? null : plain[0];
-        foreach (var endpoint in declared.Where(one => one != twin))
+        var sharedEndpoint = http is null ? null : plain[0];
+        foreach (var endpoint in declared.Where(one => one != sharedEndpoint))
         {
             ports[endpoint] ??= Enumerable.Range(DefaultPort, declared.Length).First(port => !ports.ContainsValue(port));
         }
@@ -48,14 +48,14 @@ internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Sch
         return
         [
             .. declared.Select(
-                one => new PublishedEndpoint(one, plain.Contains(one) ? "http" : one.UriScheme, ports[one == twin ? http! : one]!.Value)),
+                one => new PublishedEndpoint(one, plain.Contains(one) ? "http" : one.UriScheme, ports[one == sharedEndpoint ? http! : one]!.Value)),
         ];
     }
 
     /// <summary>Selects the endpoint for a container app's ingress, preferring external endpoints and then HTTP endpoints.</summary>
-    public static PublishedEndpoint? MainOf(IEnumerable<PublishedEndpoint> endpoints) =>
+    public static PublishedEndpoint? GetIngress(IEnumerable<PublishedEndpoint> endpoints) =>
         endpoints.Where(endpoint => !endpoint.IsUdp).MaxBy(endpoint => (endpoint.Declared.IsExternal, endpoint.IsHttp));
 
     /// <summary>Returns null for port 0, which means that any port can be used.</summary>
-    private static int? Given(int? port) => port is 0 ? null : port;
+    private static int? NullIfZero(int? port) => port is 0 ? null : port;
 }

@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Publishing.Application;
 internal sealed record PublishedService(string Name, string Image, bool IsBuilt)
 {
     /// <summary>Gets the host name that other services use to reach this service.</summary>
-    public string HostName => PublishedName.Of(Name);
+    public string HostName => PublishedName.Normalize(Name);
 
     /// <summary>
     /// Gets a value indicating whether the service runs to completion. This is true if another resource calls <c>WaitForCompletion</c> on
@@ -50,7 +50,7 @@ internal sealed record PublishedService(string Name, string Image, bool IsBuilt)
         Endpoints.Where(one => one.PublicPort is not null).DistinctBy(one => (one.PublicPort, one.Port, one.IsUdp));
 
     /// <summary>Gets the names of the service's persistent volumes.</summary>
-    public IEnumerable<string> KeptVolumes => Volumes.Select(volume => volume.Name).OfType<string>().Distinct(StringComparer.Ordinal);
+    public IEnumerable<string> PersistentVolumes => Volumes.Select(volume => volume.Name).OfType<string>().Distinct(StringComparer.Ordinal);
 }
 
 /// <summary>Represents a volume that is mounted in a service's container.</summary>

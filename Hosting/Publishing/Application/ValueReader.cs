@@ -6,9 +6,9 @@ namespace RedisTopologies.Hosting.Publishing.Application;
 /// <summary>
 /// Converts environment variable and argument values from the application model to <see cref="PublishedValue"/> instances.
 /// </summary>
-/// <param name="imageOf">A function that returns the image name for a resource.</param>
+/// <param name="getImage">A function that returns the image name for a resource.</param>
 /// <param name="log">The publishing log, which also specifies the target.</param>
-internal sealed partial class ValueReader(Func<IResource, string> imageOf, PublicationLog log)
+internal sealed partial class ValueReader(Func<IResource, string> getImage, PublicationLog log)
 {
     /// <summary>The HTTPS port of a container app's ingress.</summary>
     public const int HttpsPort = 443;
@@ -16,34 +16,34 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
 
     private bool IsForAzure => log.Target == PublishingTargets.ContainerApps;
 
-    public PublishedValue Read(object? value) => new([.. PartsOf(value).Where(part => part is not "")]);
+    public PublishedValue Read(object? value) => new([.. GetParts(value).Where(part => part is not "")]);
 
-    private IEnumerable<object> PartsOf(object? value) => value switch
+    private IEnumerable<object> GetParts(object? value) => value switch
     {
         null => [],
         string or ParameterResource => [value],
-        IResourceBuilder<IResource> builder => PartsOf(builder.Resource),
-        ConnectionStringReference reference => PartsOf(reference.Resource.ConnectionStringExpression),
-        IResourceWithConnectionString resource => PartsOf(resource.ConnectionStringExpression),
-        EndpointReference endpoint => PartsOf(endpoint, EndpointProperty.Url),
-        EndpointReferenceExpression endpoint => PartsOf(endpoint.Endpoint, endpoint.Property),
+        IResourceBuilder<IResource> builder => GetParts(builder.Resource),
+        ConnectionStringReference reference => GetParts(reference.Resource.ConnectionStringExpression),
+        IResourceWithConnectionString resource => GetParts(resource.ConnectionStringExpression),
+        EndpointReference endpoint => GetParts(endpoint, EndpointProperty.Url),
+        EndpointReferenceExpression endpoint => GetParts(endpoint.Endpoint, endpoint.Property),
         HostUrl host => [host.Url],
-        ContainerImageReference image when !IsForAzure => [imageOf(image.Resource)],
-        ContainerPortReference port when PublishedEndpoint.AllOf(port.Resource) is [var first, ..] => PartsOf(first.Port),
-        ReferenceExpression { IsConditional: true } choice => PartsOf(IsMet(choice) ? choice.WhenTrue : choice.WhenFalse),
-        ReferenceExpression expression => FormatPiece().Matches(expression.Format).SelectMany(piece => PartsOf(expression, piece)),
+        ContainerImageReference image when !IsForAzure => [getImage(image.Resource)],
+        ContainerPortReference port when PublishedEndpoint.GetAll(port.Resource) is [var first, ..] => GetParts(first.Port),
+        ReferenceExpression { IsConditional: true } choice => GetParts(EvaluateCondition(choice) ? choice.WhenTrue : choice.WhenFalse),
+        ReferenceExpression expression => FormatToken().Matches(expression.Format).SelectMany(token => GetParts(expression, token)),
         IManifestExpressionProvider => [value],
         _ => [Convert.ToString(value, CultureInfo.InvariantCulture)!],
     };
 
-    private IEnumerable<object> PartsOf(ReferenceExpression expression, Match piece)
+    private IEnumerable<object> GetParts(ReferenceExpression expression, Match token)
     {
-        if (!int.TryParse(piece.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
+        if (!int.TryParse(token.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
         {
-            return [piece.Value is "{{" or "}}" ? piece.Value[..1] : piece.Value];
+            return [token.Value is "{{" or "}}" ? token.Value[..1] : token.Value];
         }
 
-        var parts = PartsOf(expression.ValueProviders[index]);
+        var parts = GetParts(expression.ValueProviders[index]);
         return string.Equals(expression.StringFormats[index], "uri", StringComparison.OrdinalIgnoreCase) ? parts.Select(Encode) : parts;
     }
 
@@ -52,14 +52,14 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         // Don't warn about generated passwords. The .env files already tell the user to use only letters and digits for them.
         if (!IsForAzure && part is ParameterResource { Default: not GenerateParameterDefault } parameter)
         {
-            log.LeftOut(parameter.Name, "URL encoding (:uri)", "Use only letters and digits in the parameter's value.");
+            log.WarnIgnored(parameter.Name, "URL encoding (:uri)", "Use only letters and digits in the parameter's value.");
         }
 
         return part is string text ? Uri.EscapeDataString(text) : IsForAzure ? new UriPart(part) : part;
     }
 
     /// <summary>Evaluates a conditional expression at publish time, because none of the targets supports conditions.</summary>
-    private bool IsMet(ReferenceExpression choice)
+    private bool EvaluateCondition(ReferenceExpression choice)
     {
         var condition = Read(choice.Condition);
         foreach (var parameter in condition.Parameters)
@@ -72,12 +72,12 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         return string.Equals(value, choice.MatchValue, StringComparison.OrdinalIgnoreCase);
     }
 
-    private object[] PartsOf(EndpointReference reference, EndpointProperty property)
+    private object[] GetParts(EndpointReference reference, EndpointProperty property)
     {
-        var name = PublishedName.Of(reference.Resource.Name);
-        var endpoint = PublishedEndpoint.Of(reference);
+        var name = PublishedName.Normalize(reference.Resource.Name);
+        var endpoint = PublishedEndpoint.From(reference);
         var hasIngress = IsForAzure && endpoint.IsHttp
-            && PublishedEndpoint.MainOf(PublishedEndpoint.AllOf(reference.Resource))?.Port == endpoint.Port;
+            && PublishedEndpoint.GetIngress(PublishedEndpoint.GetAll(reference.Resource))?.Port == endpoint.Port;
 
         // A public ingress redirects HTTP to HTTPS, even inside the environment, and its certificate is valid only for the fully qualified
         // name.
@@ -102,5 +102,5 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
     /// Matches one token of a composite format string: an escaped brace, a placeholder such as <c>{0}</c>, or literal text.
     /// </summary>
     [GeneratedRegex(@"\{\{|\}\}|\{(?<index>[0-9]+)\}|[^{}]+|.", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex FormatPiece();
+    private static partial Regex FormatToken();
 }

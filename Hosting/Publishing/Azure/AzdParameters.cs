@@ -17,7 +17,7 @@ internal static partial class AzdParameters
     /// Returns the environment variable that azd reads a parameter from, such as <c>AZURE_MY_CACHE_CONNECTIONSTRING</c> for
     /// <c>myCache-connectionstring</c>.
     /// </summary>
-    public static string VariableOf(string parameter) => $"AZURE_{WordEnd().Replace(parameter, "_").Replace('-', '_').ToUpperInvariant()}";
+    public static string GetVariableName(string parameter) => $"AZURE_{WordBoundary().Replace(parameter, "_").Replace('-', '_').ToUpperInvariant()}";
 
     /// <summary>
     /// Returns the path of an azd environment file that sets the parameter, or null if there is none. The value isn't returned because azd
@@ -26,16 +26,16 @@ internal static partial class AzdParameters
     /// <param name="directory">The AppHost directory.</param>
     /// <param name="parameter">The parameter name.</param>
     public static string? FindFile(string directory, string parameter) =>
-        Environments(directory).SelectMany(environment => FilesIn(environment, parameter)).FirstOrDefault();
+        GetEnvironments(directory).SelectMany(environment => FindFiles(environment, parameter)).FirstOrDefault();
 
     /// <summary>
     /// Returns the azd environment directories in the nearest <c>.azure</c> directory, searching upward from the AppHost directory.
     /// </summary>
-    private static IEnumerable<string> Environments(string directory)
+    private static IEnumerable<string> GetEnvironments(string directory)
     {
-        for (var place = new DirectoryInfo(directory); place is not null; place = place.Parent)
+        for (var current = new DirectoryInfo(directory); current is not null; current = current.Parent)
         {
-            var folder = Path.Combine(place.FullName, Folder);
+            var folder = Path.Combine(current.FullName, Folder);
             if (Directory.Exists(folder))
             {
                 return Directory.EnumerateDirectories(folder).Order(StringComparer.Ordinal);
@@ -45,24 +45,24 @@ internal static partial class AzdParameters
         return [];
     }
 
-    private static IEnumerable<string> FilesIn(string environment, string parameter)
+    private static IEnumerable<string> FindFiles(string environment, string parameter)
     {
-        var answers = Path.Combine(environment, "config.json");
-        if (File.Exists(answers)
-            && JsonNode.Parse(File.ReadAllText(answers))?["infra"]?["parameters"]?[parameter.Replace('-', '_')] is not null)
+        var configFile = Path.Combine(environment, "config.json");
+        if (File.Exists(configFile)
+            && JsonNode.Parse(File.ReadAllText(configFile))?["infra"]?["parameters"]?[parameter.Replace('-', '_')] is not null)
         {
-            yield return answers;
+            yield return configFile;
         }
 
         var variables = Path.Combine(environment, ".env");
         if (File.Exists(variables)
             && new VariableFile(File.ReadAllText(variables), hasQuotes: true)
-                .Filled.Contains(VariableOf(parameter), StringComparer.Ordinal))
+                .Filled.Contains(GetVariableName(parameter), StringComparer.Ordinal))
         {
             yield return variables;
         }
     }
 
     [GeneratedRegex("(?<=[a-z0-9])(?=[A-Z])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex WordEnd();
+    private static partial Regex WordBoundary();
 }

@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 internal sealed class AzureEnvironment : Resource
 {
     /// <summary>The maximum length of a container app's name.</summary>
-    public const int LongestName = 32;
+    public const int MaxNameLength = 32;
 
     public const string Id = "{redisenvironment.outputs.AZURE_CONTAINER_APPS_ENVIRONMENT_ID}";
     public const string EnvironmentName = "{redisenvironment.outputs.AZURE_CONTAINER_APPS_ENVIRONMENT_NAME}";

@@ -62,23 +62,23 @@ internal static class AzureManifest
             return;
         }
 
-        foreach (var topology in TopologiesWithNodes(model))
+        foreach (var topology in GetTopologiesWithNodes(model))
         {
-            if (topology.ContainerAppsProblem is { } problem)
+            if (topology.ContainerAppsError is { } error)
             {
-                throw new DistributedApplicationException($"{topology.Name}: {problem}");
+                throw new DistributedApplicationException($"{topology.Name}: {error}");
             }
 
-            DemandNames(TopologyDeployment.Of(topology).Groups.SelectMany(group => group.Nodes));
+            ValidateNames(TopologyDeployment.Create(topology).Groups.SelectMany(group => group.Nodes));
             RaftNodeImage.Validate(topology, starting.Services);
         }
 
-        var services = await new ProgramReader(starting.Services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false);
-        DemandNames(services.Select(service => service.HostName));
+        var services = await new ServiceReader(starting.Services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false);
+        ValidateNames(services.Select(service => service.HostName));
         foreach (var service in services)
         {
             var annotations = model.Resources.Single(resource => resource.Name == service.Name).Annotations;
-            annotations.Add(new DeploymentTargetAnnotation(TargetOf(service, log)));
+            annotations.Add(new DeploymentTargetAnnotation(CreateTarget(service, log)));
             annotations.Add(new EnvironmentCallbackAnnotation(context => RemoveVaultSecrets(context.EnvironmentVariables)));
         }
 
@@ -89,9 +89,9 @@ internal static class AzureManifest
         model.Resources.OfType<IComputeEnvironmentResource>().Any();
 
     private static bool NeedsOwnEnvironment(DistributedApplicationModel model) =>
-        !HasComputeEnvironment(model) && TopologiesWithNodes(model).Any();
+        !HasComputeEnvironment(model) && GetTopologiesWithNodes(model).Any();
 
-    private static IEnumerable<RedisTopologyResource> TopologiesWithNodes(DistributedApplicationModel model) =>
+    private static IEnumerable<RedisTopologyResource> GetTopologiesWithNodes(DistributedApplicationModel model) =>
         model.Resources.OfType<RedisTopologyResource>().Where(topology => topology.Publication!.HasOwnServers);
 
     /// <summary>
@@ -122,7 +122,7 @@ internal static class AzureManifest
     private static async Task WriteNodesAsync(RedisTopologyResource topology, ManifestPublishingContext context)
     {
         var isBuilt = RaftNodeImage.IsBuiltFor(topology, context.ExecutionContext.Services);
-        var deployment = TopologyDeployment.Of(topology);
+        var deployment = TopologyDeployment.Create(topology);
         var parameters = new BicepParameters();
         var (file, text) = ($"{topology.Name}.bicep", NodeApps.Write(deployment, isBuilt, parameters));
         var connectionString = topology.ConnectionStringExpression.ValueExpression;
@@ -144,7 +144,7 @@ internal static class AzureManifest
 
         if (topology.Settings.Image is null)
         {
-            context.TryAddDependentResources(RaftNodeImage.ParameterOf(topology));
+            context.TryAddDependentResources(RaftNodeImage.CreateParameter(topology));
         }
 
         await BicepEntry.WriteAsync(context, file, text, parameters.Values, connectionString).ConfigureAwait(false);
@@ -165,24 +165,24 @@ internal static class AzureManifest
         }
     }
 
-    private static void DemandNames(IEnumerable<string> apps)
+    private static void ValidateNames(IEnumerable<string> apps)
     {
         foreach (var name in apps)
         {
-            PublishedName.Demand(name, AzureEnvironment.LongestName, "Azure Container Apps");
+            PublishedName.ValidateLength(name, AzureEnvironment.MaxNameLength, "Azure Container Apps");
         }
     }
 
-    private static AzureProgram TargetOf(PublishedService service, PublicationLog log)
+    private static ContainerAppTarget CreateTarget(PublishedService service, PublicationLog log)
     {
         var parameters = new BicepParameters();
-        var text = ProgramApp.Write(service, parameters, log);
-        var target = new AzureProgram($"{service.Name}-app");
+        var text = ServiceApp.Write(service, parameters, log);
+        var target = new ContainerAppTarget($"{service.Name}-app");
         target.Annotations.Add(new ManifestPublishingCallbackAnnotation(
             context => BicepEntry.WriteAsync(context, $"{service.Name}.bicep", text, parameters.Values)));
         return target;
     }
 
     /// <summary>Represents the container app that a project or container is deployed to.</summary>
-    private sealed class AzureProgram(string name) : Resource(name);
+    private sealed class ContainerAppTarget(string name) : Resource(name);
 }

@@ -12,7 +12,7 @@ internal static class BicepEntry
         IEnumerable<KeyValuePair<string, string>> parameters,
         string? connectionString = null)
     {
-        await File.WriteAllTextAsync(PathOf(context, file), text, context.CancellationToken).ConfigureAwait(false);
+        await File.WriteAllTextAsync(GetPath(context, file), text, context.CancellationToken).ConfigureAwait(false);
         context.Writer.WriteString("type", "azure.bicep.v0");
         if (connectionString is not null)
         {
@@ -30,6 +30,6 @@ internal static class BicepEntry
     }
 
     /// <summary>Returns the full path of a file in the manifest's directory.</summary>
-    public static string PathOf(ManifestPublishingContext context, string file) =>
+    public static string GetPath(ManifestPublishingContext context, string file) =>
         Path.Combine(Path.GetDirectoryName(Path.GetFullPath(context.ManifestPath))!, file);
 }

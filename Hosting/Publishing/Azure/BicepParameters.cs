@@ -17,9 +17,9 @@ internal sealed class BicepParameters
     /// A Bicep expression for the default value, or null for a required parameter. Parameters that this package adds to every app need a
     /// default, because azd may combine a new Bicep file with a parameter file that <c>azd infra gen</c> saved earlier.
     /// </param>
-    public string Of(string expression, bool isSecret = false, string? defaultValue = null)
+    public string Declare(string expression, bool isSecret = false, string? defaultValue = null)
     {
-        var name = BicepText.Identifier(expression);
+        var name = BicepText.ToIdentifier(expression);
         _parameters[name] = new(expression, isSecret || _parameters.GetValueOrDefault(name) is { IsSecret: true }, defaultValue);
         return name;
     }

@@ -28,14 +28,14 @@ internal sealed class BicepValues(BicepParameters parameters)
     /// <summary>Returns the Bicep properties that set the value of a container app secret.</summary>
     /// <param name="value">The secret's value.</param>
     /// <param name="identity">The Bicep expression for the identity that reads from Key Vault.</param>
-    public string WriteSecret(PublishedValue value, string identity) => value.Parts is [var only] && VaultReferenceOf(only) is { } reference
-        ? $"keyVaultUrl: {parameters.Of(reference)}, identity: {identity}"
+    public string WriteSecret(PublishedValue value, string identity) => value.Parts is [var only] && GetVaultReference(only) is { } reference
+        ? $"keyVaultUrl: {parameters.Declare(reference)}, identity: {identity}"
         : $"value: {Write(value)}";
 
     /// <summary>
     /// Returns the manifest expression if the part is a Key Vault secret reference, such as <c>{vault.secrets.key}</c>; otherwise, null.
     /// </summary>
-    private static string? VaultReferenceOf(object part) =>
+    private static string? GetVaultReference(object part) =>
         part is IManifestExpressionProvider { ValueExpression: var expression } && expression.Split('.') is [_, "secrets", _]
             ? expression
             : null;
@@ -64,21 +64,21 @@ internal sealed class BicepValues(BicepParameters parameters)
     private string Write(object part) => part switch
     {
         UriPart encoded => $"uriComponent({Write(encoded.Part)})",
-        IngressDomain => parameters.Of(AzureEnvironment.Domain),
+        IngressDomain => parameters.Declare(AzureEnvironment.Domain),
         ManagedRedisValue { IsSecret: true } secret => Write(secret),
-        _ when VaultReferenceOf(part) is { } reference =>
-            $"skip({parameters.Of(VaultValuePrefix + reference, isSecret: true)}, {VaultValuePrefix.Length})",
-        _ => parameters.Of(((IManifestExpressionProvider)part).ValueExpression, IsSecret(part)),
+        _ when GetVaultReference(part) is { } reference =>
+            $"skip({parameters.Declare(VaultValuePrefix + reference, isSecret: true)}, {VaultValuePrefix.Length})",
+        _ => parameters.Declare(((IManifestExpressionProvider)part).ValueExpression, IsSecret(part)),
     };
 
     private string Write(ManagedRedisValue secret)
     {
         // The suffix prevents a topology named 'app' or 'location' from colliding with other identifiers in the file.
-        var redis = $"{BicepText.Identifier(secret.Topology.Name)}_redis";
+        var redis = $"{BicepText.ToIdentifier(secret.Topology.Name)}_redis";
         _caches.Add($$"""
 
             resource {{redis}} 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
-              name: {{parameters.Of($"{{{secret.Topology.Name}.outputs.name}}")}}
+              name: {{parameters.Declare($"{{{secret.Topology.Name}.outputs.name}}")}}
 
               resource database 'databases' existing = {
                 name: 'default'

@@ -10,19 +10,19 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 internal static class NodeApps
 {
     /// <summary>Returns the name of the container app secret for an environment variable. Secret names must be lowercase.</summary>
-    private static string SecretOf(string variable) => variable.ToLowerInvariant().Replace('_', '-');
+    private static string GetSecretName(string variable) => variable.ToLowerInvariant().Replace('_', '-');
 
-    private static string ImageOf(RedisTopologyResource topology, bool isBuilt, BicepParameters parameters) =>
-        isBuilt ? parameters.Of($"{{{topology.Name}.containerImage}}")
-        : topology.Settings.Image is null ? parameters.Of(RaftNodeImage.ParameterOf(topology).ValueExpression)
+    private static string GetImage(RedisTopologyResource topology, bool isBuilt, BicepParameters parameters) =>
+        isBuilt ? parameters.Declare($"{{{topology.Name}.containerImage}}")
+        : topology.Settings.Image is null ? parameters.Declare(RaftNodeImage.CreateParameter(topology).ValueExpression)
         : BicepText.Quote(topology.Settings.PublishedImage.ToString());
 
     /// <summary>
     /// Returns the Bicep identity and configuration lines that allow an app to pull images from the environment's registry.
     /// </summary>
-    private static (string Identity, string Configuration) RegistryAccess(BicepParameters parameters)
+    private static (string Identity, string Configuration) WriteRegistryAccess(BicepParameters parameters)
     {
-        var (registry, identity) = (parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.IdentityId));
+        var (registry, identity) = (parameters.Declare(AzureEnvironment.Registry), parameters.Declare(AzureEnvironment.IdentityId));
         return (
             $"  identity: {{ type: 'UserAssigned', userAssignedIdentities: {{ '${{{identity}}}': {{}} }} }}\n",
             $"      registries: [{{ server: {registry}, identity: {identity} }}]\n"
@@ -33,13 +33,13 @@ internal static class NodeApps
     /// <summary>Generates the container apps for a group of nodes. Every Bicep identifier is prefixed with the group's name.</summary>
     private static string Write(TopologyDeployment topology, NodeGroup group, bool isBuilt, BicepParameters parameters)
     {
-        var name = BicepText.Identifier(group.Name);
+        var name = BicepText.ToIdentifier(group.Name);
         var secrets = topology.Secrets.Select(secret =>
-            (Variable: secret.Key, Value: parameters.Of(secret.Value.ValueExpression, isSecret: true))).ToArray();
+            (Variable: secret.Key, Value: parameters.Declare(secret.Value.ValueExpression, isSecret: true))).ToArray();
         var ports = group.Ports;
-        var image = ImageOf(topology.Topology, isBuilt, parameters);
-        var (identityLine, registryLines) = isBuilt ? RegistryAccess(parameters) : (string.Empty, string.Empty);
-        var secretLines = string.Concat(secrets.Select(secret => $"  {{ name: '{SecretOf(secret.Variable)}', value: {secret.Value} }}\n"));
+        var image = GetImage(topology.Topology, isBuilt, parameters);
+        var (identityLine, registryLines) = isBuilt ? WriteRegistryAccess(parameters) : (string.Empty, string.Empty);
+        var secretLines = string.Concat(secrets.Select(secret => $"  {{ name: '{GetSecretName(secret.Variable)}', value: {secret.Value} }}\n"));
 
         // RaftNode exports telemetry to the environment's OTLP endpoint. redis-server has no OpenTelemetry support.
         var telemetryLine = topology.Topology.Settings.RaftNode == true
@@ -49,13 +49,13 @@ internal static class NodeApps
             ? $"        additionalPortMappings: [{{ external: false, targetPort: {bus}, exposedPort: {bus} }}]\n"
             : string.Empty;
         var variableLines = string.Concat(
-            secrets.Select(secret => $"            {{ name: '{secret.Variable}', secretRef: '{SecretOf(secret.Variable)}' }}\n"));
+            secrets.Select(secret => $"            {{ name: '{secret.Variable}', secretRef: '{GetSecretName(secret.Variable)}' }}\n"));
         var earlierApps = string.Concat(
-            topology.Groups.TakeWhile(other => other != group).Select(other => $"    {BicepText.Identifier(other.Name)}_apps\n"));
+            topology.Groups.TakeWhile(other => other != group).Select(other => $"    {BicepText.ToIdentifier(other.Name)}_apps\n"));
         return $$"""
 
             var {{name}}_nodes = [{{string.Join(", ", group.Nodes.Select(BicepText.Quote))}}]
-            var {{name}}_script = {{BicepText.QuoteLines(group.Script)}}
+            var {{name}}_script = {{BicepText.QuoteMultiline(group.Script)}}
             var {{name}}_secrets = [
             {{secretLines}}  { name: 'script', value: {{name}}_script }
             ]
@@ -124,7 +124,7 @@ internal static class NodeApps
                       command: [{{string.Join(", ", group.Command().Select(BicepText.Quote))}}]
                       env: [
                         { name: '{{NodeGroup.NameVariable}}', value: node }
-                        {{SecretsDigest.VariableOf($"{name}_secrets", parameters)}}
+                        {{SecretsDigest.WriteVariable($"{name}_secrets", parameters)}}
             {{telemetryLine}}{{variableLines}}          ]
                       resources: { cpu: json('0.5'), memory: '1Gi' }
                       volumeMounts: [
@@ -153,8 +153,8 @@ internal static class NodeApps
     /// <param name="parameters">The collection that receives the file's parameters.</param>
     public static string Write(TopologyDeployment topology, bool isBuilt, BicepParameters parameters)
     {
-        var environment = parameters.Of(AzureEnvironment.EnvironmentName);
-        var storage = parameters.Of(AzureEnvironment.StorageName);
+        var environment = parameters.Declare(AzureEnvironment.EnvironmentName);
+        var storage = parameters.Declare(AzureEnvironment.StorageName);
         var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, isBuilt, parameters)));
         return $$"""
             // Deploys each node of {{topology.Topology.Name}} as a container app with its own file share.

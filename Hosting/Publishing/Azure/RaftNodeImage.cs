@@ -33,7 +33,7 @@ internal static class RaftNodeImage
     private static string PackagedDirectory => Runtime.RaftNodeServer.PackagedDirectory;
 
     /// <summary>Creates the optional azd parameter that specifies a prebuilt image.</summary>
-    public static ParameterResource ParameterOf(RedisTopologyResource topology) =>
+    public static ParameterResource CreateParameter(RedisTopologyResource topology) =>
         new($"{topology.Name}-image", _ => topology.Settings.PublishedImage.ToString());
 
     /// <summary>
@@ -42,17 +42,17 @@ internal static class RaftNodeImage
     /// </summary>
     public static bool IsBuiltFor(RedisTopologyResource topology, IServiceProvider services)
     {
-        var parameter = ParameterOf(topology).Name;
+        var parameter = CreateParameter(topology).Name;
         return topology.Settings.Image is null
-            && string.IsNullOrEmpty(Setting(services, AzdParameters.VariableOf(parameter)))
-            && AzdParameters.FindFile(AppHostDirectory(services), parameter) is null;
+            && string.IsNullOrEmpty(GetSetting(services, AzdParameters.GetVariableName(parameter)))
+            && AzdParameters.FindFile(GetAppHostDirectory(services), parameter) is null;
     }
 
     /// <summary>Verifies that the files needed to build the topology's image exist. Does nothing if the image is prebuilt.</summary>
     /// <exception cref="DistributedApplicationException">A required file is missing.</exception>
     public static void Validate(RedisTopologyResource topology, IServiceProvider services)
     {
-        var (file, advice) = SourceDirectory(services) is { } source
+        var (file, advice) = GetSourceDirectory(services) is { } source
             ? (Path.Combine(source, SourceDockerfile), $"Set {SourceSetting} to the root of a RaftNode checkout, or remove the setting.")
             : (Path.Combine(PackagedDirectory, "RaftNode.dll"), "Rebuild the AppHost, or specify an image with WithImage.");
         if (IsBuiltFor(topology, services) && !File.Exists(file))
@@ -66,7 +66,7 @@ internal static class RaftNodeImage
     public static async Task WriteBuildAsync(ManifestPublishingContext context)
     {
         context.Writer.WriteStartObject("build");
-        if (SourceDirectory(context.ExecutionContext.Services) is { } source)
+        if (GetSourceDirectory(context.ExecutionContext.Services) is { } source)
         {
             WritePaths(context, source, Path.Combine(source, SourceDockerfile));
             context.Writer.WriteStartObject("args");
@@ -75,7 +75,7 @@ internal static class RaftNodeImage
         }
         else
         {
-            var dockerfile = BicepEntry.PathOf(context, "raftnode.Dockerfile");
+            var dockerfile = BicepEntry.GetPath(context, "raftnode.Dockerfile");
             await File.WriteAllTextAsync(dockerfile, PackagedDockerfile, context.CancellationToken).ConfigureAwait(false);
             WritePaths(context, PackagedDirectory, dockerfile);
         }
@@ -83,12 +83,12 @@ internal static class RaftNodeImage
         context.Writer.WriteEndObject();
     }
 
-    private static string AppHostDirectory(IServiceProvider services) => Setting(services, "AppHost:Directory")!;
+    private static string GetAppHostDirectory(IServiceProvider services) => GetSetting(services, "AppHost:Directory")!;
 
-    private static string? SourceDirectory(IServiceProvider services) =>
-        Setting(services, SourceSetting) is { Length: > 0 } source ? Path.GetFullPath(source, AppHostDirectory(services)) : null;
+    private static string? GetSourceDirectory(IServiceProvider services) =>
+        GetSetting(services, SourceSetting) is { Length: > 0 } source ? Path.GetFullPath(source, GetAppHostDirectory(services)) : null;
 
-    private static string? Setting(IServiceProvider services, string key) => services.GetRequiredService<IConfiguration>()[key];
+    private static string? GetSetting(IServiceProvider services, string key) => services.GetRequiredService<IConfiguration>()[key];
 
     private static void WritePaths(ManifestPublishingContext context, string directory, string dockerfile)
     {

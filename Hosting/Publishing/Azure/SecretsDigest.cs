@@ -23,10 +23,10 @@ internal static class SecretsDigest
     /// <summary>Returns the Bicep object that defines the digest environment variable.</summary>
     /// <param name="secrets">The name of the Bicep variable that holds the app's secrets.</param>
     /// <param name="parameters">The parameters of the Bicep file.</param>
-    public static string VariableOf(string secrets, BicepParameters parameters)
+    public static string WriteVariable(string secrets, BicepParameters parameters)
     {
         // Use guid(), which is based on SHA-1. uniqueString() isn't a cryptographic hash.
-        var salt = parameters.Of($"{{{SaltName}.value}}", isSecret: true, defaultValue: "newGuid()");
+        var salt = parameters.Declare($"{{{SaltName}.value}}", isSecret: true, defaultValue: "newGuid()");
         return $"{{ name: 'SECRETS_DIGEST', value: guid({salt}, string({secrets})) }}";
     }
 }

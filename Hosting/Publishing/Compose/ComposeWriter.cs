@@ -8,15 +8,15 @@ namespace RedisTopologies.Hosting.Publishing.Compose;
 /// </summary>
 internal static class ComposeWriter
 {
-    public const string SettingsFile = ".env";
-    public const string ServicesFile = "docker-compose.yaml";
+    public const string EnvFile = ".env";
+    public const string ComposeFile = "docker-compose.yaml";
     public const string ProjectVariable = "COMPOSE_PROJECT_NAME";
 
     /// <summary>The grace period for a node to fail over, send remaining writes to its replicas and exit.</summary>
-    private const string StopTime = "40s";
+    private const string StopGracePeriod = "40s";
 
     /// <summary>The time that a server has to load its data before failed health checks mark it as unhealthy.</summary>
-    private const string StartTime = "600s";
+    private const string StartPeriod = "600s";
 
     /// <summary>
     /// The label that holds a hash of the node script. Compose doesn't track mounted files, so the label makes it recreate a node when the
@@ -24,7 +24,7 @@ internal static class ComposeWriter
     /// </summary>
     private const string ScriptLabel = "redis-topologies.script";
 
-    private const string Remark = "# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.\n";
+    private const string Header = "# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.\n";
 
     /// <summary>
     /// Environment variables that shells and operating systems commonly set. Compose gives these precedence over the values in the .env
@@ -38,69 +38,69 @@ internal static class ComposeWriter
 
     public static IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log)
     {
-        ReportTakenVariables(application, log);
+        ReportVariableConflicts(application, log);
         var ports = HostPorts.Assign(application.Services, log);
         var groups = application.Topologies.SelectMany(topology => topology.Groups.Select(group => (Topology: topology, Group: group)))
             .ToArray();
-        var services = groups.SelectMany(one => NodesOf(one.Topology, one.Group))
+        var services = groups.SelectMany(one => CreateNodeServices(one.Topology, one.Group))
             .Concat(application.Services.Select(
-                one => (one.HostName, (object?)new ProgramService(application, one, log).Write(ports[one.Name]))));
-        var volumes = groups.SelectMany(one => one.Group.Nodes).Concat(application.Services.SelectMany(service => service.KeptVolumes))
+                one => (one.HostName, (object?)new ComposeService(application, one, log).Write(ports[one.Name]))));
+        var volumes = groups.SelectMany(one => one.Group.Nodes).Concat(application.Services.SelectMany(service => service.PersistentVolumes))
             .Distinct(StringComparer.Ordinal);
         var files = groups.ToDictionary(one => one.Group.ScriptFile, one => one.Group.Script, StringComparer.Ordinal);
-        files.Add(ServicesFile, Remark + Yaml.Write(Yaml.Map(
+        files.Add(ComposeFile, Header + Yaml.Write(Yaml.Map(
             ("services", Yaml.Map(services, service => service)),
             ("volumes", Yaml.Map(volumes, volume => (volume, Yaml.Empty))))));
-        files.Add(SettingsFile, SettingsOf(application, log));
+        files.Add(EnvFile, WriteEnvFile(application, log));
         return files;
     }
 
     /// <summary>
     /// Returns the Compose services for a group of nodes. The first service has the full definition, and the others extend it.
     /// </summary>
-    private static IEnumerable<(string Name, object? Service)> NodesOf(TopologyDeployment topology, NodeGroup group) =>
+    private static IEnumerable<(string Name, object? Service)> CreateNodeServices(TopologyDeployment topology, NodeGroup group) =>
         group.Nodes.Select((node, index) => (node, (object?)(index == 0
             ? Yaml.Map(
                 ("image", group.Image),
                 ("user", $"{group.User}"),
                 ("entrypoint", group.Command()),
-                ("environment", EnvironmentOf(node, topology)),
+                ("environment", CreateEnvironment(node, topology)),
                 ("volumes", (string[])[$"{node}:/data", $"./{group.ScriptFile}:{NodeGroup.ScriptDirectory}/{group.ScriptFile}:ro"]),
                 ("healthcheck", Yaml.Map(
                     ("test", (string[])["CMD", .. group.Command(NodeScript.Ready)]),
                     ("interval", "10s"),
                     ("timeout", "5s"),
-                    ("start_period", StartTime))),
-                ("labels", Yaml.Map((ScriptLabel, PublishedName.DigestOf(group.Script)))),
-                ("stop_grace_period", StopTime),
+                    ("start_period", StartPeriod))),
+                ("labels", Yaml.Map((ScriptLabel, PublishedName.GetHash(group.Script)))),
+                ("stop_grace_period", StopGracePeriod),
                 ("restart", "unless-stopped"))
             : Yaml.Map(
                 ("extends", Yaml.Map(("service", group.Nodes[0]))),
                 ("environment", Yaml.Map((NodeGroup.NameVariable, node))),
                 ("volumes", (string[])[$"{node}:/data"])))));
 
-    private static IReadOnlyDictionary<string, object> EnvironmentOf(string node, TopologyDeployment topology) =>
-        Yaml.Map([(NodeGroup.NameVariable, node), .. topology.Secrets.Select(secret => (secret.Key, (object?)PlaceOf(secret.Value)))]);
+    private static IReadOnlyDictionary<string, object> CreateEnvironment(string node, TopologyDeployment topology) =>
+        Yaml.Map([(NodeGroup.NameVariable, node), .. topology.Secrets.Select(secret => (secret.Key, (object?)GetPlaceholder(secret.Value)))]);
 
     /// <summary>
     /// Returns the Compose variable reference for a parameter. The reference makes Compose fail if the value is empty, unless the
     /// parameter's default is empty.
     /// </summary>
-    public static string PlaceOf(ParameterResource parameter) => ParameterFile.DefaultOf(parameter) is ""
-        ? $"${{{VariableOf(parameter.Name)}-}}"
-        : $"${{{VariableOf(parameter.Name)}:?set it in {SettingsFile}}}";
+    public static string GetPlaceholder(ParameterResource parameter) => ParameterFile.GetDefault(parameter) is ""
+        ? $"${{{GetVariableName(parameter.Name)}-}}"
+        : $"${{{GetVariableName(parameter.Name)}:?set it in {EnvFile}}}";
 
-    private static void ReportTakenVariables(PublishedApplication application, PublicationLog log)
+    private static void ReportVariableConflicts(PublishedApplication application, PublicationLog log)
     {
-        var taken = ShellVariables.Concat(application.Services.Where(service => service.IsBuilt).Select(ProgramService.ImageVariableOf));
+        var taken = ShellVariables.Concat(application.Services.Where(service => service.IsBuilt).Select(ComposeService.GetImageVariable));
         var names = application.Parameters.Select(parameter => parameter.Name);
-        foreach (var name in names.IntersectBy(taken, VariableOf, StringComparer.Ordinal))
+        foreach (var name in names.IntersectBy(taken, GetVariableName, StringComparer.Ordinal))
         {
-            log.Warn(name, $"The variable {VariableOf(name)} conflicts with a shell or image name variable. Rename the parameter.");
+            log.Warn(name, $"The variable {GetVariableName(name)} conflicts with a shell or image name variable. Rename the parameter.");
         }
     }
 
-    private static string SettingsOf(PublishedApplication application, PublicationLog log) => string.Concat(
+    private static string WriteEnvFile(PublishedApplication application, PublicationLog log) => string.Concat(
     [
         ParameterFile.Write("Docker Compose reads this file.", application.Parameters, log),
         // Set the project name here because Compose V1 doesn't support it in docker-compose.yaml.

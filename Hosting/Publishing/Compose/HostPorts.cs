@@ -14,15 +14,15 @@ internal static class HostPorts
 
         // Assign explicitly requested ports first. Among those, start with the services that have the fewest replicas,
         // so that a port range doesn't take a port that another service requested.
-        var wishes = services.SelectMany(service => service.PublicEndpoints.Select(endpoint => (service, endpoint)))
-            .OrderBy(wish => wish.endpoint.HasFixedPort ? wish.service.Replicas : int.MaxValue);
-        foreach (var (service, endpoint) in wishes)
+        var requests = services.SelectMany(service => service.PublicEndpoints.Select(endpoint => (service, endpoint)))
+            .OrderBy(request => request.endpoint.HasFixedPort ? request.service.Replicas : int.MaxValue);
+        foreach (var (service, endpoint) in requests)
         {
             var name = endpoint.Declared.Name;
             var count = Math.Max(service.Replicas, 1);
             var first = endpoint.PublicPort!.Value;
-            IEnumerable<(int, bool)> From(int start) => Enumerable.Range(start, count).Select(port => (port, endpoint.IsUdp));
-            while (taken.Overlaps(From(first)))
+            IEnumerable<(int, bool)> GetRange(int start) => Enumerable.Range(start, count).Select(port => (port, endpoint.IsUdp));
+            while (taken.Overlaps(GetRange(first)))
             {
                 first++;
             }
@@ -43,7 +43,7 @@ internal static class HostPorts
                     $"The endpoint {name} uses host port {ports}, because containers can't share port {endpoint.PublicPort}.");
             }
 
-            taken.UnionWith(From(first));
+            taken.UnionWith(GetRange(first));
             entries.Add((service.Name, $"{ports}:{endpoint.Port}{(endpoint.IsUdp ? "/udp" : string.Empty)}"));
         }
 

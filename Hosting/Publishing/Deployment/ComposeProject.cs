@@ -43,8 +43,8 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
     }
 
     /// <summary>Returns the last lines of a container's log, with secrets masked.</summary>
-    public async Task<string> ReadLogAsync(ComposeContainer container) => tools.Quote(
-        await tools.TryAsync(["docker", "logs", "--tail", $"{DeploymentTools.QuotedLines}", container.Id]).ConfigureAwait(false));
+    public async Task<string> ReadLogAsync(ComposeContainer container) => tools.FormatOutput(
+        await tools.TryAsync(["docker", "logs", "--tail", $"{DeploymentTools.MaxOutputLines}", container.Id]).ConfigureAwait(false));
 }
 
 /// <summary>Represents the state of a container in a Compose project.</summary>

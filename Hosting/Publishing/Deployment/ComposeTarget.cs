@@ -32,8 +32,8 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
         {
             if ((await context.Tools.TryAsync([.. command, "version"]).ConfigureAwait(false)).Succeeded)
             {
-                var folder = context.FolderOf(Name);
-                var name = FindProjectName(Path.Combine(folder, ComposeWriter.SettingsFile)) ?? context.ApplicationName;
+                var folder = context.GetDirectory(Name);
+                var name = FindProjectName(Path.Combine(folder, ComposeWriter.EnvFile)) ?? context.ApplicationName;
                 return new ComposeTarget(context, new ComposeProject(context.Tools, command, name.ToLowerInvariant(), folder));
             }
         }
@@ -47,19 +47,19 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
     public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
     {
         var containers = await project.ListAsync().ConfigureAwait(false);
-        return application.Topologies.Where(topology => containers.Any(container => NodesOf(topology).Contains(container.Service)));
+        return application.Topologies.Where(topology => containers.Any(container => GetNodes(topology).Contains(container.Service)));
     }
 
     public override async Task DeployAsync(PublishedApplication application)
     {
         var containers = await project.ListAsync().ConfigureAwait(false);
-        var nodes = application.Topologies.SelectMany(NodesOf).ToArray();
+        var nodes = application.Topologies.SelectMany(GetNodes).ToArray();
         var apps = application.Services.Select(service => service.HostName).ToArray();
         var healthy = containers.Where(container => container.IsHealthy).Select(container => container.Service).ToHashSet();
 
         // Start all missing and unhealthy nodes together, because a topology can't form until all its nodes are up.
         await UpdateNodesAsync("Starting", [.. nodes.Where(node => !healthy.Contains(node))], nodes).ConfigureAwait(false);
-        foreach (var batch in application.Topologies.SelectMany(topology => NodesOf(topology).Where(healthy.Contains).Index())
+        foreach (var batch in application.Topologies.SelectMany(topology => GetNodes(topology).Where(healthy.Contains).Index())
             .GroupBy(node => node.Index, node => node.Item))
         {
             await UpdateNodesAsync("Updating", [.. batch], nodes).ConfigureAwait(false);
@@ -76,7 +76,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
             }).ConfigureAwait(false);
         }
 
-        WarnOfLeftovers(containers.Select(container => container.Service).Except([.. nodes, .. apps], StringComparer.Ordinal));
+        WarnAboutOrphans(containers.Select(container => container.Service).Except([.. nodes, .. apps], StringComparer.Ordinal));
     }
 
     public override async Task<IReadOnlyList<string>> FindRemovableAsync() =>
@@ -85,16 +85,16 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
     public override async Task RemoveAsync(IReadOnlyList<string> names)
     {
         await project.RunAsync(Context.Settings.Timeout, "down").ConfigureAwait(false);
-        WarnOfLeftovers(await FindRemovableAsync().ConfigureAwait(false));
+        WarnAboutOrphans(await FindRemovableAsync().ConfigureAwait(false));
     }
 
     /// <summary>Returns the project name that Compose would use. The environment variable takes precedence over the .env file.</summary>
     private static string? FindProjectName(string path) =>
         Environment.GetEnvironmentVariable(ComposeWriter.ProjectVariable) is { Length: > 0 } name ? name
-        : File.Exists(path) ? new VariableFile(File.ReadAllText(path), hasQuotes: true).ValueOf(ComposeWriter.ProjectVariable)
+        : File.Exists(path) ? new VariableFile(File.ReadAllText(path), hasQuotes: true).GetValue(ComposeWriter.ProjectVariable)
         : null;
 
-    private static IEnumerable<string> NodesOf(TopologyDeployment topology) => topology.Groups.SelectMany(group => group.Nodes);
+    private static IEnumerable<string> GetNodes(TopologyDeployment topology) => topology.Groups.SelectMany(group => group.Nodes);
 
     /// <summary>
     /// Starts or updates a batch of nodes and waits until all nodes are healthy. Compose recreates only the nodes that have changed, and a
@@ -134,18 +134,18 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
             if (Array.Find(pending, one => one.IsCrashLooping) is { } crashing)
             {
-                throw await FailureAsync($"{crashing.Service} keeps exiting. Fix the cause and deploy again.", crashing)
+                throw await CreateFailureAsync($"{crashing.Service} keeps exiting. Fix the cause and deploy again.", crashing)
                     .ConfigureAwait(false);
             }
 
             // If all containers are healthy, the ones that changed since the last poll have just restarted.
-            var unsettled = pending.Length > 0 ? pending : [.. containers.Except(previous)];
-            if (unsettled.Length > 0 && time.GetElapsedTime(start) >= Context.Settings.Timeout)
+            var unstable = pending.Length > 0 ? pending : [.. containers.Except(previous)];
+            if (unstable.Length > 0 && time.GetElapsedTime(start) >= Context.Settings.Timeout)
             {
-                throw await FailureAsync(
-                    $"{string.Join(", ", unsettled.Select(one => one.Service).Order(StringComparer.Ordinal))} didn't become healthy within "
+                throw await CreateFailureAsync(
+                    $"{string.Join(", ", unstable.Select(one => one.Service).Order(StringComparer.Ordinal))} didn't become healthy within "
                     + $"{Context.Settings.Timeout}. Fix the cause, or increase {DeploymentSettings.TimeoutKey}, and deploy again.",
-                    unsettled[0]).ConfigureAwait(false);
+                    unstable[0]).ConfigureAwait(false);
             }
 
             previous = containers;
@@ -153,14 +153,14 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
         }
     }
 
-    private async Task<DistributedApplicationException> FailureAsync(string message, ComposeContainer container) =>
+    private async Task<DistributedApplicationException> CreateFailureAsync(string message, ComposeContainer container) =>
         new($"{message} The log of {container.Service} ends with:\n{await project.ReadLogAsync(container).ConfigureAwait(false)}");
 
     /// <summary>
     /// Logs a warning about orphaned containers. They aren't removed because they may hold data or belong to another application with the
     /// same name.
     /// </summary>
-    private void WarnOfLeftovers(IEnumerable<string> services)
+    private void WarnAboutOrphans(IEnumerable<string> services)
     {
         if (string.Join(", ", services) is { Length: > 0 } names)
         {

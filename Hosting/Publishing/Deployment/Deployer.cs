@@ -49,14 +49,14 @@ internal static class Deployer
         await context.ReportAsync($"Writing {target.Folder}", async () =>
         {
             // Write the files twice. The first pass creates the empty variables, and the second reports any problems that remain.
-            PublishedFolder.Write(target.Folder, files, SilentLog(target));
+            OutputDirectory.Write(target.Folder, files, SilentLog(target));
             if (Path.Combine(target.Folder, IgnoreFile) is var ignoreFile && !File.Exists(ignoreFile))
             {
                 await File.WriteAllTextAsync(ignoreFile, IgnoredFiles, context.CancellationToken).ConfigureAwait(false);
             }
 
             await new DeploymentValues(context, target, application, files).FillAsync(log).ConfigureAwait(false);
-            PublishedFolder.Write(target.Folder, files, log);
+            OutputDirectory.Write(target.Folder, files, log);
         }).ConfigureAwait(false);
 
         await target.DeployAsync(application).ConfigureAwait(false);

@@ -41,7 +41,7 @@ internal sealed class DeploymentContext(PipelineStepContext step)
     public bool IsInteractive => Interaction.IsAvailable && Configuration["ASPIRE_BACKCHANNEL_PATH"] is not null;
 
     /// <summary>Gets the name of the deployed application, which is also the default Compose project name.</summary>
-    public string ApplicationName => PublishedName.Of(Host.ApplicationName + EnvironmentSuffix);
+    public string ApplicationName => PublishedName.Normalize(Host.ApplicationName + EnvironmentSuffix);
 
     private IInteractionService Interaction => Services.GetRequiredService<IInteractionService>();
 
@@ -51,10 +51,10 @@ internal sealed class DeploymentContext(PipelineStepContext step)
     /// Gets the suffix that separates the files and Compose project of a non-production environment, such as Staging, from those of
     /// production.
     /// </summary>
-    private string EnvironmentSuffix => Host.IsProduction() ? string.Empty : $"-{PublishedName.Of(Host.EnvironmentName)}";
+    private string EnvironmentSuffix => Host.IsProduction() ? string.Empty : $"-{PublishedName.Normalize(Host.EnvironmentName)}";
 
     /// <summary>Returns the output directory for a deployment target.</summary>
-    public string FolderOf(string target) =>
+    public string GetDirectory(string target) =>
         Path.Combine(Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), target + EnvironmentSuffix);
 
     /// <summary>Adds a line to the summary that the Aspire CLI prints at the end.</summary>
@@ -80,18 +80,18 @@ internal sealed class DeploymentContext(PipelineStepContext step)
     }
 
     /// <summary>Prompts the user to choose an option. Returns the option's key, or null if the user cancels.</summary>
-    public async Task<string?> ChooseAsync(string question, IReadOnlyList<KeyValuePair<string, string>> options)
+    public async Task<string?> ChooseAsync(string prompt, IReadOnlyList<KeyValuePair<string, string>> options)
     {
         var input = new InteractionInput
         {
-            Name = "target", Label = question, InputType = InputType.Choice, Options = options, Required = true,
+            Name = "target", Label = prompt, InputType = InputType.Choice, Options = options, Required = true,
         };
-        var answer = await Interaction.PromptInputAsync(question, null, input, cancellationToken: CancellationToken).ConfigureAwait(false);
-        return answer.Data?.Value;
+        var response = await Interaction.PromptInputAsync(prompt, null, input, cancellationToken: CancellationToken).ConfigureAwait(false);
+        return response.Data?.Value;
     }
 
     /// <summary>Returns whether the user confirms a destructive action, either with <c>--yes</c> or at a prompt.</summary>
-    public async Task<bool> ConfirmAsync(string question)
+    public async Task<bool> ConfirmAsync(string prompt)
     {
         if (Services.GetRequiredService<IOptions<PipelineOptions>>().Value.SkipConfirmation)
         {
@@ -101,6 +101,6 @@ internal sealed class DeploymentContext(PipelineStepContext step)
         // Use a notification because the Aspire CLI doesn't support message boxes.
         var options = new NotificationInteractionOptions { Intent = MessageIntent.Confirmation, ShowSecondaryButton = true };
         return IsInteractive
-            && (await Interaction.PromptNotificationAsync("Confirm", question, options, CancellationToken).ConfigureAwait(false)).Data;
+            && (await Interaction.PromptNotificationAsync("Confirm", prompt, options, CancellationToken).ConfigureAwait(false)).Data;
     }
 }

@@ -19,10 +19,10 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
     /// <summary>
     /// Returns the projects and Dockerfile resources that must be built because the configuration doesn't specify an existing image.
     /// </summary>
-    public static IResource[] ToBuild(DistributedApplicationModel model, IConfiguration configuration) =>
+    public static IResource[] GetResourcesToBuild(DistributedApplicationModel model, IConfiguration configuration) =>
     [
-        .. model.Resources.Where(resource => ProgramReader.IsProgram(resource) && ProgramReader.IsBuilt(resource)
-            && configuration[ProgramReader.ImageSettingOf(resource)] is null),
+        .. model.Resources.Where(resource => ServiceReader.IsService(resource) && ServiceReader.IsBuilt(resource)
+            && configuration[ServiceReader.GetImageKey(resource)] is null),
     ];
 
     /// <summary>
@@ -30,11 +30,11 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
     /// </summary>
     public async Task CheckAsync(PublishedApplication application)
     {
-        if (NeedsRegistry && context.Settings.Registry is null && ToBuild(context.Model, context.Configuration) is [var app, ..])
+        if (NeedsRegistry && context.Settings.Registry is null && GetResourcesToBuild(context.Model, context.Configuration) is [var app, ..])
         {
             throw new DistributedApplicationException(
                 $"{app.Name}: Kubernetes can't pull an image that exists only locally. Set {DeploymentSettings.RegistryKey} to a "
-                + $"registry that the cluster can pull from, or set {ProgramReader.ImageSettingOf(app)} to an existing image.");
+                + $"registry that the cluster can pull from, or set {ServiceReader.GetImageKey(app)} to an existing image.");
         }
 
         // Never pull the default RaftNode image name. A public image with that name would belong to a third party.
@@ -55,20 +55,20 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
     /// </summary>
     public async Task DeliverAsync()
     {
-        foreach (var app in ToBuild(context.Model, context.Configuration))
+        foreach (var app in GetResourcesToBuild(context.Model, context.Configuration))
         {
-            var image = await LocalNameOfAsync(app).ConfigureAwait(false);
+            var image = await GetLocalNameAsync(app).ConfigureAwait(false);
             if (NeedsRegistry)
             {
-                image = await PushAsync(image, $"{context.Settings.Registry}/{PublishedName.Of(app.Name)}").ConfigureAwait(false);
+                image = await PushAsync(image, $"{context.Settings.Registry}/{PublishedName.Normalize(app.Name)}").ConfigureAwait(false);
             }
 
-            context.Configuration[ProgramReader.ImageSettingOf(app)] = image;
+            context.Configuration[ServiceReader.GetImageKey(app)] = image;
         }
     }
 
     /// <summary>Returns the local name of an image that Aspire built, taking <c>WithContainerBuildOptions</c> into account.</summary>
-    private async Task<string> LocalNameOfAsync(IResource app)
+    private async Task<string> GetLocalNameAsync(IResource app)
     {
         if (app.HasAnnotationOfType<DockerfileBuildAnnotation>() && app.TryGetContainerImageName(out var image))
         {

@@ -20,7 +20,7 @@ internal static partial class DeploymentSteps
     /// <summary>Registers the deployment steps. Call this method for each topology before adding the topology to the model.</summary>
     public static void Add(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
-        PublishingSteps.AddApplicationSteps(topology, () => StepsOf(builder));
+        PublishingSteps.AddApplicationSteps(topology, () => CreateSteps(builder));
         if (!builder.Resources.OfType<RedisTopologyResource>().Any())
         {
             builder.Pipeline.AddPipelineConfiguration(context => Connect(builder, context));
@@ -33,11 +33,11 @@ internal static partial class DeploymentSteps
     /// created only on request, because Aspire runs all steps if the command doesn't specify one.
     /// </summary>
     private static bool IsRequested(IDistributedApplicationBuilder builder, params string[] steps) =>
-        steps.Contains(builder.Configuration[PublishingSteps.StepSetting]) && ComputeEnvironments.Of(builder).Count == 0;
+        steps.Contains(builder.Configuration[PublishingSteps.StepSetting]) && ComputeEnvironments.GetAll(builder).Count == 0;
 
     private static bool IsDeploying(IDistributedApplicationBuilder builder) => IsRequested(builder, WellKnownPipelineSteps.Deploy, Deploy);
 
-    private static IEnumerable<PipelineStep> StepsOf(IDistributedApplicationBuilder builder)
+    private static IEnumerable<PipelineStep> CreateSteps(IDistributedApplicationBuilder builder)
     {
         if (IsDeploying(builder))
         {
@@ -71,18 +71,18 @@ internal static partial class DeploymentSteps
     private static Task Connect(IDistributedApplicationBuilder builder, PipelineConfigurationContext context)
     {
         PipelineStep? Find(string name) => context.Steps.FirstOrDefault(step => step.Name == name);
-        if (Find(Destroy) is { } destroy && !IsLeftToOtherSteps(builder, context, WellKnownPipelineSteps.Destroy))
+        if (Find(Destroy) is { } destroy && !ShouldSkip(builder, context, WellKnownPipelineSteps.Destroy))
         {
             destroy.RequiredBy(WellKnownPipelineSteps.Destroy);
         }
 
-        if (Find(Deploy) is { } deploy && !IsLeftToOtherSteps(builder, context, WellKnownPipelineSteps.Deploy))
+        if (Find(Deploy) is { } deploy && !ShouldSkip(builder, context, WellKnownPipelineSteps.Deploy))
         {
             deploy.RequiredBy(WellKnownPipelineSteps.Deploy);
 
             // Run the checks before parameters are resolved. Aspire builds images after that, so the checks also precede the builds.
             Find(Prepare)!.RequiredBy(WellKnownPipelineSteps.ProcessParameters);
-            foreach (var app in DeploymentImages.ToBuild(context.Model, builder.Configuration))
+            foreach (var app in DeploymentImages.GetResourcesToBuild(context.Model, builder.Configuration))
             {
                 context.GetSteps(app, WellKnownPipelineTags.BuildCompute).RequiredBy(Deploy);
             }
@@ -95,7 +95,7 @@ internal static partial class DeploymentSteps
     /// Returns whether to skip this package's step because the AppHost defines its own step for the command. The step isn't skipped if the
     /// user has configured a deployment target.
     /// </summary>
-    private static bool IsLeftToOtherSteps(IDistributedApplicationBuilder builder, PipelineConfigurationContext context, string command)
+    private static bool ShouldSkip(IDistributedApplicationBuilder builder, PipelineConfigurationContext context, string command)
     {
         var other = context.Steps.FirstOrDefault(step => step.RequiredBySteps.Contains(command));
         if (other is null || !IsRequested(builder, command) || new DeploymentSettings(builder.Configuration).Target is not null)
@@ -115,7 +115,7 @@ internal static partial class DeploymentSteps
     {
         var topologies = builder.Resources.OfType<RedisTopologyResource>()
             .Where(topology => IsDeploying(builder) && topology.Publication!.HasOwnServers);
-        foreach (var secret in topologies.SelectMany(topology => TopologyDeployment.Of(topology).Secrets.Values).ToArray())
+        foreach (var secret in topologies.SelectMany(topology => TopologyDeployment.Create(topology).Secrets.Values).ToArray())
         {
             if (!builder.Resources.Any(resource => string.Equals(resource.Name, secret.Name, StringComparison.OrdinalIgnoreCase)))
             {

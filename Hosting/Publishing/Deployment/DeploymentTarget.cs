@@ -9,7 +9,7 @@ internal abstract class DeploymentTarget(DeploymentContext context, string name)
     public abstract string Description { get; }
 
     /// <summary>Gets the directory that contains the published files.</summary>
-    public string Folder { get; } = context.FolderOf(name);
+    public string Folder { get; } = context.GetDirectory(name);
 
     protected DeploymentContext Context => context;
 

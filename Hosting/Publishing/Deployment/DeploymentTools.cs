@@ -9,7 +9,7 @@ internal sealed class DeploymentTools(CommandRunner runner, CancellationToken ca
     public static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>The maximum number of output lines to include in an error message.</summary>
-    public const int QuotedLines = 15;
+    public const int MaxOutputLines = 15;
 
     private readonly HashSet<string> _secrets = new(StringComparer.Ordinal);
 
@@ -26,17 +26,17 @@ internal sealed class DeploymentTools(CommandRunner runner, CancellationToken ca
     {
         var result = await TryAsync(command, timeout, directory).ConfigureAwait(false);
         return result.Succeeded
-            ? LinesOf(result.Output)
-            : throw new DistributedApplicationException($"'{string.Join(' ', command)}' failed:\n{Quote(result)}");
+            ? SplitLines(result.Output)
+            : throw new DistributedApplicationException($"'{string.Join(' ', command)}' failed:\n{FormatOutput(result)}");
     }
 
     /// <summary>Returns the last lines of a command's output, with secrets masked.</summary>
-    public string Quote(CommandResult result)
+    public string FormatOutput(CommandResult result)
     {
         var text = _secrets.OrderByDescending(secret => secret.Length)
             .Aggregate($"{result.Output}\n{result.Error}", (output, secret) => output.Replace(secret, "***", StringComparison.Ordinal));
-        return string.Join('\n', LinesOf(text).TakeLast(QuotedLines));
+        return string.Join('\n', SplitLines(text).TakeLast(MaxOutputLines));
     }
 
-    private static string[] LinesOf(string text) => text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+    private static string[] SplitLines(string text) => text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
 }

@@ -30,11 +30,11 @@ internal sealed class DeploymentValues(
     /// </summary>
     public void LoadIntoConfiguration()
     {
-        foreach (var parameter in application.Parameters.Where(one => !IsConfigured(one) && ParameterFile.DefaultOf(one) is null))
+        foreach (var parameter in application.Parameters.Where(one => !IsConfigured(one) && ParameterFile.GetDefault(one) is null))
         {
-            if (Read(PathOf(parameter)).ValueOf(VariableOf(parameter)) is { Length: > 0 } value)
+            if (Read(GetPath(parameter)).GetValue(GetVariableName(parameter)) is { Length: > 0 } value)
             {
-                context.Configuration[KeyOf(parameter)] = value;
+                context.Configuration[GetKey(parameter)] = value;
             }
         }
     }
@@ -52,7 +52,7 @@ internal sealed class DeploymentValues(
             {
                 throw new DistributedApplicationException(
                     $"{topology.Name} is already deployed to {target.Description}, but the value of {secret.Name} isn't available locally. "
-                    + $"Restore {PathOf(secret)}, or set {KeyOf(secret)} to the deployed value.");
+                    + $"Restore {GetPath(secret)}, or set {GetKey(secret)} to the deployed value.");
             }
         }
     }
@@ -69,31 +69,31 @@ internal sealed class DeploymentValues(
         var missing = new List<string>();
         foreach (var parameter in application.Parameters)
         {
-            var (path, variable) = (PathOf(parameter), VariableOf(parameter));
+            var (path, variable) = (GetPath(parameter), GetVariableName(parameter));
             var file = Read(path);
-            var current = file.WrittenValueOf(variable);
+            var current = file.GetRawValue(variable);
             var value = await FindValueAsync(parameter).ConfigureAwait(false);
             var wanted = value is null ? null : ParameterFile.Format(value, target.Kind);
-            var isDefault = ParameterFile.DefaultOf(parameter) is { } initial && initial == file.ValueOf(variable);
+            var isDefault = ParameterFile.GetDefault(parameter) is { } initial && initial == file.GetValue(variable);
             var canChange = current is null
-                || (parameter.Default is not GenerateParameterDefault && (isDefault || filled.Contains(HashOf(variable, current))));
-            if (canChange && wanted is not null && (wanted.Length > 0 || ParameterFile.DefaultOf(parameter) is ""))
+                || (parameter.Default is not GenerateParameterDefault && (isDefault || filled.Contains(ComputeHash(variable, current))));
+            if (canChange && wanted is not null && (wanted.Length > 0 || ParameterFile.GetDefault(parameter) is ""))
             {
                 Write(path, file.WithValue(variable, wanted));
-                hashes.Add(HashOf(variable, wanted));
+                hashes.Add(ComputeHash(variable, wanted));
             }
             else if (current is null)
             {
                 missing.Add(wanted is null && value is not null
                     ? $"{parameter.Name} has characters that can't be quoted reliably. Fill in {variable} in {path} yourself."
-                    : $"{parameter.Name} has no value. Set {KeyOf(parameter)}, or fill in {variable} in {path}.");
+                    : $"{parameter.Name} has no value. Set {GetKey(parameter)}, or fill in {variable} in {path}.");
             }
-            else if (value is not null && value != file.ValueOf(variable))
+            else if (value is not null && value != file.GetValue(variable))
             {
                 log.Warn(parameter.Name, $"The value in {path} overrides the AppHost's value. To change it, edit the file.");
             }
 
-            if (parameter.Secret && Read(path).ValueOf(variable) is { Length: > 0 } secret)
+            if (parameter.Secret && Read(path).GetValue(variable) is { Length: > 0 } secret)
             {
                 context.Tools.AddSecret(secret);
             }
@@ -106,12 +106,12 @@ internal sealed class DeploymentValues(
         }
     }
 
-    private static string VariableOf(ParameterResource parameter) => PublishedApplication.VariableOf(parameter.Name);
+    private static string GetVariableName(ParameterResource parameter) => PublishedApplication.GetVariableName(parameter.Name);
 
-    private static string KeyOf(ParameterResource parameter) =>
-        parameter.IsConnectionString ? $"ConnectionStrings:{parameter.Name}" : SecretParameter.KeysOf(parameter.Name)[0];
+    private static string GetKey(ParameterResource parameter) =>
+        parameter.IsConnectionString ? $"ConnectionStrings:{parameter.Name}" : SecretParameter.GetKeys(parameter.Name)[0];
 
-    private static string HashOf(string variable, string written) =>
+    private static string ComputeHash(string variable, string written) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{variable}={written}")));
 
     private static void Write(string path, string text)
@@ -127,15 +127,15 @@ internal sealed class DeploymentValues(
             throw new DistributedApplicationException($"{path} isn't encoded in UTF-8. Save it as UTF-8 and deploy again.");
         }
 
-        PublishedFolder.ReplaceSettings(path, text);
+        OutputDirectory.ReplaceEnvFile(path, text);
     }
 
-    private bool IsConfigured(ParameterResource parameter) => !string.IsNullOrEmpty(context.Configuration[KeyOf(parameter)])
+    private bool IsConfigured(ParameterResource parameter) => !string.IsNullOrEmpty(context.Configuration[GetKey(parameter)])
         || SecretParameter.FindValue(context.Configuration, parameter.Name) is not null;
 
-    private string PathOf(ParameterResource parameter) => Path.Combine(target.Folder, files.First(file =>
-        file.Key.EndsWith(PublishedFolder.SettingsEnding, StringComparison.Ordinal)
-        && Parse(file.Value).Names.Contains(VariableOf(parameter), StringComparer.Ordinal)).Key);
+    private string GetPath(ParameterResource parameter) => Path.Combine(target.Folder, files.First(file =>
+        file.Key.EndsWith(OutputDirectory.EnvExtension, StringComparison.Ordinal)
+        && Parse(file.Value).Names.Contains(GetVariableName(parameter), StringComparer.Ordinal)).Key);
 
     private VariableFile Read(string path) => Parse(File.Exists(path) ? File.ReadAllText(path) : string.Empty);
 

@@ -89,7 +89,7 @@ internal sealed class KubernetesTarget(DeploymentContext context, string cluster
             throw new DistributedApplicationException(
                 $"{workload} didn't become healthy in {Description}. Check its pods with 'kubectl describe' and 'kubectl logs', "
                 + $"or increase {DeploymentSettings.TimeoutKey} ({timeout}), and deploy again.\n"
-                + $"{Context.Tools.Quote(result with { Output = string.Empty })}\n{Context.Tools.Quote(pods)}");
+                + $"{Context.Tools.FormatOutput(result with { Output = string.Empty })}\n{Context.Tools.FormatOutput(pods)}");
         }
     });
 }

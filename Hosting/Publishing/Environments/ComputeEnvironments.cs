@@ -5,7 +5,7 @@ internal static class ComputeEnvironments
 {
     private const string UseExistingServers = "call PublishAsConnectionString() to use existing servers";
 
-    private const string KubernetesProblem =
+    private const string KubernetesError =
         "Aspire's Kubernetes publisher gives each node its own workload, with temporary storage by default, and an update restarts all "
         + "nodes at once. Remove the environment so that this package publishes StatefulSets with persistent disks and rolling updates, "
         + $"or {UseExistingServers}.";
@@ -17,17 +17,17 @@ internal static class ComputeEnvironments
     /// The error messages for environments that are known to be unsafe. They are keyed by type name because this package doesn't reference
     /// the packages that define those types.
     /// </summary>
-    private static readonly Dictionary<string, string> Problems = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> Errors = new(StringComparer.Ordinal)
     {
-        ["KubernetesEnvironmentResource"] = KubernetesProblem,
-        ["AzureKubernetesEnvironmentResource"] = KubernetesProblem,
+        ["KubernetesEnvironmentResource"] = KubernetesError,
+        ["AzureKubernetesEnvironmentResource"] = KubernetesError,
         ["AzureContainerAppEnvironmentResource"] =
             $"Container Apps would store their data on SMB shares, and could run several replicas of one node. {AzureAlternatives}",
         ["AzureAppServiceEnvironmentResource"] = $"App Service runs only HTTP apps. {AzureAlternatives}",
         ["RadiusEnvironmentResource"] = $"Aspire's Radius publisher ignores volumes. Use another environment, or {UseExistingServers}.",
     };
 
-    public static IReadOnlyList<IComputeEnvironmentResource> Of(IDistributedApplicationBuilder builder) =>
+    public static IReadOnlyList<IComputeEnvironmentResource> GetAll(IDistributedApplicationBuilder builder) =>
         [.. builder.Resources.OfType<IComputeEnvironmentResource>()];
 
     /// <summary>Returns the compute environment that runs a topology's nodes.</summary>
@@ -35,25 +35,25 @@ internal static class ComputeEnvironments
     public static IComputeEnvironmentResource Choose(
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, PublicationLog log)
     {
-        var all = Of(builder);
+        var all = GetAll(builder);
         var environment = topology.Publication!.Environment ?? topology.GetComputeEnvironment()
             ?? (all is [var only] ? only : throw new DistributedApplicationException(
                 $"{topology.Name}: the application has several compute environments ({string.Join(", ", all.Select(one => one.Name))}). "
                 + "Call WithComputeEnvironment on the topology to choose where its nodes run."));
-        if (FindProblem(environment.GetType()) is { } problem)
+        if (FindError(environment.GetType()) is { } error)
         {
             throw new DistributedApplicationException(
-                $"{topology.Name}: the nodes can't run in the environment '{environment.Name}'. {problem}");
+                $"{topology.Name}: the nodes can't run in the environment '{environment.Name}'. {error}");
         }
 
-        if (builder.Resources.FirstOrDefault(app => IsInAnother(app, environment) && References(app, topology)) is { } outsider)
+        if (builder.Resources.FirstOrDefault(app => IsInOtherEnvironment(app, environment) && References(app, topology)) is { } externalApp)
         {
             throw new DistributedApplicationException(
-                $"{outsider.Name} references {topology.Name}, whose nodes are reachable only inside the environment '{environment.Name}'. "
+                $"{externalApp.Name} references {topology.Name}, whose nodes are reachable only inside the environment '{environment.Name}'. "
                 + $"Assign both to the same environment with WithComputeEnvironment, or {UseExistingServers}.");
         }
 
-        if (PublishingSteps.WriteManifest(builder))
+        if (PublishingSteps.IsWritingManifest(builder))
         {
             throw new DistributedApplicationException(
                 $"{topology.Name}: with the environment '{environment.Name}', the manifest would list the nodes as new, empty containers "
@@ -68,10 +68,10 @@ internal static class ComputeEnvironments
         return environment;
     }
 
-    private static string? FindProblem(Type? type) =>
-        type is null ? null : Problems.GetValueOrDefault(type.Name) ?? FindProblem(type.BaseType);
+    private static string? FindError(Type? type) =>
+        type is null ? null : Errors.GetValueOrDefault(type.Name) ?? FindError(type.BaseType);
 
-    private static bool IsInAnother(IResource app, IComputeEnvironmentResource environment) =>
+    private static bool IsInOtherEnvironment(IResource app, IComputeEnvironmentResource environment) =>
         !app.IsExcludedFromPublish() && app.GetComputeEnvironment() is { } own && own != environment;
 
     /// <summary>

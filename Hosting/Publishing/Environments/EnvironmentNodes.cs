@@ -21,15 +21,15 @@ internal static class EnvironmentNodes
     public static IReadOnlyDictionary<string, ContainerResource> Add(
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, IComputeEnvironmentResource environment)
     {
-        var deployment = TopologyDeployment.Of(topology, readsPeersFromVariables: true);
+        var deployment = TopologyDeployment.Create(topology, readsPeersFromVariables: true);
         var nodes = deployment.Groups.SelectMany((group, index) => group.Nodes.Select(name => AddNode(
             builder, new RedisNodeContainerResource(name, "/bin/sh", topology, isSentinel: index > 0), group))).ToArray();
-        var servers = HostsOf(nodes.Where(node => !node.Resource.IsSentinel));
-        var sentinels = HostsOf(nodes.Where(node => node.Resource.IsSentinel));
+        var servers = GetHosts(nodes.Where(node => !node.Resource.IsSentinel));
+        var sentinels = GetHosts(nodes.Where(node => node.Resource.IsSentinel));
         foreach (var node in nodes)
         {
             node.WithComputeEnvironment(builder.CreateResourceBuilder(environment))
-                .WithEnvironment(NodeGroup.NameVariable, HostsOf([node]))
+                .WithEnvironment(NodeGroup.NameVariable, GetHosts([node]))
                 .WithEnvironment(NodeGroup.PeersVariable, node.Resource.IsSentinel ? sentinels : servers)
                 .WithEnvironment(NodeGroup.ServersVariable, servers);
             if (topology.Shape.Sentinels > 0)
@@ -85,7 +85,7 @@ internal static class EnvironmentNodes
     /// Returns an expression for the nodes' space-separated host names. The compute environment resolves the names, because each
     /// environment has its own naming scheme.
     /// </summary>
-    private static ReferenceExpression HostsOf(IEnumerable<IResourceBuilder<RedisNodeContainerResource>> nodes)
+    private static ReferenceExpression GetHosts(IEnumerable<IResourceBuilder<RedisNodeContainerResource>> nodes)
     {
         var hosts = new ReferenceExpressionBuilder();
         foreach (var (index, node) in nodes.Index())

@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 /// </summary>
 internal static class KubernetesWriter
 {
-    private const string Remark =
+    private const string Header =
         "# These files are overwritten on every publish. Put your changes in an overlay that includes this kustomization.\n";
 
     public static IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log)
@@ -25,18 +25,18 @@ internal static class KubernetesWriter
         var claimed = new HashSet<string>(StringComparer.Ordinal);
         foreach (var service in application.Services)
         {
-            foreach (var volume in service.KeptVolumes.Where(volume => service.Replicas > 1 || claimed.Contains(volume)))
+            foreach (var volume in service.PersistentVolumes.Where(volume => service.Replicas > 1 || claimed.Contains(volume)))
             {
                 log.Warn(
                     service.Name,
                     $"Multiple pods mount the volume {volume}. Patch its claim to ReadWriteMany, or schedule the pods on the same node.");
             }
 
-            var claims = service.KeptVolumes.Where(claimed.Add).ToArray();
+            var claims = service.PersistentVolumes.Where(claimed.Add).ToArray();
             files.Add($"{service.HostName}.yaml", KubernetesManifest.Write(ServiceObjects.Create(service, claims, secrets)));
         }
 
-        files.Add("kustomization.yaml", Remark + Yaml.Write(Yaml.Map(
+        files.Add("kustomization.yaml", Header + Yaml.Write(Yaml.Map(
             ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
             ("kind", "Kustomization"),
             ("resources", files.Keys.Where(file => file.EndsWith(".yaml", StringComparison.Ordinal)).ToArray()),

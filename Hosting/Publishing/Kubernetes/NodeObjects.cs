@@ -31,7 +31,7 @@ internal static class NodeObjects
 
     public static IEnumerable<IKubernetesObject> Create(TopologyDeployment topology, NodeGroup group, PublishedSecrets secrets)
     {
-        PublishedName.Demand(group.Name, MaxNameLength, "a Kubernetes StatefulSet");
+        PublishedName.ValidateLength(group.Name, MaxNameLength, "a Kubernetes StatefulSet");
         yield return CreateHeadlessService(group.Name, CreateLabels(group.Name), group);
         foreach (var node in group.Nodes)
         {

@@ -35,7 +35,7 @@ internal sealed class PublishedSecrets
         Name = name,
         ValueFrom = new()
         {
-            SecretKeyRef = new() { Name = _byParameter[parameter.Name].Name, Key = PublishedApplication.VariableOf(parameter.Name) },
+            SecretKeyRef = new() { Name = _byParameter[parameter.Name].Name, Key = PublishedApplication.GetVariableName(parameter.Name) },
         },
     };
 
@@ -59,7 +59,7 @@ internal sealed class PublishedSecrets
     /// <summary>Returns the command-line arguments for a service, with parameters written as environment variable references.</summary>
     public static IReadOnlyList<string> GetArguments(PublishedService service) => [.. service.Arguments.Select(Write)];
 
-    private static string GetVariableName(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.VariableOf(parameter.Name)}";
+    private static string GetVariableName(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.GetVariableName(parameter.Name)}";
 
     private static string Write(PublishedValue value) => value.Write(parameter => $"$({GetVariableName(parameter)})");
 }

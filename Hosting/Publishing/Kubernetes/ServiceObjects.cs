@@ -63,7 +63,7 @@ internal static class ServiceObjects
         {
             Replicas = service.Replicas,
             // Stop the old pod before starting the new one, so that they don't use the volume at the same time.
-            Strategy = service.KeptVolumes.Any() ? new() { Type = "Recreate" } : null,
+            Strategy = service.PersistentVolumes.Any() ? new() { Type = "Recreate" } : null,
             Selector = CreateSelector(service.HostName),
             Template = template,
         },
@@ -135,7 +135,7 @@ internal static class ServiceObjects
     private static V1Probe? CreateTcpProbe(PublishedEndpoint[] endpoints) =>
         Array.Find(endpoints, endpoint => !endpoint.IsUdp) is { } first ? new() { TcpSocket = new() { Port = first.Port } } : null;
 
-    private static string GetVolumeName(PublishedVolume volume) => volume.Name ?? $"scratch-{PublishedName.DigestOf(volume.Path)}";
+    private static string GetVolumeName(PublishedVolume volume) => volume.Name ?? $"scratch-{PublishedName.GetHash(volume.Path)}";
 
     private static string? GetProtocol(PublishedEndpoint endpoint) => endpoint.IsUdp ? "UDP" : null;
 }

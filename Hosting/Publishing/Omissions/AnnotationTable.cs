@@ -11,13 +11,13 @@ namespace RedisTopologies.Hosting.Publishing.Omissions;
 /// </remarks>
 internal static class AnnotationTable
 {
-    private const string Ending = "Annotation";
+    private const string Suffix = "Annotation";
     private const string Unknown = "This package doesn't support publishing it.";
     private const string Build = "Apply it when you build the image.";
     private const string Image = "Set Images:NAME to the full name of the built image instead.";
     private const string Certificates = "Add the certificates to the image, or terminate TLS at a proxy.";
 
-    private static readonly Dictionary<string, AnnotationRow> Rows = ByType(
+    private static readonly Dictionary<string, AnnotationSupport> Entries = IndexByType(
     [
         new("EnvironmentCallback", "WithEnvironment", Targets.All, Unknown),
         new("CommandLineArgsCallback", "WithArgs", Targets.All, Unknown),
@@ -76,32 +76,32 @@ internal static class AnnotationTable
     };
 
     /// <summary>Returns the table entry for an annotation, or null if the annotation doesn't need to be published.</summary>
-    public static AnnotationRow? Find(IResourceAnnotation annotation)
+    public static AnnotationSupport? Find(IResourceAnnotation annotation)
     {
-        var names = AspireNamesOf(annotation.GetType()).ToArray();
+        var names = GetAspireNames(annotation.GetType()).ToArray();
         var type = annotation.GetType().Name;
         return annotation is IProjectMetadata || type == "OrleansProviderTypeAnnotation" || names.Any(Applied.Contains)
             ? null
-            : names.Where(Rows.ContainsKey).Select(name => Rows[name]).FirstOrDefault(new AnnotationRow(type, type, Targets.None, Unknown));
+            : names.Where(Entries.ContainsKey).Select(name => Entries[name]).FirstOrDefault(new AnnotationSupport(type, type, Targets.None, Unknown));
     }
 
     /// <summary>
     /// Returns the names of an annotation type and its base types, without the "Annotation" suffix. Types from outside Aspire.Hosting are
     /// skipped because their names could collide with Aspire's.
     /// </summary>
-    private static IEnumerable<string> AspireNamesOf(Type annotation)
+    private static IEnumerable<string> GetAspireNames(Type annotation)
     {
         for (var type = annotation; type is not null; type = type.BaseType)
         {
             if (type.Assembly == typeof(IResourceAnnotation).Assembly)
             {
-                yield return type.Name.Replace(Ending, string.Empty, StringComparison.Ordinal);
+                yield return type.Name.Replace(Suffix, string.Empty, StringComparison.Ordinal);
             }
         }
     }
 
-    private static Dictionary<string, AnnotationRow> ByType(AnnotationRow[] rows) =>
-        rows.SelectMany(row => row.Types.Split(' ').Select(type => (type, row))).ToDictionary(StringComparer.Ordinal);
+    private static Dictionary<string, AnnotationSupport> IndexByType(AnnotationSupport[] entries) =>
+        entries.SelectMany(entry => entry.Types.Split(' ').Select(type => (type, entry))).ToDictionary(StringComparer.Ordinal);
 }
 
 /// <summary>Describes which publishing targets support an annotation.</summary>
@@ -109,4 +109,4 @@ internal static class AnnotationTable
 /// <param name="Method">The name to show to the user, typically the method that adds the annotation.</param>
 /// <param name="Targets">The targets that support the annotation on a project or container.</param>
 /// <param name="Advice">The advice to log for other targets, or null if the annotation applies only to local runs.</param>
-internal sealed record AnnotationRow(string Types, string Method, Targets Targets = Targets.None, string? Advice = null);
+internal sealed record AnnotationSupport(string Types, string Method, Targets Targets = Targets.None, string? Advice = null);

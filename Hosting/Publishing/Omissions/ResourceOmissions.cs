@@ -20,30 +20,30 @@ internal static class ResourceOmissions
             }
             else if (resource.IsExcludedFromPublish())
             {
-                log.Inform(resource.Name, "The resource is excluded by ExcludeFromManifest.");
+                log.Info(resource.Name, "The resource is excluded by ExcludeFromManifest.");
             }
             else if (resource is RedisTopologyResource topology)
             {
                 topology.Publication!.Omissions.Report(log);
-                ReportAnnotations(resource, isProgram: false, log);
+                ReportAnnotations(resource, isService: false, log);
             }
-            else if (ProgramReader.IsProgram(resource))
+            else if (ServiceReader.IsService(resource))
             {
-                ReportAnnotations(resource, isProgram: true, log);
+                ReportAnnotations(resource, isService: true, log);
                 ReportAzureLimits(resource, log);
             }
             else if (resource is ParameterResource or ConnectionStringResource)
             {
-                ReportAnnotations(resource, isProgram: false, log);
+                ReportAnnotations(resource, isService: false, log);
             }
             else if (resource is ExecutableResource)
             {
-                log.LeftOut(resource.Name, "The executable", "To publish it, call PublishAsDockerFile() or replace it with a container.");
+                log.WarnIgnored(resource.Name, "The executable", "To publish it, call PublishAsDockerFile() or replace it with a container.");
             }
             else if (!PublishingTargets.Azure.HasFlag(log.Target))
             {
                 // For Azure, other resource types write their own manifest entries, so only the remaining targets omit them.
-                log.LeftOut(
+                log.WarnIgnored(
                     resource.Name, $"The {resource.GetType().Name}", "It isn't a container, so you must provision it separately.");
             }
         }
@@ -52,44 +52,44 @@ internal static class ResourceOmissions
     /// <summary>
     /// Warns about UDP endpoints and anonymous volumes. Aspire writes both to the manifest, but the manifest schema doesn't support them.
     /// </summary>
-    private static void ReportAzureLimits(IResource program, PublicationLog log)
+    private static void ReportAzureLimits(IResource service, PublicationLog log)
     {
         if (!PublishingTargets.Azure.HasFlag(log.Target))
         {
             return;
         }
 
-        var endpoints = PublishedEndpoint.AllOf(program).Where(one => one.IsUdp).Select(one => $"UDP endpoint ({one.Declared.Name})");
-        var mounts = program.Annotations.OfType<ContainerMountAnnotation>().Where(mount => mount.Source is null);
+        var endpoints = PublishedEndpoint.GetAll(service).Where(one => one.IsUdp).Select(one => $"UDP endpoint ({one.Declared.Name})");
+        var mounts = service.Annotations.OfType<ContainerMountAnnotation>().Where(mount => mount.Source is null);
         foreach (var part in endpoints.Concat(mounts.Select(mount => $"anonymous volume ({mount.Target})")))
         {
             log.Warn(
-                program.Name,
+                service.Name,
                 $"The {part} can't be published to Azure, and azd may reject it. Add it only when ExecutionContext.IsRunMode is true.");
         }
     }
 
-    private static void ReportAnnotations(IResource resource, bool isProgram, PublicationLog log)
+    private static void ReportAnnotations(IResource resource, bool isService, PublicationLog log)
     {
         var local = new SortedSet<string>(StringComparer.Ordinal);
 
         // Ignore the waits that Aspire adds to connection string resources, because those resources have nothing to start.
         var annotations = resource.Annotations.Where(one => (resource, one) is not (ConnectionStringResource, WaitAnnotation));
-        foreach (var row in annotations.Select(AnnotationTable.Find).OfType<AnnotationRow>())
+        foreach (var entry in annotations.Select(AnnotationTable.Find).OfType<AnnotationSupport>())
         {
-            if (row.Advice is null)
+            if (entry.Advice is null)
             {
-                local.Add(row.Method);
+                local.Add(entry.Method);
             }
-            else if (!isProgram || !row.Targets.HasFlag(log.Target))
+            else if (!isService || !entry.Targets.HasFlag(log.Target))
             {
-                log.LeftOut(resource.Name, row.Method, row.Advice);
+                log.WarnIgnored(resource.Name, entry.Method, entry.Advice);
             }
         }
 
         if (local.Count > 0)
         {
-            log.Inform(
+            log.Info(
                 resource.Name,
                 $"These settings apply only to local runs and are ignored (Aspire adds some automatically): {string.Join(", ", local)}.");
         }

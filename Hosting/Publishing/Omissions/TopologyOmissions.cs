@@ -17,7 +17,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
     /// Maps each setting to the method that sets it and to the advice to log if published nodes don't support it. The advice is null for
     /// supported settings.
     /// </summary>
-    private static readonly Dictionary<string, (string Method, string? Advice)> Rows = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, (string Method, string? Advice)> Entries = new(StringComparer.Ordinal)
     {
         [nameof(TopologySettings.Image)] = ("WithImage", null),
         [nameof(TopologySettings.Executable)] = ("WithExecutable", null),
@@ -40,7 +40,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         [nameof(TopologySettings.VolumeName)] = ("The volume name in WithDataVolume", Disks),
     };
 
-    private Dictionary<string, object?> _atFirst = SettingsOf(topology);
+    private Dictionary<string, object?> _defaults = GetSettings(topology);
 
     /// <summary>
     /// Gets the names of the data browser tools that were added to the topology. These tools are available only in run mode.
@@ -48,7 +48,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
     public List<string> Tools { get; } = [];
 
     /// <summary>Treats the current settings as defaults, so that settings applied by this package aren't reported as the user's.</summary>
-    public void TakeSettingsAsDefaults() => _atFirst = SettingsOf(topology);
+    public void MarkSettingsAsDefaults() => _defaults = GetSettings(topology);
 
     public void Report(PublicationLog log)
     {
@@ -56,38 +56,38 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         var otherServers = publication.HasOwnServers ? null
             : publication.Managed is null ? "The topology uses existing servers, which are configured separately."
             : "Azure Managed Redis is configured in managed-redis.bicep.";
-        foreach (var (name, _) in SettingsOf(topology).Where(setting => !Equals(setting.Value, _atFirst[setting.Key])))
+        foreach (var (name, _) in GetSettings(topology).Where(setting => !Equals(setting.Value, _defaults[setting.Key])))
         {
-            var (method, ownServers) = Rows.GetValueOrDefault(name, ($"The setting {name}", "This package doesn't support publishing it."));
+            var (method, ownServers) = Entries.GetValueOrDefault(name, ($"The setting {name}", "This package doesn't support publishing it."));
             if ((otherServers ?? ownServers) is { } advice)
             {
-                log.LeftOut(topology.Name, method, advice);
+                log.WarnIgnored(topology.Name, method, advice);
             }
         }
 
         if (otherServers is not null)
         {
-            log.Inform(topology.Name, publication.Managed is null
+            log.Info(topology.Name, publication.Managed is null
                 ? "No nodes are published. Apps receive the connection string, but not the _HOST, _PASSWORD and _MODE variables."
                 : "No nodes are published. An Azure Managed Redis instance is deployed instead.");
         }
         else if (topology.Shape.Spares > 0)
         {
-            log.Inform(topology.Name, "spareNodes is ignored. Spare nodes can be added only from the dashboard.");
+            log.Info(topology.Name, "spareNodes is ignored. Spare nodes can be added only from the dashboard.");
         }
 
-        if (topology.SettingsProblem is { } problem)
+        if (topology.SettingsError is { } warning)
         {
-            log.Warn(topology.Name, problem);
+            log.Warn(topology.Name, warning);
         }
 
         foreach (var tool in Tools)
         {
-            log.Inform(topology.Name, $"{tool} isn't published, because it would expose the data without authentication.");
+            log.Info(topology.Name, $"{tool} isn't published, because it would expose the data without authentication.");
         }
     }
 
-    private static Dictionary<string, object?> SettingsOf(RedisTopologyResource topology)
+    private static Dictionary<string, object?> GetSettings(RedisTopologyResource topology)
     {
         var settings = typeof(TopologySettings).GetProperties()
             .Select(property => (property.Name, property.CanWrite, Value: property.GetValue(topology.Settings)))
@@ -102,7 +102,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
             settings[nameof(TopologySettings.Image)] = TopologySettings.RedisImage;
         }
 
-        if (topology.Settings.Executable == RaftNodeServer.Found)
+        if (topology.Settings.Executable == RaftNodeServer.ExecutablePath)
         {
             settings[nameof(TopologySettings.Executable)] = TopologySettings.RedisExecutable;
         }

@@ -5,32 +5,32 @@ namespace RedisTopologies.Hosting.Publishing.Variables;
 /// </summary>
 internal static class ParameterFile
 {
-    public static string Write(string remark, IEnumerable<ParameterResource> parameters, PublicationLog log) => string.Concat(
+    public static string Write(string header, IEnumerable<ParameterResource> parameters, PublicationLog log) => string.Concat(
     [
-        $"# {remark} Use only letters and digits in passwords, so that they work in any connection string.\n\n",
-        .. parameters.Select(one => $"{CommentOf(one.Description)}{PublishedApplication.VariableOf(one.Name)}={ValueOf(one, log)}\n"),
+        $"# {header} Use only letters and digits in passwords, so that they work in any connection string.\n\n",
+        .. parameters.Select(one => $"{FormatComment(one.Description)}{PublishedApplication.GetVariableName(one.Name)}={FormatDefault(one, log)}\n"),
     ]);
 
     /// <summary>
     /// Returns a parameter's published default value, or null if it has none. Secrets and generated values have no published default.
     /// </summary>
-    public static string? DefaultOf(ParameterResource parameter) =>
+    public static string? GetDefault(ParameterResource parameter) =>
         parameter is { Secret: false, Default: { } value and not GenerateParameterDefault } ? value.GetDefaultValue() : null;
 
     /// <summary>Formats a value for the target's .env file. Returns null if the value can't be represented reliably.</summary>
     public static string? Format(string value, PublishingTargets target) =>
         value.Any(char.IsControl) ? null : target == PublishingTargets.Kubernetes ? value : Quote(value);
 
-    private static string CommentOf(string? description) => string.Concat(
+    private static string FormatComment(string? description) => string.Concat(
         (description ?? string.Empty).ReplaceLineEndings("\n").Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => $"# {line}\n"));
 
-    private static string? ValueOf(ParameterResource parameter, PublicationLog log)
+    private static string? FormatDefault(ParameterResource parameter, PublicationLog log)
     {
-        var written = Format(DefaultOf(parameter) ?? string.Empty, log.Target);
+        var written = Format(GetDefault(parameter) ?? string.Empty, log.Target);
         if (written is null)
         {
-            log.LeftOut(parameter.Name, "The default value", "It can't be written to a .env file reliably. Enter the value manually.");
+            log.WarnIgnored(parameter.Name, "The default value", "It can't be written to a .env file reliably. Enter the value manually.");
         }
 
         return written;

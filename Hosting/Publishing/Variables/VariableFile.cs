@@ -7,11 +7,11 @@ namespace RedisTopologies.Hosting.Publishing.Variables;
 /// <param name="hasQuotes">Whether the tool that reads the file supports quoted values, which can span lines. kubectl doesn't.</param>
 internal sealed partial class VariableFile(string text, bool hasQuotes)
 {
-    private const string Head = @"^(?:#.*\n)*[ \t]*(?<export>export[ \t]+)?(?<name>[A-Za-z0-9_.-]+)(?<gap>[ \t]*)";
+    private const string EntryPrefix = @"^(?:#.*\n)*[ \t]*(?<export>export[ \t]+)?(?<name>[A-Za-z0-9_.-]+)(?<gap>[ \t]*)";
     private const RegexOptions Lines = RegexOptions.Multiline | RegexOptions.ExplicitCapture;
 
     /// <summary>The regex timeout, in milliseconds. The files are small, so this limit is reached only if the machine stalls.</summary>
-    private const int MatchMilliseconds = 10_000;
+    private const int MatchTimeoutMilliseconds = 10_000;
 
     /// <summary>
     /// The variable entries in the file, each including the comment lines above it. An entry without a value inherits its value from the
@@ -25,30 +25,30 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
     public IEnumerable<string> Names => ByName.Select(lines => lines.Key);
 
     /// <summary>Gets a warning message for each variable that the target is likely to parse differently than the user intended.</summary>
-    public IEnumerable<string> Problems => ByName.Select(ProblemOf).OfType<string>();
+    public IEnumerable<string> Warnings => ByName.Select(GetWarning).OfType<string>();
 
-    private IEnumerable<IGrouping<string, Match>> ByName => _entries.GroupBy(NameOf, StringComparer.Ordinal);
+    private IEnumerable<IGrouping<string, Match>> ByName => _entries.GroupBy(GetName, StringComparer.Ordinal);
 
     /// <summary>
     /// Returns the text to append for variables that are in <paramref name="published"/> but not in this file. The text uses this file's
     /// line endings.
     /// </summary>
-    public string MissingOf(VariableFile published)
+    public string GetMissingEntries(VariableFile published)
     {
-        var missing = string.Concat(published._entries.ExceptBy(Names, NameOf, StringComparer.Ordinal).Select(entry => $"{entry.Value}\n"));
+        var missing = string.Concat(published._entries.ExceptBy(Names, GetName, StringComparer.Ordinal).Select(entry => $"{entry.Value}\n"));
         var lines = missing.Length == 0 || text.Length == 0 || text.EndsWith('\n') ? missing : $"\n{missing}";
         return text.Contains("\r\n", StringComparison.Ordinal) ? lines.Replace("\n", "\r\n", StringComparison.Ordinal) : lines;
     }
 
     /// <summary>Returns the raw value of a variable, including any quotes, or null if the variable is missing or empty.</summary>
-    public string? WrittenValueOf(string name) =>
-        LastEntryOf(name) is { } entry && !IsEmpty(entry) ? entry.Groups["value"].Value.TrimEnd('\r') : null;
+    public string? GetRawValue(string name) =>
+        FindLastEntry(name) is { } entry && !IsEmpty(entry) ? entry.Groups["value"].Value.TrimEnd('\r') : null;
 
     /// <summary>
     /// Returns the value of a variable without quotes or a trailing comment, or null if the variable is missing or empty. Variable
     /// references aren't expanded.
     /// </summary>
-    public string? ValueOf(string name) => WrittenValueOf(name) switch
+    public string? GetValue(string name) => GetRawValue(name) switch
     {
         null => null,
         var value when !hasQuotes => value,
@@ -60,18 +60,18 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
     /// <summary>Returns the file's contents with the value of an existing variable replaced.</summary>
     public string WithValue(string name, string written)
     {
-        var old = LastEntryOf(name)!.Groups["value"];
+        var old = FindLastEntry(name)!.Groups["value"];
         return text.Remove(old.Index, old.Value.TrimEnd('\r').Length).Insert(old.Index, written);
     }
 
-    private Match? LastEntryOf(string name) => _entries.LastOrDefault(entry => NameOf(entry) == name);
+    private Match? FindLastEntry(string name) => _entries.LastOrDefault(entry => GetName(entry) == name);
 
-    private static string NameOf(Match entry) => entry.Groups["name"].Value;
+    private static string GetName(Match entry) => entry.Groups["name"].Value;
 
     private static bool IsEmpty(Match entry) =>
         entry.Groups["value"] is { Success: true } value && value.Value.Trim() is "" or "''" or "\"\"";
 
-    private string? ProblemOf(IGrouping<string, Match> lines)
+    private string? GetWarning(IGrouping<string, Match> lines)
     {
         var last = lines.Last();
         var value = last.Groups["value"].Value.TrimEnd('\r');
@@ -97,9 +97,9 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
             : null;
     }
 
-    [GeneratedRegex(Head + """([=:][ \t]*(?<value>'[^']*'|"(\\[\s\S]|[^"\\])*"|.*)|\r?$)""", Lines, MatchMilliseconds)]
+    [GeneratedRegex(EntryPrefix + """([=:][ \t]*(?<value>'[^']*'|"(\\[\s\S]|[^"\\])*"|.*)|\r?$)""", Lines, MatchTimeoutMilliseconds)]
     private static partial Regex QuotedEntry();
 
-    [GeneratedRegex(Head + @"(=(?<value>.*)|\r?$)", Lines, MatchMilliseconds)]
+    [GeneratedRegex(EntryPrefix + @"(=(?<value>.*)|\r?$)", Lines, MatchTimeoutMilliseconds)]
     private static partial Regex PlainEntry();
 }

@@ -37,7 +37,7 @@ public static partial class RedisTopologyBuilderExtensions
             _ => throw new ArgumentOutOfRangeException(nameof(policy)),
         };
         emulator.WithTls().WithRedisConfiguration("databases", "1").Resource.Settings.ServicePort = ManagedRedis.Port;
-        emulator.Resource.Publication?.Omissions.TakeSettingsAsDefaults();
+        emulator.Resource.Publication?.Omissions.MarkSettingsAsDefaults();
         return emulator;
     }
 }

@@ -5,14 +5,14 @@ namespace RedisTopologies.Hosting.Topologies.Cluster;
 /// <summary>Generates the redis.conf settings for a Redis Cluster node.</summary>
 internal static class ClusterConfiguration
 {
-    public static void AddTo(ConfigurationText text, NodeConfiguration node, TimeSpan nodeTimeout)
+    public static void AddTo(ConfigFileBuilder text, NodeConfiguration node, TimeSpan nodeTimeout)
     {
         text.Add("cluster-enabled", "yes")
             .Add("cluster-config-file", ClusterFiles.Name)
             .Add("cluster-node-timeout", (long)nodeTimeout.TotalMilliseconds)
             .Add("cluster-port", node.Address.BusPort)
             .Add("cluster-announce-ip", node.Address.Host)
-            .Add("cluster-announce-port", node.TlsDirectory is null ? node.Address.Port : node.Address.ClearPort)
+            .Add("cluster-announce-port", node.TlsDirectory is null ? node.Address.Port : node.Address.PlaintextPort)
             .Add("cluster-announce-bus-port", node.Address.BusPort)
             // Keep the other shards available while one shard fails over, and let that shard's replicas continue to serve reads.
             .Add("cluster-require-full-coverage", "no")

@@ -13,40 +13,40 @@ internal sealed class ClusterFiles(TopologyDirectory directory)
     /// The maximum time to wait for locked nodes.conf files. A server locks its file while it runs, and servers from the previous run can
     /// outlive their AppHost by a few seconds.
     /// </summary>
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns the paths of missing nodes.conf files, keyed by node name, for nodes that are still known to their peers.</summary>
     /// <remarks>
     /// Such a node restarts with a new ID, but its replicas would synchronize with any server at its address, even an empty one. A node
     /// that no peer knows has lost nothing, because its first start was interrupted before the cluster formed.
     /// </remarks>
-    public IReadOnlyDictionary<string, string> Lost(IReadOnlyList<string> nodes, IReadOnlyDictionary<string, NodePorts> ports)
+    public IReadOnlyDictionary<string, string> FindLost(IReadOnlyList<string> nodes, IReadOnlyDictionary<string, NodePorts> ports)
     {
-        var missing = nodes.Where(node => ports.ContainsKey(node) && !File.Exists(PathOf(node))).ToArray();
-        var others = missing.Length == 0 ? [] : Read([.. nodes.Select(PathOf).Where(File.Exists)]);
+        var missing = nodes.Where(node => ports.ContainsKey(node) && !File.Exists(GetPath(node))).ToArray();
+        var others = missing.Length == 0 ? [] : Read([.. nodes.Select(GetPath).Where(File.Exists)]);
 
         // Each line describes one node, with "ip:port@busport" as the second field. Assume that an unreadable file lists every node.
         return missing
-            .Where(node => others.Any(text => text is null || Names(text, ports[node])))
-            .ToDictionary(node => node, PathOf, StringComparer.Ordinal);
+            .Where(node => others.Any(text => text is null || ListsNode(text, ports[node])))
+            .ToDictionary(node => node, GetPath, StringComparer.Ordinal);
     }
 
     /// <summary>
     /// Returns whether the contents of a nodes.conf file list a node with the specified ports. With TLS, the port before the <c>@</c> can
     /// be the TLS port, the non-TLS port or 0, depending on the server version.
     /// </summary>
-    private static bool Names(string text, NodePorts ports) => ports.All.Any(port =>
+    private static bool ListsNode(string text, NodePorts ports) => ports.All.Any(port =>
         text.Contains(FormattableString.Invariant($":{port}@"), StringComparison.Ordinal)
         || text.Contains(FormattableString.Invariant($"@{port},"), StringComparison.Ordinal));
 
-    private string PathOf(string node) => Path.Combine(directory.OfNode(node), Name);
+    private string GetPath(string node) => Path.Combine(directory.GetNodePath(node), Name);
 
     /// <summary>Reads the specified files. The result contains null for each file that stays locked or can't be read.</summary>
     private static string?[] Read(string[] paths)
     {
         var texts = new string?[paths.Length];
         SpinWait.SpinUntil(
-            () => paths.Index().All(path => texts[path.Index] is not null || TryRead(path.Item, out texts[path.Index])), LockPatience);
+            () => paths.Index().All(path => texts[path.Index] is not null || TryRead(path.Item, out texts[path.Index])), LockTimeout);
         return texts;
     }
 

@@ -13,23 +13,23 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
 {
     private static readonly string[] Columns = ["node", "role", "master", "slots", "flags", "link"];
 
-    public override IReadOnlyList<IRedisNodeResource> NodesOf(RedisTopologyResource topology) => topology.DataNodes;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.DataNodes;
 
-    public override RedisCommand QuestionTo(RedisTopologyResource topology) => ClusterNodesReply.Command;
+    public override RedisCommand GetQuery(RedisTopologyResource topology) => ClusterNodesReply.Command;
 
     public override string Write(
-        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf)
+        IReadOnlyList<NodeReply> replies, Func<string, RedisEndpoint> getEndpoint, Func<RedisEndpoint, string> getName)
     {
-        var silent = answers.Where(answer => answer.Reply is null).Select(answer => $"\n{answer.Node}: {answer.Problem}\n");
-        var text = answers.FirstOrDefault(answer => answer.Reply is not null) is { Reply: { } reply } first
+        var errors = replies.Where(answer => answer.Reply is null).Select(answer => $"\n{answer.Node}: {answer.Error}\n");
+        var text = replies.FirstOrDefault(answer => answer.Reply is not null) is { Reply: { } reply } first
             ? $"As reported by {first.Node}:\n\n"
-                + MarkdownTable.Write(Columns, Rows(ClusterNodesReply.Parse(reply.AsString(), endpointOf(first.Node)), nameOf))
+                + MarkdownTable.Write(Columns, GetRows(ClusterNodesReply.Parse(reply.AsString(), getEndpoint(first.Node)), getName))
             : "No node responded.\n";
-        return text + string.Concat(silent);
+        return text + string.Concat(errors);
     }
 
     /// <summary>Returns one table row for each cluster node, sorted by node name.</summary>
-    internal static IEnumerable<string[]> Rows(IReadOnlyList<ClusterNode> nodes, Func<RedisEndpoint, string> nameOf)
+    internal static IEnumerable<string[]> GetRows(IReadOnlyList<ClusterNode> nodes, Func<RedisEndpoint, string> nameOf)
     {
         var names = nodes.ToDictionary(
             node => node.Id, node => node.Endpoint is { } endpoint ? nameOf(endpoint) : node.Id, StringComparer.Ordinal);

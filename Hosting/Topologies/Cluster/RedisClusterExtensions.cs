@@ -8,7 +8,7 @@ public static partial class RedisTopologyBuilderExtensions
     /// <summary>
     /// The minimum number of masters in a cluster. With fewer, losing one master leaves no majority to elect its replacement.
     /// </summary>
-    private const int LowestClusterMasters = 3;
+    private const int MinClusterMasters = 3;
 
     /// <summary>
     /// Adds a Redis Cluster to the application. The hash slots are divided among the masters, and each master can have replicas for
@@ -23,7 +23,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int masters = 3, int replicasPerMaster = 1)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ArgumentOutOfRangeException.ThrowIfLessThan(masters, LowestClusterMasters);
+        ArgumentOutOfRangeException.ThrowIfLessThan(masters, MinClusterMasters);
         ArgumentOutOfRangeException.ThrowIfNegative(replicasPerMaster);
         return Add(builder, new RedisClusterResource(name, masters, replicasPerMaster));
     }

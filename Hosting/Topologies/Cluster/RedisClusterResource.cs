@@ -26,7 +26,7 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal override NodeTable NodeTable { get; } = new ClusterTable();
 
-    internal override bool RemembersItsRoles => true;
+    internal override bool PersistsRoles => true;
 
     /// <summary>
     /// Returns whether the cluster needs to be repaired. Repair is skipped during a slot migration unless a node has a problem, such as
@@ -36,8 +36,8 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
     internal override bool NeedsRepair(TopologyDescription description) =>
         base.NeedsRepair(description) && (description.OpenSlots.Count == 0 || description.Nodes.Any(node => node.Problem is not null));
 
-    internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
-        configuration.Server(text =>
+    internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) =>
+        configuration.BuildServerConfig(text =>
             ClusterConfiguration.AddTo(configuration.AddReplication(text), configuration, Settings.ClusterNodeTimeout));
 
     internal override string ImportAdvice =>
@@ -48,17 +48,17 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal ManagedRedis Service { get; init; } = new("OSSCluster", RedisMode.Cluster);
 
-    internal override string ContainerAppsProblem =>
+    internal override string ContainerAppsError =>
         "Redis Cluster nodes announce their IP addresses to clients, but container apps don't have their own IP addresses. "
         + $"Remove {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} to use Azure Managed Redis, "
         + "which supports cluster clients.";
 
-    internal override NodeScript ScriptOf(IRedisNodeResource node) => new("cluster.sh")
+    internal override NodeScript GetScript(IRedisNodeResource node) => new("cluster.sh")
     {
         Variables = new Dictionary<string, string>(StringComparer.Ordinal) { ["masters"] = $"{masters}" },
     };
 
-    internal override IReadOnlyDictionary<string, string> LostFiles(
+    internal override IReadOnlyDictionary<string, string> FindLostFiles(
         TopologyDirectory directory, IReadOnlyDictionary<string, NodePorts> ports) =>
-        new ClusterFiles(directory).Lost(Shape.NodeNames(Name), ports);
+        new ClusterFiles(directory).FindLost(Shape.NodeNames(Name), ports);
 }

@@ -3,8 +3,8 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
@@ -15,12 +15,12 @@ internal static class RaftCommands
     public const string Partition = "partition";
     public const string Heal = "heal";
 
-    private static readonly RedisCommand HearAll = RedisCommand.Create("RAFT.DEBUG", "CUTOFF");
+    private static readonly RedisCommand HealCommand = RedisCommand.Create("RAFT.DEBUG", "CUTOFF");
 
     /// <summary>The maximum time to wait for a snapshot. Writing several gigabytes of data can take this long.</summary>
-    private static readonly TimeSpan SnapshotPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan NodePatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(2);
 
     public static void AddToGroup(IResourceBuilder<RedisTopologyResource> group) =>
         group.AddCommand(TakeSnapshot, "Take snapshot", context => TakeSnapshotAsync(context, group.Resource), new CommandOptions
@@ -52,15 +52,15 @@ internal static class RaftCommands
     private static async Task<ExecuteCommandResult> TakeSnapshotAsync(ExecuteCommandContext context, RedisTopologyResource group)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(group.Name);
-        var nodes = group.DataNodes.Where(node => controller.DescriptionOf(node.Name) is { Role: not NodeRole.Unknown, Raft.Id: not 0 })
+        var nodes = group.DataNodes.Where(node => controller.GetNodeDescription(node.Name) is { Role: not NodeRole.Unknown, Raft.Id: not 0 })
             .ToArray();
-        var answers = await Task.WhenAll(nodes.Select(node =>
-            controller.AskAsync(node.Name, RedisCommand.Create("RAFT.SNAPSHOT"), SnapshotPatience, context.CancellationToken)))
+        var replies = await Task.WhenAll(nodes.Select(node =>
+            controller.QueryAsync(node.Name, RedisCommand.Create("RAFT.SNAPSHOT"), SnapshotTimeout, context.CancellationToken)))
             .ConfigureAwait(false);
-        var rows = answers.Select(answer => new[] { answer.Node, answer.Reply is null ? answer.Problem : "taken" });
-        var problems = answers.Where(answer => answer.Reply is null).Select(answer => $"{answer.Node}: {answer.Problem}");
-        return nodes.Length == 0 || answers.Any(answer => answer.Reply is null)
-            ? CommandResults.Failure($"Not every node took a snapshot: {string.Join("; ", problems.DefaultIfEmpty("no node responded"))}")
+        var rows = replies.Select(reply => new[] { reply.Node, reply.Reply is null ? reply.Error : "taken" });
+        var errors = replies.Where(reply => reply.Reply is null).Select(reply => $"{reply.Node}: {reply.Error}");
+        return nodes.Length == 0 || replies.Any(reply => reply.Reply is null)
+            ? CommandResults.Failure($"Not every node took a snapshot: {string.Join("; ", errors.DefaultIfEmpty("no node responded"))}")
             : CommandResults.Success(
                 $"{nodes.Length} nodes took a snapshot", MarkdownTable.Write(["node", "snapshot"], rows), CommandResultFormat.Markdown);
     }
@@ -70,28 +70,28 @@ internal static class RaftCommands
     /// </summary>
     private static async Task<ExecuteCommandResult> PartitionAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
-        var controller = NodeCommands.Controller(context, node);
-        var said = await controller.AskAsync(node.Name, RaftMembers.Question, NodePatience, context.CancellationToken)
+        var controller = NodeCommands.GetController(context, node);
+        var info = await controller.QueryAsync(node.Name, RaftPeers.InfoCommand, NodeTimeout, context.CancellationToken)
             .ConfigureAwait(false);
-        if (said.Reply is not { } reply)
+        if (info.Reply is not { } reply)
         {
-            return CommandResults.Failure($"{node.Name}: {said.Problem}");
+            return CommandResults.Failure($"{node.Name}: {info.Error}");
         }
 
-        RedisArgument[] peers = [.. RaftMembers.PeerIds(ReplyFields.OfInfo(reply)).Select(id => (RedisArgument)id)];
+        RedisArgument[] peers = [.. RaftPeers.GetPeerIds(ReplyFields.ParseInfo(reply)).Select(id => (RedisArgument)id)];
         if (peers.Length == 0)
         {
             return CommandResults.Failure($"{node.Name} can't be partitioned because it has no peers.");
         }
 
-        var cut = await controller.AskAsync(
+        var cut = await controller.QueryAsync(
             node.Name,
             RedisCommand.Create("RAFT.DEBUG", ["CUTOFF", .. peers]),
-            NodePatience,
+            NodeTimeout,
             context.CancellationToken).ConfigureAwait(false);
         if (cut.Reply is null)
         {
-            return CommandResults.Failure($"{node.Name}: {cut.Problem}");
+            return CommandResults.Failure($"{node.Name}: {cut.Error}");
         }
 
         await controller.ShowPartitionedAsync(node, isPartitioned: true).ConfigureAwait(false);
@@ -100,11 +100,11 @@ internal static class RaftCommands
 
     private static async Task<ExecuteCommandResult> HealAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
-        var controller = NodeCommands.Controller(context, node);
-        var healed = await controller.AskAsync(node.Name, HearAll, NodePatience, context.CancellationToken).ConfigureAwait(false);
+        var controller = NodeCommands.GetController(context, node);
+        var healed = await controller.QueryAsync(node.Name, HealCommand, NodeTimeout, context.CancellationToken).ConfigureAwait(false);
         if (healed.Reply is null)
         {
-            return CommandResults.Failure($"{node.Name}: {healed.Problem}");
+            return CommandResults.Failure($"{node.Name}: {healed.Error}");
         }
 
         await controller.ShowPartitionedAsync(node, isPartitioned: false).ConfigureAwait(false);
@@ -112,5 +112,5 @@ internal static class RaftCommands
     }
 
     private static bool IsPartitioned(CustomResourceSnapshot snapshot) =>
-        NodeCommands.Property(snapshot, NodeStatus.PartitionedProperty) is not null;
+        NodeCommands.GetProperty(snapshot, NodeStatus.PartitionedProperty) is not null;
 }

@@ -15,19 +15,19 @@ internal static class RaftConfiguration
     private const string SentinelEvents = "(+subscribe +unsubscribe +psubscribe +punsubscribe resetchannels &+switch-master &+slave "
         + "&+sentinel &+slave-reconf-done &+replica-reconf-done &switch-master &[-+]sdown &[-+]odown)";
 
-    public static void AddTo(ConfigurationText text, NodeConfiguration node, string serviceName)
+    public static void AddTo(ConfigFileBuilder text, NodeConfiguration node, string serviceName)
     {
         // Prefer the non-TLS port. The group stores this address, so it must not change when a TLS port is added.
         // Clients are still redirected to the port that matches their connection type.
-        var clientPort = node.Address.ClearPort == 0 ? node.Address.Port : node.Address.ClearPort;
+        var clientPort = node.Address.PlaintextPort == 0 ? node.Address.Port : node.Address.PlaintextPort;
         text.Add("raft.enabled", "yes")
             .Add("raft.port", node.Address.BusPort)
             .Add("raft.addr", $"{node.AnnouncedHost}:{node.Address.BusPort}")
             .Add("raft.client-addr", $"{node.AnnouncedHost}:{clientPort}")
             .AddText("cluster-service-name", serviceName);
-        if (node.Departures > 0)
+        if (node.RemovalCount > 0)
         {
-            text.Add("raft.folder", $"raft-{node.Departures + 1}");
+            text.Add("raft.folder", $"raft-{node.RemovalCount + 1}");
         }
 
         text.AddText("raft.secret", node.PeerSecret);

@@ -14,9 +14,9 @@ internal static class RaftStatus
     /// <summary>Returns the role to display for a responsive node.</summary>
     /// <param name="member">The state that the node reports.</param>
     /// <param name="isLeader">Whether the node is the group's current leader.</param>
-    public static string RoleText(RaftMemberState member, bool isLeader) => member switch
+    public static string GetRoleText(RaftMemberState member, bool isLeader) => member switch
     {
-        { State: "uninitialized" } => NodeStatus.NoMemberRole,
+        { State: "uninitialized" } => NodeStatus.NonMemberRole,
         { State: "up" } when isLeader => "leader",
         { State: "up", Role: "leader" } => "leader, not serving",
         { State: "up", IsVoting: false } => "learner",
@@ -28,19 +28,19 @@ internal static class RaftStatus
     };
 
     /// <summary>Returns the node's term, commit index and replication lag as dashboard properties.</summary>
-    public static IReadOnlyDictionary<string, string> Figures(NodeDescription node)
+    public static IReadOnlyDictionary<string, string> GetStatistics(NodeDescription node)
     {
-        var figures = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var statistics = new SortedDictionary<string, string>(StringComparer.Ordinal);
         if (node.Raft is { Id: not 0 } member)
         {
-            figures[TermProperty] = member.Term.ToString(CultureInfo.InvariantCulture);
-            figures[CommitIndexProperty] = member.CommitIndex.ToString(CultureInfo.InvariantCulture);
+            statistics[TermProperty] = member.Term.ToString(CultureInfo.InvariantCulture);
+            statistics[CommitIndexProperty] = member.CommitIndex.ToString(CultureInfo.InvariantCulture);
             if (member.Lag is { } lag)
             {
-                figures[LagProperty] = lag.ToString(CultureInfo.InvariantCulture);
+                statistics[LagProperty] = lag.ToString(CultureInfo.InvariantCulture);
             }
         }
 
-        return figures;
+        return statistics;
     }
 }

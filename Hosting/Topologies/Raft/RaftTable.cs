@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
@@ -18,22 +18,22 @@ internal sealed class RaftTable() : NodeTable("show-raft", "Show Raft group")
         ["raft_node_id", "raft_role", "raft_current_term", "raft_commit_index", "raft_last_applied_index", "raft_log_entries",
             "raft_snapshot_last_idx", "raft_elections_won"];
 
-    public override IReadOnlyList<IRedisNodeResource> NodesOf(RedisTopologyResource topology) => topology.Members;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Members;
 
-    public override RedisCommand QuestionTo(RedisTopologyResource topology) => RaftMembers.Question;
+    public override RedisCommand GetQuery(RedisTopologyResource topology) => RaftPeers.InfoCommand;
 
     public override string Write(
-        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
-        WriteRows(Columns, answers, reply => Row(ReplyFields.OfInfo(reply), nameOf));
+        IReadOnlyList<NodeReply> replies, Func<string, RedisEndpoint> getEndpoint, Func<RedisEndpoint, string> getName) =>
+        WriteRows(Columns, replies, reply => GetRow(ReplyFields.ParseInfo(reply), getName));
 
-    private static string[] Row(IReadOnlyDictionary<string, string> info, Func<RedisEndpoint, string> nameOf)
+    private static string[] GetRow(IReadOnlyDictionary<string, string> info, Func<RedisEndpoint, string> nameOf)
     {
         return
         [
             .. Fields.Select(field => info.GetValueOrDefault(field, "")),
             string.Join(
                 ' ',
-                RaftMembers.ConnectedPeers(info).Select(peer => RedisEndpoint.TryParse(peer, out var endpoint) ? nameOf(endpoint) : peer)),
+                RaftPeers.GetConnectedPeers(info).Select(peer => RedisEndpoint.TryParse(peer, out var endpoint) ? nameOf(endpoint) : peer)),
         ];
     }
 }

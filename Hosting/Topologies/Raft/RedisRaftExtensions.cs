@@ -30,7 +30,7 @@ public static partial class RedisTopologyBuilderExtensions
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
         ArgumentOutOfRangeException.ThrowIfNegative(spareNodes);
         var group = new RedisRaftResource(name, nodes, spareNodes);
-        RaftNodeServer.RunIn(group.Settings);
+        RaftNodeServer.Enable(group.Settings);
         group.SecretParameter = ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(
             builder, $"{name}-raft-secret", special: false);
         return Add(builder, group);

@@ -52,11 +52,11 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override ParameterResource? PeerSecret => SecretParameter;
 
-    internal override bool RemembersItsRoles => true;
+    internal override bool PersistsRoles => true;
 
-    internal override bool SettlesByItself => false;
+    internal override bool IsSelfHealing => false;
 
-    internal override string LossInCrash => "No acknowledged writes will be lost.";
+    internal override string CrashWarning => "No acknowledged writes will be lost.";
 
     internal override bool PersistsEveryWrite => true;
 
@@ -70,16 +70,16 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
         "A Raft group can't load those files. To migrate them, mount that storage in a second AddRedis resource with another name, pass "
         + "it to WithMigrationFrom on this topology, and run the migrate-in command.";
 
-    internal override string? SettingsProblem => Settings.Snapshots is null
+    internal override string? SettingsError => Settings.Snapshots is null
         ? null
         : $"{nameof(RedisTopologySettingsExtensions.WithPersistence)} doesn't apply to a Raft group, because its nodes persist every write "
             + "to the Raft log and take snapshots automatically. Remove the call.";
 
-    internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
+    internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) =>
         (configuration with { ClientRules = RaftConfiguration.ClientRules })
-            .Server(text => RaftConfiguration.AddTo(text, configuration, DiscoveryName));
+            .BuildServerConfig(text => RaftConfiguration.AddTo(text, configuration, DiscoveryName));
 
-    internal override NodeScript ScriptOf(IRedisNodeResource node) => new("raft.sh");
+    internal override NodeScript GetScript(IRedisNodeResource node) => new("raft.sh");
 
     /// <summary>
     /// Returns whether any node is uninitialized and must be told to join the group, even if other nodes are down. Initialized nodes rejoin
@@ -88,25 +88,25 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     internal override bool NeedsRepair(TopologyDescription description) =>
         description.Nodes.Any(node => node.Raft is { State: "uninitialized" });
 
-    internal override string RoleOf(NodeDescription node) =>
-        node.Raft is { } member ? RaftStatus.RoleText(member, isLeader: node.Role == NodeRole.Master) : base.RoleOf(node);
+    internal override string GetRoleText(NodeDescription node) =>
+        node.Raft is { } member ? RaftStatus.GetRoleText(member, isLeader: node.Role == NodeRole.Master) : base.GetRoleText(node);
 
-    internal override string SummaryOf(TopologyDescription description) =>
+    internal override string GetSummarySuffix(TopologyDescription description) =>
         description.Nodes.FirstOrDefault(node => node is { Role: NodeRole.Master, Raft: not null })?.Raft is { } leader
             ? $", term {leader.Term}"
             : string.Empty;
 
-    internal override IReadOnlyDictionary<string, string> FiguresOf(NodeDescription node) => RaftStatus.Figures(node);
+    internal override IReadOnlyDictionary<string, string> GetStatistics(NodeDescription node) => RaftStatus.GetStatistics(node);
 
     internal override void AddCommands(IResourceBuilder<RedisTopologyResource> topology)
     {
-        MemberCommands.AddToGroup(topology);
+        MembershipCommands.AddToGroup(topology);
         RaftCommands.AddToGroup(topology);
     }
 
     internal override void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node)
     {
         RaftCommands.AddToNode(node);
-        MemberCommands.AddToNode(node);
+        MembershipCommands.AddToNode(node);
     }
 }

@@ -16,18 +16,18 @@ public sealed class RedisReplicationResource(string name, int replicas) : RedisT
 
     internal override string Icon => "DatabaseMultiple";
 
-    internal override bool RunsOnEitherServer => true;
+    internal override bool SupportsBothServers => true;
 
     /// <summary>
     /// Gets the failover command. The command stays available when the master is down because, without Sentinel, it's how a replica gets
     /// promoted.
     /// </summary>
-    internal override FailoverCommand Failover { get; } = FailoverCommand.OfRedis with { NeedsMaster = false };
+    internal override FailoverCommand Failover { get; } = FailoverCommand.Default with { RequiresMaster = false };
 
-    internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
-        configuration.Server(text => configuration.AddRole(configuration.AddReplication(text)));
+    internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) =>
+        configuration.BuildServerConfig(text => configuration.AddRole(configuration.AddReplication(text)));
 
     internal override ManagedRedis ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
-    internal override NodeScript ScriptOf(IRedisNodeResource node) => new(NodeScript.Replication);
+    internal override NodeScript GetScript(IRedisNodeResource node) => new(NodeScript.Replication);
 }

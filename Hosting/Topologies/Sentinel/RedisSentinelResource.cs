@@ -31,19 +31,19 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     internal override NodeTable NodeTable { get; } = new SentinelTable();
 
     /// <summary>Always false, because sentinels track only one port per server and would direct non-TLS clients to the TLS port.</summary>
-    internal override bool ServesClearAndTlsClients => false;
+    internal override bool SupportsMixedTls => false;
 
     internal override bool DemotesSecondMaster => true;
 
-    internal override IReadOnlyList<string> ArgumentsOf(IRedisNodeResource node) => node.IsSentinel ? ["--sentinel"] : [];
+    internal override IReadOnlyList<string> GetArguments(IRedisNodeResource node) => node.IsSentinel ? ["--sentinel"] : [];
 
-    internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) => node.IsSentinel
-        ? SentinelConfiguration.Of(configuration)
-        : configuration.Server(text => configuration.AddRole(configuration.AddReplication(text)));
+    internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) => node.IsSentinel
+        ? SentinelConfiguration.Create(configuration)
+        : configuration.BuildServerConfig(text => configuration.AddRole(configuration.AddReplication(text)));
 
     internal override ManagedRedis ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
-    internal override NodeScript ScriptOf(IRedisNodeResource node) =>
+    internal override NodeScript GetScript(IRedisNodeResource node) =>
         (node.IsSentinel ? new NodeScript("sentinel.sh") : new(NodeScript.Replication, "watched.sh")) with
         {
             Variables = new Dictionary<string, string>(StringComparer.Ordinal)
@@ -56,7 +56,7 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
             },
         };
 
-    internal override TopologySpecification Specify(TopologySpecification common) => common with
+    internal override TopologySpecification CompleteSpecification(TopologySpecification common) => common with
     {
         ServiceName = ServiceName,
         Quorum = Quorum,

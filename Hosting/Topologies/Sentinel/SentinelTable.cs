@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Sentinel;
 
@@ -11,17 +11,17 @@ internal sealed class SentinelTable() : NodeTable("show-sentinels", "Show sentin
     private static readonly string[] Columns = ["master", "flags", "replicas", "other sentinels", "quorum", "epoch"];
     private static readonly string[] Fields = ["flags", "num-slaves", "num-other-sentinels", "quorum", "config-epoch"];
 
-    public override IReadOnlyList<IRedisNodeResource> NodesOf(RedisTopologyResource topology) => topology.Sentinels;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Sentinels;
 
-    public override RedisCommand QuestionTo(RedisTopologyResource topology) =>
+    public override RedisCommand GetQuery(RedisTopologyResource topology) =>
         RedisCommand.Create("SENTINEL", "MASTER", topology.ServiceName!);
 
     public override string Write(
-        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
-        WriteRows(Columns, answers, reply => Row(ReplyFields.OfMap(reply), nameOf));
+        IReadOnlyList<NodeReply> replies, Func<string, RedisEndpoint> getEndpoint, Func<RedisEndpoint, string> getName) =>
+        WriteRows(Columns, replies, reply => GetRow(ReplyFields.ParseMap(reply), getName));
 
-    internal static string[] Row(IReadOnlyDictionary<string, string> master, Func<RedisEndpoint, string> nameOf)
+    internal static string[] GetRow(IReadOnlyDictionary<string, string> master, Func<RedisEndpoint, string> nameOf)
     {
-        return [master.NodeAt("ip", "port", nameOf), .. Fields.Select(field => master.GetValueOrDefault(field, ""))];
+        return [master.GetNodeName("ip", "port", nameOf), .. Fields.Select(field => master.GetValueOrDefault(field, ""))];
     }
 }

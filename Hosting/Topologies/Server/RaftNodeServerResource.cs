@@ -6,5 +6,5 @@ namespace Aspire.Hosting.ApplicationModel;
 /// <param name="name">The name of the resource.</param>
 public sealed class RaftNodeServerResource(string name) : RedisServerResource(name)
 {
-    internal override bool RunsOnEitherServer => false;
+    internal override bool SupportsBothServers => false;
 }

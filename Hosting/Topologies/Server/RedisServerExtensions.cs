@@ -31,7 +31,7 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var server = new RaftNodeServerResource(name) { Settings = { Runtime = RedisRuntime.Process } };
-        RaftNodeServer.RunIn(server.Settings);
+        RaftNodeServer.Enable(server.Settings);
         return Add(builder, server);
     }
 }

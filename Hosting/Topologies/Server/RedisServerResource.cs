@@ -13,13 +13,13 @@ public class RedisServerResource(string name) : RedisTopologyResource(name, Redi
 
     internal override string Icon => "Database";
 
-    internal override bool RunsOnEitherServer => true;
+    internal override bool SupportsBothServers => true;
 
     /// <summary>
     /// Returns the server's configuration file. Replication settings are omitted because they don't apply to a standalone server.
     /// </summary>
-    internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
-        configuration.Server(text => configuration.AddPersistence(text));
+    internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) =>
+        configuration.BuildServerConfig(text => configuration.AddPersistence(text));
 
     internal override ManagedRedis ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 }

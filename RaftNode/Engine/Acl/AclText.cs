@@ -8,19 +8,19 @@ namespace RaftNode.Acl;
 /// </summary>
 internal static class AclText
 {
-    private static readonly char[] Blanks = [' ', '\t', '\r', '\n', '\v', '\f'];
+    private static readonly char[] Whitespace = [' ', '\t', '\r', '\n', '\v', '\f'];
 
     public static string Decode(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
 
     public static byte[] Encode(string text) => Encoding.Latin1.GetBytes(text);
 
     /// <summary>Reinterprets the bytes of an ACL string as UTF-8, for use in log messages.</summary>
-    public static string Readable(string text) => Encoding.UTF8.GetString(Encode(text));
+    public static string ToDisplayString(string text) => Encoding.UTF8.GetString(Encode(text));
 
-    public static string[] WordsOf(string text) => text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries);
+    public static string[] Split(string text) => text.Split(Whitespace, StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>
     /// Determines whether the text is a single token in an ACL file, meaning that it is not empty and has no whitespace or null characters.
     /// </summary>
-    public static bool IsWord(string text) => text.Length > 0 && !text.Any(one => one == '\0' || Blanks.Contains(one));
+    public static bool IsWord(string text) => text.Length > 0 && !text.Any(one => one == '\0' || Whitespace.Contains(one));
 }

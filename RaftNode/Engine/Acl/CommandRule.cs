@@ -9,7 +9,7 @@ namespace RaftNode.Acl;
 internal sealed record CommandRule(bool Allows, string Subject, AclCategories Category = AclCategories.None)
 {
     /// <summary>Gets a value indicating whether the rule refers to a category for which this server has no commands.</summary>
-    public bool NamesAbsentCategory => Subject is ['@', ..] && Category == AclCategories.None;
+    public bool IsUnsupportedCategory => Subject is ['@', ..] && Category == AclCategories.None;
 
     /// <summary>Determines whether the rule applies to a command regardless of its arguments.</summary>
     public bool Covers(Command command) => (command.AllCategories & Category) != AclCategories.None || Includes(command.Name);
@@ -21,7 +21,7 @@ internal sealed record CommandRule(bool Allows, string Subject, AclCategories Ca
     /// Returns the first argument that this rule allows for a command, such as <c>0</c> in <c>+select|0</c>, or <see langword="null"/> if
     /// there is none.
     /// </summary>
-    public string? FirstArgumentOf(Command command) =>
+    public string? GetFirstArgument(Command command) =>
         Allows && Subject.StartsWith($"{command.Name}|", StringComparison.Ordinal) ? Subject[(command.Name.Length + 1)..] : null;
 
     public override string ToString() => (Allows ? '+' : '-') + Subject;

@@ -15,7 +15,7 @@ internal sealed class CommandRules
     private readonly ImmutableList<CommandRule> _rules;
 
     /// <summary>Caches the result of evaluating the rules, with at most one entry per command definition.</summary>
-    private readonly Dictionary<Command, Verdict> _verdicts = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Command, AclResult> _results = new(ReferenceEqualityComparer.Instance);
 
     private CommandRules(bool allowsOthers, ImmutableList<CommandRule> rules) => (_allowsOthers, _rules) = (allowsOthers, rules);
 
@@ -23,27 +23,27 @@ internal sealed class CommandRules
 
     public static CommandRules None { get; } = new(allowsOthers: false, []);
 
-    public bool AllowAll => _allowsOthers && _rules.IsEmpty;
+    public bool AllowsAll => _allowsOthers && _rules.IsEmpty;
 
-    public bool NameAbsentCategory => _rules.Exists(static rule => rule.NamesAbsentCategory);
+    public bool HasUnsupportedCategory => _rules.Exists(static rule => rule.IsUnsupportedCategory);
 
     /// <summary>Returns a copy with the specified rule appended and redundant rules removed.</summary>
     public CommandRules With(CommandRule rule) => new(
         _allowsOthers, [.. _rules.Where(one => !rule.Includes(one.Subject)).Append(rule).SkipWhile(one => one.Allows == _allowsOthers)]);
 
-    public bool Allow(Command command, in RespRequest request)
+    public bool Allows(Command command, in RespRequest request)
     {
         if (_rules.IsEmpty)
         {
             return _allowsOthers;
         }
 
-        if (!_verdicts.TryGetValue(command, out var verdict))
+        if (!_results.TryGetValue(command, out var result))
         {
-            _verdicts[command] = verdict = Judge(command);
+            _results[command] = result = Evaluate(command);
         }
 
-        foreach (var argument in verdict.FirstArguments)
+        foreach (var argument in result.FirstArguments)
         {
             if (request.Count > 1 && (request[1].SequenceEqual(argument) || Ascii.EqualsIgnoreCase(request[1], argument)))
             {
@@ -51,18 +51,18 @@ internal sealed class CommandRules
             }
         }
 
-        return verdict.IsAllowed;
+        return result.IsAllowed;
     }
 
     public override string ToString() => string.Join(' ', _rules.Prepend(new CommandRule(_allowsOthers, "@all")));
 
-    private Verdict Judge(Command command)
+    private AclResult Evaluate(Command command)
     {
         var last = _rules.FindLastIndex(rule => rule.Covers(command));
-        return new Verdict(
+        return new AclResult(
             last < 0 ? _allowsOthers : _rules[last].Allows,
-            [.. _rules.Skip(last + 1).Select(rule => rule.FirstArgumentOf(command)).OfType<string>().Select(AclText.Encode)]);
+            [.. _rules.Skip(last + 1).Select(rule => rule.GetFirstArgument(command)).OfType<string>().Select(AclText.Encode)]);
     }
 
-    private readonly record struct Verdict(bool IsAllowed, byte[][] FirstArguments);
+    private readonly record struct AclResult(bool IsAllowed, byte[][] FirstArguments);
 }

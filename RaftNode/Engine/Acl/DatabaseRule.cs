@@ -12,7 +12,7 @@ namespace RaftNode.Acl;
 /// </summary>
 internal sealed class DatabaseRule(ImmutableSortedSet<int> numbers)
 {
-    private const AclCategories OfKeys = AclCategories.Keyspace | AclCategories.Read | AclCategories.Write;
+    private const AclCategories KeyCategories = AclCategories.Keyspace | AclCategories.Read | AclCategories.Write;
 
     public static DatabaseRule None { get; } = new([]);
 
@@ -25,13 +25,13 @@ internal sealed class DatabaseRule(ImmutableSortedSet<int> numbers)
     /// <param name="request">The request to check.</param>
     /// <param name="selected">The database that is selected when the request runs.</param>
     /// <returns>The denial, or <see langword="null"/> if the request is allowed.</returns>
-    public Denial? Judge(Command command, in RespRequest request, int selected)
+    public Denial? Check(Command command, in RespRequest request, int selected)
     {
         for (var position = 1; position < request.Count; position++)
         {
-            if (NamesDatabase(command, request, position) && !Allows(request[position]))
+            if (IsDatabaseArgument(command, request, position) && !Allows(request[position]))
             {
-                return new Denial(Right.Database, command, position);
+                return new Denial(PermissionKind.Database, command, position);
             }
         }
 
@@ -42,7 +42,7 @@ internal sealed class DatabaseRule(ImmutableSortedSet<int> numbers)
             "cluster|countkeysinslot" or "cluster|getkeysinslot" => numbers.Contains(0),
             _ => !UsesKeys(command) || numbers.Contains(selected),
         };
-        return isAllowed ? null : new Denial(Right.Database, command);
+        return isAllowed ? null : new Denial(PermissionKind.Database, command);
     }
 
     public override string ToString() => numbers.IsEmpty ? "resetdbs" : $"db={string.Join(',', numbers)}";
@@ -51,7 +51,7 @@ internal sealed class DatabaseRule(ImmutableSortedSet<int> numbers)
         ? number
         : throw new RuleException($"{RuleException.Syntax}: db= takes database numbers, such as db=0,2");
 
-    private static bool NamesDatabase(Command command, in RespRequest request, int position) => command.Name switch
+    private static bool IsDatabaseArgument(Command command, in RespRequest request, int position) => command.Name switch
     {
         "select" or "swapdb" => true,
         "move" => position == 2,
@@ -63,7 +63,7 @@ internal sealed class DatabaseRule(ImmutableSortedSet<int> numbers)
     /// Determines whether a command accesses the keyspace. Both checks are needed: WATCH and scripts take keys but have no keyspace
     /// category, while KEYS, SCAN, and FLUSHDB have a category but take no keys.
     /// </summary>
-    private static bool UsesKeys(Command command) => (command.AllCategories & OfKeys) != AclCategories.None || command.Keys.HasKeys;
+    private static bool UsesKeys(Command command) => (command.AllCategories & KeyCategories) != AclCategories.None || command.Keys.HasKeys;
 
     private bool Allows(ReadOnlySpan<byte> argument) => Utf8Parser.TryParse(argument, out int number, out _) && numbers.Contains(number);
 }

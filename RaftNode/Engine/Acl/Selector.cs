@@ -24,7 +24,7 @@ internal sealed record Selector
     /// <summary>Gets the allowed databases, or <see langword="null"/> if all databases are allowed.</summary>
     public DatabaseRule? Databases { get; init; }
 
-    public bool IsUnrestricted => Commands.AllowAll && HasAllKeys && HasAllChannels && Databases is null;
+    public bool IsUnrestricted => Commands.AllowsAll && HasAllKeys && HasAllChannels && Databases is null;
 
     public bool ReadsAllKeys => HasAllKeys || Keys.Any(static pattern => pattern is { Reads: true, MatchesAll: true });
 
@@ -35,31 +35,31 @@ internal sealed record Selector
     /// <summary>
     /// Checks a request against this selector. Returns the first denial, or <see langword="null"/> if the request is allowed.
     /// </summary>
-    public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys, int database)
+    public Denial? Check(Command command, in RespRequest request, List<KeyPosition> keys, int database)
     {
-        if (Databases?.Judge(command, request, database) is { } denial)
+        if (Databases?.Check(command, request, database) is { } denial)
         {
             return denial;
         }
 
-        if (!Commands.Allow(command, request))
+        if (!Commands.Allows(command, request))
         {
-            return new Denial(Right.Command, command);
+            return new Denial(PermissionKind.Command, command);
         }
 
         foreach (var (position, use) in keys)
         {
-            if ((use & KeyUse.NotKey) == KeyUse.Usual && !AllowsKey(request[position], use))
+            if ((use & KeyUse.NotKey) == KeyUse.Default && !AllowsKey(request[position], use))
             {
-                return new Denial(Right.Key, command, position);
+                return new Denial(PermissionKind.Key, command, position);
             }
         }
 
-        for (var (position, last) = (1, LastChannelOf(command, request)); position <= last; position++)
+        for (var (position, last) = (1, GetLastChannelIndex(command, request)); position <= last; position++)
         {
             if (!AllowsChannel(request[position], isPattern: command.Name == "psubscribe"))
             {
-                return new Denial(Right.Channel, command, position);
+                return new Denial(PermissionKind.Channel, command, position);
             }
         }
 
@@ -96,9 +96,9 @@ internal sealed record Selector
     }
 
     public override string ToString() =>
-        string.Join(' ', AclText.WordsOf($"{KeyRules} {(HasAllChannels ? "" : "resetchannels")} {ChannelRules} {Databases} {Commands}"));
+        string.Join(' ', AclText.Split($"{KeyRules} {(HasAllChannels ? "" : "resetchannels")} {ChannelRules} {Databases} {Commands}"));
 
-    private static int LastChannelOf(Command command, in RespRequest request) => command.Name switch
+    private static int GetLastChannelIndex(Command command, in RespRequest request) => command.Name switch
     {
         "publish" or "spublish" => Math.Min(1, request.Count - 1),
         "subscribe" or "ssubscribe" or "psubscribe" => request.Count - 1,

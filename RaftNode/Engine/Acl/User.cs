@@ -12,10 +12,10 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
     public const string DefaultName = "default";
 
     /// <summary>Gets the default user of an unconfigured server, which has all permissions and requires no password.</summary>
-    public static User Open { get; } =
+    public static User Default { get; } =
         new(DefaultName, [new Selector { Commands = CommandRules.All, HasAllKeys = true, HasAllChannels = true }])
         {
-            IsEnabled = true, Passwords = Passwords.Waived,
+            IsEnabled = true, Passwords = Passwords.NoPass,
         };
 
     public bool IsEnabled { get; init; }
@@ -26,18 +26,18 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
     /// Gets the payload sanitization flag: <c>sanitize-payload</c>, <c>skip-sanitize-payload</c>, or empty. The flag is for display only,
     /// because RESTORE validates every payload.
     /// </summary>
-    public string Sanitizing { get; init; } = "";
+    public string SanitizeFlag { get; init; } = "";
 
     public bool IsUnrestricted => Selectors.Any(static selector => selector.IsUnrestricted);
 
     /// <summary>Gets a value indicating whether the user has a rule that nodes running peer protocol version 3 can't parse.</summary>
     public bool NeedsUpgradedGroup =>
-        Selectors.Any(static selector => selector.Databases is not null || selector.Commands.NameAbsentCategory);
+        Selectors.Any(static selector => selector.Databases is not null || selector.Commands.HasUnsupportedCategory);
 
-    public string[] Flags => AclText.WordsOf($"{(IsEnabled ? "on" : "off")} {(Passwords.AreWaived ? "nopass" : "")} {Sanitizing}");
+    public string[] Flags => AclText.Split($"{(IsEnabled ? "on" : "off")} {(Passwords.IsNoPass ? "nopass" : "")} {SanitizeFlag}");
 
     /// <summary>
-    /// Gets the user's definition in the format of ACL LIST and ACL files. <see cref="RuleReader"/> can recreate the user from it.
+    /// Gets the user's definition in the format of ACL LIST and ACL files. <see cref="RuleParser"/> can recreate the user from it.
     /// </summary>
     public string Line => string.Join(' ', (string[])
     [
@@ -45,7 +45,7 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
         .. Selectors.Select((selector, index) => index == 0 ? $"{selector}" : $"({selector})"),
     ]);
 
-    public bool Accepts(ReadOnlySpan<byte> password) => Passwords.Accept(password) && IsEnabled;
+    public bool Accepts(ReadOnlySpan<byte> password) => Passwords.Verify(password) && IsEnabled;
 
     /// <summary>Checks whether the user has permission to run a request.</summary>
     /// <param name="command">The command being run.</param>
@@ -55,7 +55,7 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
     /// <returns>
     /// <see langword="null"/> if the request is allowed; otherwise, the denial from the selector that came closest to allowing it.
     /// </returns>
-    public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys, int database)
+    public Denial? Check(Command command, in RespRequest request, List<KeyPosition> keys, int database)
     {
         if ((command.Flags & (CommandFlags.NoAuthentication | CommandFlags.AnyUser)) != CommandFlags.None)
         {
@@ -63,10 +63,10 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
         }
 
         FindKeys(command, request, keys);
-        var closest = new Denial(Right.Database, command);
+        var closest = new Denial(PermissionKind.Database, command);
         foreach (var selector in Selectors)
         {
-            if (selector.Judge(command, request, keys, database) is not { } denial)
+            if (selector.Check(command, request, keys, database) is not { } denial)
             {
                 return null;
             }
@@ -78,14 +78,14 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
     }
 
     /// <summary>Determines whether any selector both allows the request and grants read access to all keys.</summary>
-    public bool MayReadAllKeys(Command command, RespRequest request, int database)
+    public bool CanReadAllKeys(Command command, RespRequest request, int database)
     {
         var keys = new List<KeyPosition>();
         FindKeys(command, request, keys);
-        return Selectors.Any(selector => selector.ReadsAllKeys && selector.Judge(command, request, keys, database) is null);
+        return Selectors.Any(selector => selector.ReadsAllKeys && selector.Check(command, request, keys, database) is null);
     }
 
-    public bool MayRead(ReadOnlySpan<byte> key)
+    public bool CanRead(ReadOnlySpan<byte> key)
     {
         foreach (var selector in Selectors)
         {
@@ -98,7 +98,7 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
         return false;
     }
 
-    public bool MaySubscribe(byte[] channel, bool isPattern) => Selectors.Any(selector => selector.AllowsChannel(channel, isPattern));
+    public bool CanSubscribe(byte[] channel, bool isPattern) => Selectors.Any(selector => selector.AllowsChannel(channel, isPattern));
 
     private static void FindKeys(Command command, in RespRequest request, List<KeyPosition> keys)
     {

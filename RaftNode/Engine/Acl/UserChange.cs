@@ -18,14 +18,14 @@ internal sealed record UserChange(string Name, User? User, bool KeepsPasswords =
 
     /// <summary>Parses a serialized user change.</summary>
     /// <exception cref="RuleException">The line is malformed.</exception>
-    public static UserChange Parse(string line) => AclText.WordsOf(line) switch
+    public static UserChange Parse(string line) => AclText.Split(line) switch
     {
         ["deleted", var name] => new(name, null),
-        ["user", var name, ..] words => new(name, RuleReader.Lenient.Read(words[1..])),
-        ["rights", "user", var name, ..] words => new(name, RuleReader.Lenient.Read(words[2..]), KeepsPasswords: true),
+        ["user", var name, ..] words => new(name, RuleParser.Lenient.Read(words[1..])),
+        ["rights", "user", var name, ..] words => new(name, RuleParser.Lenient.Read(words[2..]), KeepsPasswords: true),
         _ => throw new RuleException("A stored ACL user is malformed"),
     };
 
     /// <summary>Returns the effective user after applying this change to the user from the node's local configuration.</summary>
-    public User? Over(User? configured) => KeepsPasswords ? User! with { Passwords = configured?.Passwords ?? Passwords.None } : User;
+    public User? ApplyTo(User? configured) => KeepsPasswords ? User! with { Passwords = configured?.Passwords ?? Passwords.None } : User;
 }

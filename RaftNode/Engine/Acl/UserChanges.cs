@@ -42,17 +42,17 @@ internal sealed class UserChanges
         var (next, length) = (_changes.ToBuilder(), Length);
         foreach (var change in changes)
         {
-            length += LengthOf(change) - LengthOf(next.GetValueOrDefault(change.Name));
+            length += GetLength(change) - GetLength(next.GetValueOrDefault(change.Name));
             next[change.Name] = change;
         }
 
         return new(next.ToImmutable(), length);
     }
 
-    public UserChanges Without(string name) => new(_changes.Remove(name), Length - LengthOf(Find(name)));
+    public UserChanges Without(string name) => new(_changes.Remove(name), Length - GetLength(Find(name)));
 
     public IEnumerable<string> NamesDifferingFrom(UserChanges other) =>
         Names.Union(other.Names, StringComparer.Ordinal).Where(name => Find(name)?.Line != other.Find(name)?.Line);
 
-    private static int LengthOf(UserChange? change) => change is null ? 0 : change.Line.Length + 1;
+    private static int GetLength(UserChange? change) => change is null ? 0 : change.Line.Length + 1;
 }

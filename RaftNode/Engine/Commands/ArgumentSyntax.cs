@@ -17,13 +17,13 @@ namespace RaftNode.Commands;
 /// </remarks>
 internal sealed class ArgumentSyntax
 {
-    private const string Many = "...";
+    private const string Ellipsis = "...";
 
     private readonly string[] _words;
-    private int _at;
+    private int _position;
 
     private ArgumentSyntax(string text) => _words = text
-        .Replace("[", " [ ").Replace("]", " ] ").Replace("(", " ( ").Replace(")", " ) ").Replace("|", " | ").Replace(Many, $" {Many} ")
+        .Replace("[", " [ ").Replace("]", " ] ").Replace("(", " ( ").Replace(")", " ) ").Replace("|", " | ").Replace(Ellipsis, $" {Ellipsis} ")
         .Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Parses the argument notation and returns the arguments in order.</summary>
@@ -31,37 +31,37 @@ internal sealed class ArgumentSyntax
     public static IReadOnlyList<CommandArgument> Parse(string text)
     {
         var syntax = new ArgumentSyntax(text);
-        var arguments = syntax.Sequence();
-        return syntax._at == syntax._words.Length
+        var arguments = syntax.ParseSequence();
+        return syntax._position == syntax._words.Length
             ? arguments
-            : throw new FormatException($"Unexpected '{syntax._words[syntax._at]}' in the argument syntax: {text}");
+            : throw new FormatException($"Unexpected '{syntax._words[syntax._position]}' in the argument syntax: {text}");
     }
 
-    private List<CommandArgument> Sequence()
+    private List<CommandArgument> ParseSequence()
     {
         var arguments = new List<CommandArgument>();
-        while (_at < _words.Length && _words[_at] is not (")" or "]" or "|"))
+        while (_position < _words.Length && _words[_position] is not (")" or "]" or "|"))
         {
-            arguments.Add(Single());
+            arguments.Add(ParseArgument());
         }
 
         return arguments;
     }
 
-    private CommandArgument Single()
+    private CommandArgument ParseArgument()
     {
-        var word = _words[_at++];
+        var word = _words[_position++];
         var argument = word switch
         {
-            "[" => Group("]") with { IsOptional = true },
-            "(" => Group(")"),
+            "[" => ParseGroup("]") with { IsOptional = true },
+            "(" => ParseGroup(")"),
             "\"\"" => new CommandArgument("empty-string", ArgumentType.PureToken) { Token = "" },
-            _ when IsToken(word) => After(word),
-            _ => Named(word),
+            _ when IsToken(word) => ParseKeyword(word),
+            _ => ParseNamed(word),
         };
-        if (_at < _words.Length && _words[_at] == Many)
+        if (_position < _words.Length && _words[_position] == Ellipsis)
         {
-            _at++;
+            _position++;
             argument = argument with { IsMultiple = true, RepeatsToken = argument.Token is not null };
         }
 
@@ -72,51 +72,51 @@ internal sealed class ArgumentSyntax
     /// Parses an argument that starts with a keyword. If a value or a parenthesized group follows the keyword, it is part of the same
     /// argument.
     /// </summary>
-    private CommandArgument After(string token)
+    private CommandArgument ParseKeyword(string token)
     {
-        if (_at == _words.Length || _words[_at] is ")" or "]" or "|" or "[" or Many || (_words[_at] != "(" && IsToken(_words[_at])))
+        if (_position == _words.Length || _words[_position] is ")" or "]" or "|" or "[" or Ellipsis || (_words[_position] != "(" && IsToken(_words[_position])))
         {
             return new CommandArgument(token.ToLowerInvariant(), ArgumentType.PureToken) { Token = token };
         }
 
-        var value = Single();
+        var value = ParseArgument();
         return value.Token is null
             ? value with { Token = token, RepeatsToken = false }
             : new CommandArgument(token.ToLowerInvariant(), ArgumentType.Block) { Token = token, Parts = [value] };
     }
 
-    private CommandArgument Group(string end)
+    private CommandArgument ParseGroup(string end)
     {
-        var choices = new List<CommandArgument> { Whole(Sequence()) };
-        while (_words[_at] == "|")
+        var choices = new List<CommandArgument> { ToBlock(ParseSequence()) };
+        while (_words[_position] == "|")
         {
-            _at++;
-            choices.Add(Whole(Sequence()));
+            _position++;
+            choices.Add(ToBlock(ParseSequence()));
         }
 
-        if (_words[_at++] != end)
+        if (_words[_position++] != end)
         {
             throw new FormatException($"The argument syntax is missing a closing '{end}'.");
         }
 
-        return choices is [var only] ? only : new CommandArgument(NameOf(choices), ArgumentType.OneOf) { Parts = choices };
+        return choices is [var only] ? only : new CommandArgument(JoinNames(choices), ArgumentType.OneOf) { Parts = choices };
     }
 
-    private static CommandArgument Whole(List<CommandArgument> arguments) =>
-        arguments is [var only] ? only : new CommandArgument(NameOf(arguments), ArgumentType.Block) { Parts = arguments };
+    private static CommandArgument ToBlock(List<CommandArgument> arguments) =>
+        arguments is [var only] ? only : new CommandArgument(JoinNames(arguments), ArgumentType.Block) { Parts = arguments };
 
-    private static string NameOf(IEnumerable<CommandArgument> parts) => string.Join('_', parts.Select(part => part.Name));
+    private static string JoinNames(IEnumerable<CommandArgument> parts) => string.Join('_', parts.Select(part => part.Name));
 
     private static bool IsToken(string word) => word.Any(char.IsAsciiLetterUpper) || word.All(character => !char.IsAsciiLetter(character));
 
-    private static CommandArgument Named(string word)
+    private static CommandArgument ParseNamed(string word)
     {
         var colon = word.IndexOf(':', StringComparison.Ordinal);
         var name = colon < 0 ? word : word[..colon];
-        return new CommandArgument(name, colon < 0 ? name == "key" ? ArgumentType.Key : ArgumentType.String : TypeOf(word[(colon + 1)..]));
+        return new CommandArgument(name, colon < 0 ? name == "key" ? ArgumentType.Key : ArgumentType.String : ParseType(word[(colon + 1)..]));
     }
 
-    private static ArgumentType TypeOf(string name) => name switch
+    private static ArgumentType ParseType(string name) => name switch
     {
         "string" => ArgumentType.String,
         "key" => ArgumentType.Key,

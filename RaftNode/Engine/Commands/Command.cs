@@ -4,7 +4,7 @@ using RedisLib.Resp;
 namespace RaftNode.Commands;
 
 /// <summary>Executes a command and writes the reply.</summary>
-internal delegate void CommandMethod(CommandContext context);
+internal delegate void CommandHandler(CommandContext context);
 
 /// <summary>
 /// Returns true if the request is guaranteed not to modify data. <paramref name="isQueued"/> is true if the request is queued in a
@@ -17,8 +17,8 @@ internal delegate bool ReadOnlyCheck(in RespRequest request, bool isQueued);
 /// <param name="Arity">The number of arguments, including the command name. A negative value -N means at least N.</param>
 /// <param name="Flags">The flags that describe what the command does and when it can run.</param>
 /// <param name="Keys">The positions of the command's keys in a request.</param>
-/// <param name="Method">The handler that executes the command.</param>
-internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySpecification Keys, CommandMethod Method)
+/// <param name="Handler">The handler that executes the command.</param>
+internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySpecification Keys, CommandHandler Handler)
 {
     /// <summary>A short description of the command.</summary>
     public required string Summary { get; init; }
@@ -54,15 +54,15 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     public IReadOnlyList<Command> Subcommands { get; init; } = [];
 
     /// <summary>The argument index of the wrapped command, for wrappers such as RAFT.ONCE. The value is 0 for other commands.</summary>
-    public int InnerAt { get; init; }
+    public int InnerCommandIndex { get; init; }
 
     /// <summary>Detects read-only requests for a command that can also write, such as EVAL. Null for other commands.</summary>
-    public ReadOnlyCheck? OnlyReads { get; init; }
+    public ReadOnlyCheck? IsReadOnlyRequest { get; init; }
 
     /// <summary>
-    /// The read-only variant of this definition, used when <see cref="OnlyReads"/> returns true. Both variants share the same statistics.
+    /// The read-only variant of this definition, used when <see cref="IsReadOnlyRequest"/> returns true. Both variants share the same statistics.
     /// </summary>
-    private Command? AsRead { get; init; }
+    private Command? ReadOnlyVariant { get; init; }
 
     /// <summary>The call statistics for this command.</summary>
     public CommandStatistics Statistics { get; private init; } = new();
@@ -86,31 +86,31 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     /// <summary>
     /// Whether the command is rejected while writes can't be persisted. This includes PING, so that health checks detect the failure.
     /// </summary>
-    public bool TellsWriteProblem { get; } = Flags.Has(CommandFlags.Write) || Name == "ping";
+    public bool FailsOnWriteError { get; } = Flags.Has(CommandFlags.Write) || Name == "ping";
 
     /// <summary>Returns whether the command's arity allows the given number of arguments, including the command name.</summary>
     public bool Accepts(int count) => Arity >= 0 ? count == Arity : count >= -Arity;
 
     /// <summary>Returns a copy of this definition for a server's command table, with default values filled in and new statistics.</summary>
-    public Command In(CommandGroup group)
+    public Command WithGroup(CommandGroup group)
     {
-        var row = this with
+        var definition = this with
         {
             Group = Group ?? group,
-            Keys = Keys.WithUsual(IsWrite ? KeyUse.ReadWrite | KeyUse.Update : KeyUse.ReadOnly | KeyUse.Access),
-            Subcommands = [.. Subcommands.Select(subcommand => subcommand.In(Group ?? group))],
+            Keys = Keys.WithDefaultUse(IsWrite ? KeyUse.ReadWrite | KeyUse.Update : KeyUse.ReadOnly | KeyUse.Access),
+            Subcommands = [.. Subcommands.Select(subcommand => subcommand.WithGroup(Group ?? group))],
             Statistics = new CommandStatistics(),
         };
         var readFlags = (Flags & ~CommandFlags.MayReplicate) | CommandFlags.ReadOnly;
-        return OnlyReads is null ? row : row with { AsRead = row with { Flags = readFlags } };
+        return IsReadOnlyRequest is null ? definition : definition with { ReadOnlyVariant = definition with { Flags = readFlags } };
     }
 
     /// <summary>
     /// Returns the definition whose flags apply to the request. For example, a script that declares <c>no-writes</c> is treated as
     /// read-only.
     /// </summary>
-    public Command For(in RespRequest request, bool isQueued) =>
-        AsRead is not null && Accepts(request.Count) && OnlyReads!(request, isQueued) ? AsRead : this;
+    public Command ForRequest(in RespRequest request, bool isQueued) =>
+        ReadOnlyVariant is not null && Accepts(request.Count) && IsReadOnlyRequest!(request, isQueued) ? ReadOnlyVariant : this;
 
     /// <summary>Finds a subcommand by name, ignoring case. Returns null if there is no match.</summary>
     public Command? FindSubcommand(ReadOnlySpan<byte> name)

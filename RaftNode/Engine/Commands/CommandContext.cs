@@ -44,7 +44,7 @@ internal sealed class CommandContext(
     /// The maximum length of a string value, in bytes. The configured limit is ignored during log replay, because the server that accepted
     /// the writes may have had a different limit.
     /// </summary>
-    public int MaxStringBytes => State.IsReplaying ? StoreSettings.MostStringBytes : Settings.MaxStringBytes;
+    public int MaxStringBytes => State.IsReplaying ? StoreSettings.StringBytesLimit : Settings.MaxStringBytes;
 
     /// <summary>The random number generator for commands that select random keys or elements.</summary>
     public Random Random { get; set; } = new();
@@ -62,7 +62,7 @@ internal sealed class CommandContext(
     public ErrorCounts ErrorCounts { get; init; } = new();
 
     /// <summary>The indexes of sensitive arguments, such as passwords, that MONITOR and SLOWLOG must redact.</summary>
-    public List<int> Hidden { get; } = [];
+    public List<int> RedactedArguments { get; } = [];
 
     /// <summary>Whether the command has replied with an error.</summary>
     public bool HasFailed { get; private set; }
@@ -106,8 +106,8 @@ internal sealed class CommandContext(
     /// <summary>
     /// Tries to stream a large string value to the client in chunks. Returns false if the caller must write the reply itself.
     /// </summary>
-    public bool TryAnswerInPieces(Entry entry) =>
-        entry.ValueLength >= DetachedString.LeastBytes && MayBlock && host.TryAnswerInPieces(Client, Reply, entry);
+    public bool TryStreamReply(Entry entry) =>
+        entry.ValueLength >= DetachedString.MinBytes && MayBlock && host.TryStreamReply(Client, Reply, entry);
 
     /// <summary>Whether the command has blocked the client instead of replying.</summary>
     public bool HasBlocked { get; private set; }
@@ -123,7 +123,7 @@ internal sealed class CommandContext(
         if (Client != client || Reply != reply || Database.Number != client.Database)
         {
             (Client, Reply, Database) = (client, reply, Databases[client.Database]);
-            State.Uses.IsPaused = client.IsNoTouch;
+            State.AccessTracker.IsPaused = client.IsNoTouch;
         }
 
         Changes = 0;
@@ -131,7 +131,7 @@ internal sealed class CommandContext(
         HasBlocked = false;
         MayBlock = mayBlock;
         ReadyKey = readyKey;
-        Hidden.Clear();
+        RedactedArguments.Clear();
         Propagation.Begin(client.Database);
     }
 
@@ -141,9 +141,9 @@ internal sealed class CommandContext(
         // Copy the command to a local, because EXEC overwrites the property while it runs the queued commands.
         var command = Command;
         State.IsReading = command.Flags.Has(CommandFlags.ReadOnly);
-        command.Method(this);
+        command.Handler(this);
         State.IsReading = false;
-        State.ShowEnded();
+        State.UnhideExpired();
         if (command.IsWrite && Changes > 0)
         {
             State.Changes += Changes;
@@ -152,7 +152,7 @@ internal sealed class CommandContext(
     }
 
     /// <summary>Sets whether the client's commands leave the LRU and LFU data of keys unchanged.</summary>
-    public void SetNoTouch(bool isOn) => State.Uses.IsPaused = Client.IsNoTouch = isOn;
+    public void SetNoTouch(bool isOn) => State.AccessTracker.IsPaused = Client.IsNoTouch = isOn;
 
     /// <summary>Counts changes that aren't visible to clients. These changes don't wake blocked clients or invalidate a WATCH.</summary>
     public void CountChanges(long changes) => Changes += changes;
@@ -185,10 +185,10 @@ internal sealed class CommandContext(
     }
 
     /// <summary>Blocks the client without waiting on any key. When the deadline passes, the callback writes the reply.</summary>
-    public void Block(long deadline, Action<RespWriter> answer)
+    public void Block(long deadline, Action<RespWriter> writeReply)
     {
         HasBlocked = true;
-        host.Block(Client, Database, new BlockedRequest(Command, _request.Copy(), default, 0, 0, deadline) { AnswerTimeout = answer });
+        host.Block(Client, Database, new BlockedRequest(Command, _request.Copy(), default, 0, 0, deadline) { WriteTimeoutReply = writeReply });
     }
 
     /// <summary>Replies with an error and updates the error counters.</summary>
@@ -199,14 +199,14 @@ internal sealed class CommandContext(
         Reply.WriteError(error);
     }
 
-    /// <summary>Replies with an error that may quote request arguments decoded by <see cref="Errors.Repeated"/>.</summary>
-    public void Fail(string error) => Fail(Errors.BytesOf(error));
+    /// <summary>Replies with an error that may quote request arguments decoded by <see cref="Errors.Quote"/>.</summary>
+    public void Fail(string error) => Fail(Errors.GetBytes(error));
 
     /// <summary>Replies with an error from a nested command, without counting the error a second time.</summary>
-    public void FailWithin(string error)
+    public void FailNested(string error)
     {
         HasFailed = true;
-        Reply.WriteError(Errors.BytesOf(error));
+        Reply.WriteError(Errors.GetBytes(error));
     }
 
     /// <summary>Replies with the "unknown subcommand or wrong number of arguments" error.</summary>
@@ -234,7 +234,7 @@ internal sealed class CommandContext(
     /// <summary>
     /// Notifies watching and blocked clients that a key was added, without counting a change or raising a keyspace event.
     /// </summary>
-    public void Came(ReadOnlySpan<byte> key) => host.KeyChanged(Database, key, Client);
+    public void SignalKeyReady(ReadOnlySpan<byte> key) => host.KeyChanged(Database, key, Client);
 
     /// <summary>Deletes the key if its collection has no elements left, because Redis doesn't store empty collections.</summary>
     public void RemoveIfEmpty(long count) => RemoveIfEmpty(this[1], count);
@@ -255,7 +255,7 @@ internal sealed class CommandContext(
     public void Clear(Keyspace database, long changes)
     {
         Changes += changes;
-        host.DatabaseChanges(database, becomes: null);
+        host.DatabaseReplacing(database, replacement: null);
         database.Clear();
     }
 
@@ -277,7 +277,7 @@ internal sealed class CommandContext(
     /// <summary>
     /// A scratch keyspace that RESTORE deserializes values into, so that a corrupt payload doesn't affect the existing key.
     /// </summary>
-    public Keyspace? Aside { get; set; }
+    public Keyspace? ScratchKeyspace { get; set; }
 
     /// <summary>Notifies the server that all databases were flushed.</summary>
     public void DataCleared() => host.DataCleared(Changes);
@@ -286,8 +286,8 @@ internal sealed class CommandContext(
     public void Swapped(Keyspace first, Keyspace second)
     {
         Changes++;
-        host.DatabaseChanges(first, becomes: second);
-        host.DatabaseChanges(second, becomes: first);
+        host.DatabaseReplacing(first, replacement: second);
+        host.DatabaseReplacing(second, replacement: first);
     }
 
     /// <summary>Returns whether the argument at the given index matches a keyword, ignoring case.</summary>
@@ -331,19 +331,19 @@ internal sealed class CommandContext(
     /// <summary>
     /// Parses an integer argument that has a minimum value. Replies with the given error if the argument is not an integer or is too small.
     /// </summary>
-    public bool TryReadAtLeast(int index, long least, ReadOnlySpan<byte> error, out long number)
+    public bool TryReadAtLeast(int index, long min, ReadOnlySpan<byte> error, out long number)
     {
         if (!TryReadInteger(index, error, out number))
         {
             return false;
         }
 
-        if (number < least)
+        if (number < min)
         {
             Fail(error);
         }
 
-        return number >= least;
+        return number >= min;
     }
 
     /// <summary>Parses an argument as a 32-bit integer, or replies with an error.</summary>
@@ -378,11 +378,11 @@ internal sealed class CommandContext(
             Database.CountRead(key, !entry.IsNone);
         }
 
-        return IsOf(type, entry);
+        return CheckType(type, entry);
     }
 
     /// <summary>Returns true if the entry doesn't exist or has the expected type. Otherwise, replies with a WRONGTYPE error.</summary>
-    public bool IsOf(DataType type, Entry entry)
+    public bool CheckType(DataType type, Entry entry)
     {
         if (entry.IsNone || entry.Type == type)
         {

@@ -23,11 +23,11 @@ internal sealed class CommandStatistics
 
     /// <summary>Records the duration of a call.</summary>
     /// <param name="nanoseconds">The duration of the call.</param>
-    /// <param name="tracks">Whether to also add the duration to the histogram (the <c>latency-tracking</c> setting).</param>
-    public void Add(long nanoseconds, bool tracks)
+    /// <param name="trackLatency">Whether to also add the duration to the histogram (the <c>latency-tracking</c> setting).</param>
+    public void Add(long nanoseconds, bool trackLatency)
     {
         Nanoseconds += nanoseconds;
-        if (tracks)
+        if (trackLatency)
         {
             (Latencies ??= new LatencyHistogram()).Add(nanoseconds);
         }

@@ -13,7 +13,7 @@ internal sealed class CommandTable
     private readonly FrozenDictionary<string, Command> _commands;
     private readonly FrozenDictionary<string, Command>.AlternateLookup<ReadOnlySpan<char>> _lookup;
     private readonly Dictionary<ulong, Command> _byShortName;
-    private readonly CommandTable? _whole;
+    private readonly CommandTable? _full;
 
     /// <summary>Caches the most recent short-name lookup, because pipelined requests usually repeat the same command.</summary>
     private (ulong Name, Command? Command) _last;
@@ -24,17 +24,17 @@ internal sealed class CommandTable
     public CommandTable(IEnumerable<Command> commands)
     {
         _commands = commands.GroupBy(command => command.Name.Split('|')[0], StringComparer.Ordinal)
-            .ToFrozenDictionary(rows => rows.Key, Merge, StringComparer.OrdinalIgnoreCase);
+            .ToFrozenDictionary(definitions => definitions.Key, Merge, StringComparer.OrdinalIgnoreCase);
         _lookup = _commands.GetAlternateLookup<ReadOnlySpan<char>>();
         _byShortName = All.Where(command => command.Name.Length < sizeof(ulong))
             .ToDictionary(command => Pack(Encoding.ASCII.GetBytes(command.Name)));
     }
 
-    private CommandTable(CommandTable whole, IReadOnlySet<string> removed)
-        : this(whole.All.Where(command => !removed.Contains(command.Name))) => _whole = whole;
+    private CommandTable(CommandTable full, IReadOnlySet<string> removed)
+        : this(full.All.Where(command => !removed.Contains(command.Name))) => _full = full;
 
     /// <summary>The full command table, including commands that are hidden from clients but can still appear in a replayed log.</summary>
-    public CommandTable Whole => _whole ?? this;
+    public CommandTable Full => _full ?? this;
 
     /// <summary>Returns a client-facing command table that excludes the given commands.</summary>
     public CommandTable Without(IReadOnlySet<string> removed) => removed.Count == 0 ? this : new CommandTable(this, removed);
@@ -60,13 +60,13 @@ internal sealed class CommandTable
     /// <summary>Finds a top-level command by name, ignoring case. Returns null if it is unknown.</summary>
     public Command? Find(ReadOnlySpan<byte> name) => name.Length >= sizeof(ulong) ? FindLong(name) : FindShort(Pack(name));
 
-    private static Command Merge(IGrouping<string, Command> rows)
+    private static Command Merge(IGrouping<string, Command> definitions)
     {
-        var container = rows.Single(row => row.Name == rows.Key);
-        var added = rows.Where(row => row.Name != rows.Key).ToArray();
+        var container = definitions.Single(definition => definition.Name == definitions.Key);
+        var added = definitions.Where(definition => definition.Name != definitions.Key).ToArray();
         return added.Length == 0
             ? container
-            : container with { Subcommands = [.. container.Subcommands.Concat(added).OrderBy(row => row.Name, StringComparer.Ordinal)] };
+            : container with { Subcommands = [.. container.Subcommands.Concat(added).OrderBy(definition => definition.Name, StringComparer.Ordinal)] };
     }
 
     /// <summary>

@@ -8,18 +8,18 @@ internal sealed class EffectWriter(Effects effects)
     private RespWriter? _request;
 
     /// <summary>Whether any effect consumer is registered.</summary>
-    public bool IsOn { get; set; }
+    public bool IsEnabled { get; set; }
 
     /// <summary>Starts a new command with the given number of arguments, including the command name.</summary>
     public void Begin(int database, int count)
     {
-        _request = IsOn ? effects.Begin(database) : null;
+        _request = IsEnabled ? effects.Begin(database) : null;
         _request?.WriteArrayHeader(count);
     }
 
     public void WriteBulkString(ReadOnlySpan<byte> text)
     {
-        if (_request is not null && !effects.TryName(text))
+        if (_request is not null && !effects.TryReference(text))
         {
             _request.WriteBulkString(text);
         }
@@ -28,7 +28,7 @@ internal sealed class EffectWriter(Effects effects)
     /// <summary>Writes all arguments of a request.</summary>
     public void WriteStrings(in RespRequest request)
     {
-        if (_request is null || effects.TryName(request))
+        if (_request is null || effects.TryReference(request))
         {
             return;
         }

@@ -12,7 +12,7 @@ internal sealed class Effects
     public int Count => _requests.Count;
 
     /// <summary>
-    /// Gets the RESP encoding of the command at the given index, excluding any arguments that were sent ahead (see <see cref="NamedOf"/>).
+    /// Gets the RESP encoding of the command at the given index, excluding any arguments that were sent ahead (see <see cref="GetReference"/>).
     /// </summary>
     public ReadOnlySpan<byte> this[int index]
     {
@@ -34,20 +34,20 @@ internal sealed class Effects
     /// <summary>
     /// Whether clients on other servers are waiting for these effects, for example subscribers waiting for a published message.
     /// </summary>
-    public bool AreAwaited { get; set; }
+    public bool IsUrgent { get; set; }
 
     /// <summary>The arguments of the current request that were sent to the followers before execution, or null if there are none.</summary>
     public ISentAhead? SentAhead { get; set; }
 
-    public int DatabaseOf(int index) => _requests[index].Database;
+    public int GetDatabase(int index) => _requests[index].Database;
 
     /// <summary>
     /// Returns the name of the command at the given index. The name is the third line of the RESP encoding (<c>*3 $3 SET ...</c>).
     /// </summary>
-    public ReadOnlySpan<byte> NameOf(int index)
+    public ReadOnlySpan<byte> GetCommandName(int index)
     {
         var strings = AfterLine(this[index]);
-        var name = AfterLine(strings.IsEmpty ? SentAhead!.BytesOf(_requests[index].Named) : strings);
+        var name = AfterLine(strings.IsEmpty ? SentAhead!.GetBytes(_requests[index].Reference) : strings);
         return name[..name.IndexOf((byte)'\r')];
 
         static ReadOnlySpan<byte> AfterLine(ReadOnlySpan<byte> bytes) => bytes[(bytes.IndexOf((byte)'\n') + 1)..];
@@ -61,7 +61,7 @@ internal sealed class Effects
     /// <summary>
     /// Returns the range of previously sent data that a command refers to, and the byte offset in the command where that data belongs.
     /// </summary>
-    public (SentPart Part, int At) NamedOf(int index) => (_requests[index].Named, _requests[index].NamedAt);
+    public (SentRange Part, int At) GetReference(int index) => (_requests[index].Reference, _requests[index].ReferenceOffset);
 
     /// <summary>
     /// Starts a new command in the batch and returns the writer for it. The caller must write the entire command before starting another.
@@ -76,33 +76,33 @@ internal sealed class Effects
     /// Stores a reference to the request's arguments instead of a copy, if the arguments were already sent to the followers.
     /// </summary>
     /// <returns>True if a reference was stored, or false if the caller must write the arguments.</returns>
-    public bool TryName(in RespRequest request) => SentAhead is { } sent && sent.TryFind(request, out var part) && Name(part);
+    public bool TryReference(in RespRequest request) => SentAhead is { } sent && sent.TryFind(request, out var part) && SetReference(part);
 
     /// <summary>
     /// Stores a reference to a single argument instead of a copy, if the argument was already sent to the followers. A command can hold
     /// only one reference, so this method returns false for any later argument.
     /// </summary>
-    public bool TryName(ReadOnlySpan<byte> text) =>
-        SentAhead is { } sent && _requests[^1].Named.Length == 0 && sent.TryFind(text, out var part) && Name(part);
+    public bool TryReference(ReadOnlySpan<byte> text) =>
+        SentAhead is { } sent && _requests[^1].Reference.Length == 0 && sent.TryFind(text, out var part) && SetReference(part);
 
     public void Clear()
     {
         _requests.Clear();
         _bytes.Clear();
-        AreAwaited = false;
+        IsUrgent = false;
     }
 
-    private bool Name(SentPart part)
+    private bool SetReference(SentRange part)
     {
-        _requests[^1] = _requests[^1] with { Named = part, NamedAt = _bytes.WrittenCount - _requests[^1].Start };
+        _requests[^1] = _requests[^1] with { Reference = part, ReferenceOffset = _bytes.WrittenCount - _requests[^1].Start };
         return true;
     }
 
     private readonly record struct Effect(int Database, int Start)
     {
-        public SentPart Named { get; init; }
+        public SentRange Reference { get; init; }
 
-        public int NamedAt { get; init; }
+        public int ReferenceOffset { get; init; }
 
         public bool IsMessage { get; init; }
     }

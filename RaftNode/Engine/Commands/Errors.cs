@@ -61,32 +61,32 @@ internal static class Errors
         $"ERR Can't execute '{command}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
 
     public static string SubcommandSyntax(ReadOnlySpan<byte> given, Command command) =>
-        $"ERR unknown subcommand or wrong number of arguments for '{Repeated(given, MaxRepeatedBytes)}'. "
+        $"ERR unknown subcommand or wrong number of arguments for '{Quote(given, MaxQuotedBytes)}'. "
         + $"Try {command.Name.Split('|')[0].ToUpperInvariant()} HELP.";
 
     /// <summary>
     /// The maximum number of bytes of the command name, and of the arguments, that an "unknown command" error quotes. Redis uses the same
     /// limit.
     /// </summary>
-    private const int MaxRepeatedBytes = 128;
+    private const int MaxQuotedBytes = 128;
 
     public static string UnknownCommand(in RespRequest request, CommandTable table)
     {
         if (table.Find(request[0]) is { } container)
         {
-            return $"ERR unknown subcommand '{Repeated(request[1], MaxRepeatedBytes)}'. Try {container.Name.ToUpperInvariant()} HELP.";
+            return $"ERR unknown subcommand '{Quote(request[1], MaxQuotedBytes)}'. Try {container.Name.ToUpperInvariant()} HELP.";
         }
 
-        var name = Repeated(request[0], MaxRepeatedBytes);
-        if (name.StartsWith("raft.", StringComparison.OrdinalIgnoreCase) && table.Whole.Find("raft.cluster"u8) is null)
+        var name = Quote(request[0], MaxQuotedBytes);
+        if (name.StartsWith("raft.", StringComparison.OrdinalIgnoreCase) && table.Full.Find("raft.cluster"u8) is null)
         {
             return $"ERR unknown command '{name}' because Raft is disabled: start the server with 'raft.enabled yes'";
         }
 
         var arguments = new StringBuilder();
-        for (var i = 1; i < request.Count && arguments.Length < MaxRepeatedBytes; i++)
+        for (var i = 1; i < request.Count && arguments.Length < MaxQuotedBytes; i++)
         {
-            var text = Repeated(request[i], MaxRepeatedBytes - arguments.Length);
+            var text = Quote(request[i], MaxQuotedBytes - arguments.Length);
             arguments.Append('\'').Append(text).Append("' ");
         }
 
@@ -97,13 +97,13 @@ internal static class Errors
     /// Decodes a request argument so that it can be quoted in an error, stopping at the first NUL byte. Latin-1 is used so that each byte
     /// maps to one character.
     /// </summary>
-    public static string Repeated(ReadOnlySpan<byte> bytes, int most = int.MaxValue)
+    public static string Quote(ReadOnlySpan<byte> bytes, int maxBytes = int.MaxValue)
     {
         var end = bytes.IndexOf((byte)0);
         var text = end < 0 ? bytes : bytes[..end];
-        return Encoding.Latin1.GetString(text[..Math.Min(text.Length, most)]);
+        return Encoding.Latin1.GetString(text[..Math.Min(text.Length, maxBytes)]);
     }
 
     /// <summary>Encodes an error as Latin-1, so that quoted request arguments keep their original bytes.</summary>
-    public static byte[] BytesOf(string error) => Encoding.Latin1.GetBytes(error);
+    public static byte[] GetBytes(string error) => Encoding.Latin1.GetBytes(error);
 }

@@ -14,7 +14,7 @@ internal interface ICommandHost
     void Notify(KeyEvents kind, ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key);
 
     /// <summary>Called before a database is flushed or swapped with another database.</summary>
-    void DatabaseChanges(Keyspace keyspace, Keyspace? becomes);
+    void DatabaseReplacing(Keyspace keyspace, Keyspace? replacement);
 
     /// <summary>Called after a command flushes all databases.</summary>
     /// <param name="changes">The number of changes that the command made.</param>
@@ -26,7 +26,7 @@ internal interface ICommandHost
     /// <summary>
     /// Tries to stream a large string value to the client in chunks. Returns false if the command must write the reply itself.
     /// </summary>
-    bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry);
+    bool TryStreamReply(IClient client, RespWriter reply, Entry entry);
 
     /// <summary>
     /// Disconnects the client if it has exceeded its output buffer limit. Returns true if the client will still receive the reply.

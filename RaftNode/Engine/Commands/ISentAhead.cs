@@ -12,19 +12,19 @@ internal interface ISentAhead
     /// Finds the range that contains all arguments of a request. Returns false if they weren't sent, or if a reference wouldn't be shorter
     /// than the data.
     /// </summary>
-    bool TryFind(in RespRequest request, out SentPart part);
+    bool TryFind(in RespRequest request, out SentRange part);
 
     /// <summary>
     /// Finds the range that contains a single argument. Returns false if it wasn't sent, or if a reference wouldn't be shorter than the
     /// data.
     /// </summary>
-    bool TryFind(ReadOnlySpan<byte> text, out SentPart part);
+    bool TryFind(ReadOnlySpan<byte> text, out SentRange part);
 
     /// <summary>Returns the bytes in a range, for effect consumers that didn't receive the data in advance.</summary>
-    ReadOnlySpan<byte> BytesOf(SentPart part);
+    ReadOnlySpan<byte> GetBytes(SentRange part);
 }
 
 /// <summary>A range of previously sent data that contains consecutive RESP bulk strings.</summary>
 /// <param name="Start">The offset of the first byte.</param>
 /// <param name="Length">The length in bytes, or 0 for an empty range.</param>
-internal readonly record struct SentPart(int Start, int Length);
+internal readonly record struct SentRange(int Start, int Length);

@@ -74,7 +74,7 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
     /// <summary>
     /// Returns a copy with the given access flags assigned to the ranges in order. The last value applies to any remaining ranges.
     /// </summary>
-    public KeySpecification For(params ReadOnlySpan<KeyUse> uses)
+    public KeySpecification WithUse(params ReadOnlySpan<KeyUse> uses)
     {
         var ranges = new KeyRange[Ranges.Count];
         for (var i = 0; i < ranges.Length; i++)
@@ -86,9 +86,9 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
     }
 
     /// <summary>Returns a copy in which ranges without explicit access flags use the given default.</summary>
-    public KeySpecification WithUsual(KeyUse use) => this with
+    public KeySpecification WithDefaultUse(KeyUse use) => this with
     {
-        Ranges = [.. Ranges.Select(range => range.Use == KeyUse.Usual ? range with { Use = use } : range)],
+        Ranges = [.. Ranges.Select(range => range.Use == KeyUse.Default ? range with { Use = use } : range)],
     };
 
     /// <summary>Adds the positions of a request's keys to a list. The request must already have passed the arity check.</summary>

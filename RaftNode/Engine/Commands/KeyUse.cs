@@ -8,7 +8,7 @@ namespace RaftNode.Commands;
 internal enum KeyUse
 {
     /// <summary>Use the default flags: read-write and update for write commands, or read-only and access for other commands.</summary>
-    Usual = 0,
+    Default = 0,
 
     /// <summary>The command reads the value or its metadata.</summary>
     ReadOnly = 1 << 0,

@@ -12,7 +12,7 @@ namespace RaftNode.Commands;
 /// </remarks>
 internal sealed class Propagation
 {
-    private readonly List<IEffectFollower> _followers = [];
+    private readonly List<IEffectConsumer> _consumers = [];
     private readonly Effects _effects = new();
     private readonly EffectWriter _writer;
     private int _database;
@@ -24,10 +24,10 @@ internal sealed class Propagation
     public bool IsOpen { get; private set; }
 
     /// <summary>Whether <see cref="Complete"/> defers propagation, so that several commands are propagated as one transaction.</summary>
-    public bool IsGathering { get; set; }
+    public bool IsBatching { get; set; }
 
     /// <summary>Whether an effect consumer forwards pub/sub messages to replicas.</summary>
-    public bool CarriesMessages { get; set; }
+    public bool ForwardsMessages { get; set; }
 
     /// <summary>
     /// A callback that is invoked before the entire dataset is reloaded. A reload produces no effects, so consumers can't otherwise detect
@@ -49,16 +49,16 @@ internal sealed class Propagation
     }
 
     /// <summary>Registers a consumer that receives all subsequent effects.</summary>
-    public void Follow(IEffectFollower follower)
+    public void Subscribe(IEffectConsumer consumer)
     {
-        _followers.Add(follower);
-        _writer.IsOn = true;
+        _consumers.Add(consumer);
+        _writer.IsEnabled = true;
     }
 
-    public void Unfollow(IEffectFollower follower)
+    public void Unsubscribe(IEffectConsumer consumer)
     {
-        _followers.Remove(follower);
-        _writer.IsOn = _followers.Count > 0;
+        _consumers.Remove(consumer);
+        _writer.IsEnabled = _consumers.Count > 0;
     }
 
     /// <summary>Starts tracking a command. The command is propagated verbatim unless its handler supplies a replacement.</summary>
@@ -95,16 +95,16 @@ internal sealed class Propagation
     }
 
     /// <summary>Marks the pending effects as urgent because clients on other servers are waiting for them.</summary>
-    public void Hasten() => _effects.AreAwaited = true;
+    public void MarkUrgent() => _effects.IsUrgent = true;
 
     /// <summary>Propagates a request that publishes a pub/sub message.</summary>
     public void AddMessage(in RespRequest request)
     {
         Add(request.Count).WriteStrings(request);
-        if (_writer.IsOn)
+        if (_writer.IsEnabled)
         {
             _effects.MarkLastAsMessage();
-            Hasten();
+            MarkUrgent();
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class Propagation
     /// </summary>
     public void End(in RespRequest request)
     {
-        if (!_isVerbatim || !_writer.IsOn)
+        if (!_isVerbatim || !_writer.IsEnabled)
         {
             return;
         }
@@ -133,7 +133,7 @@ internal sealed class Propagation
     public void Removed(int database, ReadOnlySpan<byte> key)
     {
         WriteDelete(database, key);
-        CompleteUnasked();
+        CompleteIfIdle();
     }
 
     /// <summary>Propagates the removal of an expired hash field as an HDEL.</summary>
@@ -143,18 +143,18 @@ internal sealed class Propagation
         _writer.WriteBulkString("HDEL"u8);
         _writer.WriteBulkString(key);
         _writer.WriteBulkString(field);
-        CompleteUnasked();
+        CompleteIfIdle();
     }
 
     /// <summary>Completes the current command or transaction and passes its effects to the consumers.</summary>
     public void Complete()
     {
         IsOpen = false;
-        if (_effects.Count > 0 && !IsGathering)
+        if (_effects.Count > 0 && !IsBatching)
         {
-            foreach (var follower in _followers)
+            foreach (var consumer in _consumers)
             {
-                follower.Take(_effects);
+                consumer.Consume(_effects);
             }
 
             _effects.Clear();
@@ -163,7 +163,7 @@ internal sealed class Propagation
         _effects.SentAhead = null;
     }
 
-    private void CompleteUnasked()
+    private void CompleteIfIdle()
     {
         if (!IsOpen)
         {

@@ -8,7 +8,7 @@ namespace RaftNode.Commands;
 internal static class SecretArguments
 {
     /// <summary>The argument index of the wrapped command in <c>RAFT.ONCE session sequence acknowledged command ...</c>.</summary>
-    private const int Inner = 4;
+    private const int InnerCommandIndex = 4;
 
     /// <summary>
     /// Returns the indexes of the arguments to redact. For ACL rules, MIGRATE, and commands wrapped in RAFT.ONCE, the indexes are derived
@@ -17,18 +17,18 @@ internal static class SecretArguments
     /// <remarks>
     /// A handler can't mark secrets when it doesn't run, which happens if the request is forwarded, rejected, or deduplicated.
     /// </remarks>
-    public static IReadOnlyList<int> Of(in RespRequest request, IReadOnlyList<int> marked) =>
-        request.Count > Inner && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8) && MayCarryPassword(request[Inner])
-            ? [.. Enumerable.Range(Inner + 1, request.Count - Inner - 1)]
+    public static IReadOnlyList<int> Find(in RespRequest request, IReadOnlyList<int> marked) =>
+        request.Count > InnerCommandIndex && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8) && MayCarryPassword(request[InnerCommandIndex])
+            ? [.. Enumerable.Range(InnerCommandIndex + 1, request.Count - InnerCommandIndex - 1)]
             : HasRules(request) ? [.. Enumerable.Range(2, request.Count - 2)]
-            : request.Count > MigrateRequest.FirstOption && Ascii.EqualsIgnoreCase(request[0], "MIGRATE"u8) ? OfMigrate(request)
+            : request.Count > MigrateRequest.FirstOption && Ascii.EqualsIgnoreCase(request[0], "MIGRATE"u8) ? FindInMigrate(request)
             : marked;
 
     /// <summary>
     /// Returns the indexes of the MIGRATE arguments to redact. If the request is invalid, all options are redacted, because a password may
     /// follow a misspelled AUTH.
     /// </summary>
-    private static int[] OfMigrate(in RespRequest request) => new MigrateRequest(request) is { Error: null } migrate
+    private static int[] FindInMigrate(in RespRequest request) => new MigrateRequest(request) is { Error: null } migrate
         ? [.. migrate.Secrets]
         : [.. Enumerable.Range(MigrateRequest.FirstOption, request.Count - MigrateRequest.FirstOption)];
 

@@ -6,7 +6,7 @@ namespace RaftNode.Commands;
 internal static class StoredResult
 {
     /// <summary>Stores a value at the given keyspace location, replacing any existing value.</summary>
-    public delegate void Placing(in KeyPlace place, ReadOnlySpan<byte> key);
+    public delegate void StoreAction(in KeyLookup place, ReadOnlySpan<byte> key);
 
     /// <summary>
     /// Stores the result, or deletes the destination key if the result is empty. Then raises the keyspace event and replies with the
@@ -19,8 +19,8 @@ internal static class StoredResult
     /// <param name="name">The name of the event.</param>
     /// <param name="changes">The amount to add to the change count if the result is stored.</param>
     /// <param name="store">A callback that stores the elements.</param>
-    public static void Answer(
-        CommandContext context, ReadOnlySpan<byte> key, int count, KeyEvents kind, ReadOnlySpan<byte> name, int changes, Placing store)
+    public static void StoreAndReply(
+        CommandContext context, ReadOnlySpan<byte> key, int count, KeyEvents kind, ReadOnlySpan<byte> name, int changes, StoreAction store)
     {
         var place = context.Database.Locate(key);
         if (count > 0)

@@ -22,7 +22,7 @@ internal sealed class EmbeddedServer
     private const int StackBytes = 8 << 20;
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource<Exception?> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Exception?> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _killed = new();
     private volatile RedisServer? _server;
     private Pause? _pause;
@@ -33,10 +33,10 @@ internal sealed class EmbeddedServer
     /// <param name="log">The logger.</param>
     public EmbeddedServer(ServerSetup setup, TimeProvider? testClock, ILogger log)
     {
-        var machine = new SharedMachine(testClock, _killed.Token);
+        var machine = new EmbeddedMachine(testClock, _killed.Token);
 
         // UnsafeStart prevents the caller's execution context, such as its current span, from flowing to the server thread.
-        new Thread(() => Live(setup, machine, log), StackBytes) { IsBackground = true, Name = "raftnode" }.UnsafeStart();
+        new Thread(() => ThreadMain(setup, machine, log), StackBytes) { IsBackground = true, Name = "raftnode" }.UnsafeStart();
     }
 
     /// <summary>Gets a task that completes when the server is accepting connections, or fails if the server can't start.</summary>
@@ -46,7 +46,7 @@ internal sealed class EmbeddedServer
     /// Gets a task that completes when the server has stopped and released its resources. The result is the exception that stopped the
     /// server, or null.
     /// </summary>
-    public Task<Exception?> Ended => _ended.Task;
+    public Task<Exception?> Stopped => _stopped.Task;
 
     /// <summary>Gets the metrics cache, or null if the server isn't running.</summary>
     public MetricsCache? Metrics => _server?.Metrics;
@@ -88,7 +88,7 @@ internal sealed class EmbeddedServer
         _ = _killed.CancelAsync();
         Resume();
         _server?.Context.Poller.Wake();
-        return Ended;
+        return Stopped;
     }
 
     /// <summary>
@@ -98,34 +98,34 @@ internal sealed class EmbeddedServer
     {
         var pause = LazyInitializer.EnsureInitialized(ref _pause, static () => new Pause());
         _server?.Context.Poller.Wake();
-        return Task.WhenAny(pause.Begun.Task, pause.Over.Task, Ended);
+        return Task.WhenAny(pause.Paused.Task, pause.Resumed.Task, Stopped);
     }
 
-    public void Resume() => Interlocked.Exchange(ref _pause, null)?.Over.SetResult();
+    public void Resume() => Interlocked.Exchange(ref _pause, null)?.Resumed.SetResult();
 
-    private void Live(ServerSetup setup, SharedMachine machine, ILogger log)
+    private void ThreadMain(ServerSetup setup, EmbeddedMachine machine, ILogger log)
     {
         CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
-        Heap.CountApart();
+        Heap.UseSeparateCounter();
         try
         {
             Run(setup, machine, log);
             LeakedBytes = Heap.UsedBytes;
-            _ended.SetResult(null);
+            _stopped.SetResult(null);
         }
-        catch (Exception problem)
+        catch (Exception exception)
         {
             // Report the exception through the tasks, because an unhandled exception would terminate the host process.
-            _ended.SetResult(problem);
-            _opened.TrySetException(problem);
+            _stopped.SetResult(exception);
+            _opened.TrySetException(exception);
         }
     }
 
-    private void Run(ServerSetup setup, SharedMachine machine, ILogger log)
+    private void Run(ServerSetup setup, EmbeddedMachine machine, ILogger log)
     {
         var (configuration, time) = (setup.Configuration, machine.Time);
-        using var file = configuration.Logs.File.Length == 0 ? null : new ServerLogger(configuration.Logs, time) { Also = log };
-        file?.Start(configuration.Snapshots.Folder);
+        using var file = configuration.Logs.File.Length == 0 ? null : new ServerLogger(configuration.Logs, time) { Secondary = log };
+        file?.Start(configuration.Snapshots.DirectoryPath);
         var server = _server = RedisServer.Create(setup, machine, file ?? log);
         try
         {
@@ -146,16 +146,16 @@ internal sealed class EmbeddedServer
 
     private void Serve(RedisServer server)
     {
-        while (!server.Context.IsOver && !_killed.IsCancellationRequested)
+        while (!server.Context.IsStopped && !_killed.IsCancellationRequested)
         {
             if (Volatile.Read(ref _pause) is { } pause)
             {
-                pause.Begun.SetResult();
-                pause.Over.Task.Wait(CancellationToken.None);
+                pause.Paused.SetResult();
+                pause.Resumed.Task.Wait(CancellationToken.None);
             }
             else
             {
-                server.Round();
+                server.RunOnce();
             }
         }
 
@@ -164,8 +164,8 @@ internal sealed class EmbeddedServer
 
     private sealed class Pause
     {
-        public TaskCompletionSource Begun { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Paused { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public TaskCompletionSource Over { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Resumed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -13,13 +13,13 @@ internal sealed record CertificateNames(string? CommonName, IReadOnlyList<string
     /// <summary>The ASN.1 tag of a URI in the subject alternative name extension (RFC 5280, section 4.2.1.6).</summary>
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
-    public static CertificateNames Of(X509Certificate2 certificate) => new(
+    public static CertificateNames FromCertificate(X509Certificate2 certificate) => new(
         certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false)
             .FirstOrDefault(part => !part.HasMultipleElements && part.GetSingleElementType().Value == CommonNameOid)
             ?.GetSingleElementValue(),
-        [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(UrisOf)]);
+        [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(GetUris)]);
 
-    private static IEnumerable<string> UrisOf(X509Extension extension)
+    private static IEnumerable<string> GetUris(X509Extension extension)
     {
         for (var names = new AsnReader(extension.RawData, AsnEncodingRules.BER).ReadSequence(); names.HasData;)
         {

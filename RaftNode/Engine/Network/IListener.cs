@@ -1,12 +1,12 @@
 namespace RaftNode.Network;
 
 /// <summary>Specifies the result of an attempt to accept a connection.</summary>
-internal enum AcceptOutcome
+internal enum AcceptResult
 {
     Accepted,
 
     /// <summary>No connection is pending, or the client disconnected before it was accepted.</summary>
-    Nothing,
+    NonePending,
 
     /// <summary>Accept failed because the process or system is out of file descriptors or memory.</summary>
     Exhausted,
@@ -16,5 +16,5 @@ internal enum AcceptOutcome
 internal interface IListener : IPollable
 {
     /// <summary>Accepts a pending connection without blocking. TCP connections have Nagle's algorithm disabled.</summary>
-    AcceptOutcome TryAccept(out INetworkSocket? socket);
+    AcceptResult TryAccept(out INetworkSocket? socket);
 }

@@ -4,7 +4,7 @@ namespace RaftNode.Network;
 internal interface INetworkSocket : IPollable
 {
     /// <summary>The placeholder address for a client that disconnected before its address could be read.</summary>
-    const string Gone = "?:0";
+    const string UnknownAddress = "?:0";
 
     /// <summary>The number of unacknowledged TCP keepalive probes after which a connection is considered dead.</summary>
     const int KeepAliveProbes = 3;
@@ -28,7 +28,7 @@ internal interface INetworkSocket : IPollable
     bool IsEncrypted => false;
 
     /// <summary>Gets the TLS error that closed the connection, or <see langword="null"/> if there is none.</summary>
-    string? TlsProblem => null;
+    string? TlsError => null;
 
     /// <summary>
     /// Gets the names in the peer's verified certificate, or <see langword="null"/> if there is none. The certificate is parsed on every
@@ -45,7 +45,7 @@ internal interface INetworkSocket : IPollable
     void LimitUnsent(int bytes);
 
     /// <summary>Returns the error from a completed connection attempt, or <see langword="null"/> if the attempt succeeded.</summary>
-    ConnectProblem? ConnectProblem();
+    ConnectError? GetConnectError();
 
     /// <summary>Receives the available data without blocking.</summary>
     /// <returns>The number of bytes received, 0 if the connection is closed or broken, or -1 if no data is available yet.</returns>

@@ -10,10 +10,10 @@ internal static class ListeningSocket
     /// <param name="endpoint">The address and port to listen on.</param>
     /// <param name="backlog">The maximum length of the pending connections queue.</param>
     /// <exception cref="SocketException">The port is in use, or the address is not local.</exception>
-    public static Socket OfTcp(IPEndPoint endpoint, int backlog)
+    public static Socket CreateTcp(IPEndPoint endpoint, int backlog)
     {
         // .NET already allows binding to a recently used address. Setting ReuseAddress would also let other sockets share the port.
-        return Bound(new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp), endpoint, backlog);
+        return BindAndListen(new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp), endpoint, backlog);
     }
 
     /// <summary>Creates a socket that listens on a Unix domain socket path.</summary>
@@ -21,10 +21,10 @@ internal static class ListeningSocket
     /// <param name="mode">The permissions of the socket file, or <see langword="null"/> to use the process default.</param>
     /// <param name="backlog">The maximum length of the pending connections queue.</param>
     /// <exception cref="SocketException">The socket file can't be created.</exception>
-    public static Socket OfUnix(string path, UnixFileMode? mode, int backlog)
+    public static Socket CreateUnix(string path, UnixFileMode? mode, int backlog)
     {
         File.Delete(path);
-        var socket = Bound(
+        var socket = BindAndListen(
             new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified), new UnixDomainSocketEndPoint(path), backlog);
         if (mode is { } permissions && !OperatingSystem.IsWindows())
         {
@@ -34,7 +34,7 @@ internal static class ListeningSocket
         return socket;
     }
 
-    private static Socket Bound(Socket socket, EndPoint endpoint, int backlog)
+    private static Socket BindAndListen(Socket socket, EndPoint endpoint, int backlog)
     {
         try
         {

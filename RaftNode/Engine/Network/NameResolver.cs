@@ -23,7 +23,7 @@ internal sealed class NameResolver(Action wake) : IDisposable
             return Task.FromResult<IPAddress[]>([address]);
         }
 
-        var addresses = AskAsync(host);
+        var addresses = LookUpAsync(host);
         _ = addresses.ContinueWith(_ => Wake(), TaskScheduler.Default);
         return addresses;
     }
@@ -34,13 +34,13 @@ internal sealed class NameResolver(Action wake) : IDisposable
     /// <exception cref="IOException">The lookup failed or returned no addresses.</exception>
     public IPAddress TakeAddress(Task<IPAddress[]> addresses) => addresses is { IsCompletedSuccessfully: true, Result: [_, ..] found }
         ? found[_attempts++ % found.Length]
-        : throw new IOException(ProblemOf(addresses));
+        : throw new IOException(GetError(addresses));
 
     /// <summary>Returns the error message for a failed DNS lookup.</summary>
-    public static string ProblemOf(Task<IPAddress[]> addresses) => addresses.Exception?.InnerException switch
+    public static string GetError(Task<IPAddress[]> addresses) => addresses.Exception?.InnerException switch
     {
-        SocketException problem => $"the host name could not be resolved: {problem.Message}",
-        { } problem => problem.Message,
+        SocketException exception => $"the host name could not be resolved: {exception.Message}",
+        { } exception => exception.Message,
         null => "the host name could not be resolved",
     };
 
@@ -56,7 +56,7 @@ internal sealed class NameResolver(Action wake) : IDisposable
     /// <summary>
     /// Resolves a host name. An invalid name faults the task, like any other failed lookup, instead of throwing synchronously.
     /// </summary>
-    private static async Task<IPAddress[]> AskAsync(string host) => await Dns.GetHostAddressesAsync(host);
+    private static async Task<IPAddress[]> LookUpAsync(string host) => await Dns.GetHostAddressesAsync(host);
 
     private void Wake()
     {

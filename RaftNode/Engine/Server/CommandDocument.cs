@@ -38,7 +38,7 @@ internal static class CommandDocument
     /// <summary>Gets a server setup in which all commands are available.</summary>
     public static ServerSetup Setup => ServerSetup.Read(CommandLine.Read(["--raft.enabled", "yes"]));
 
-    public static string Of(CommandTable table)
+    public static string Generate(CommandTable table)
     {
         var text = new StringBuilder(Introduction);
         WriteMissing(text);
@@ -71,11 +71,11 @@ internal static class CommandDocument
     private static void WriteDifferences(StringBuilder text, CommandTable table)
     {
         text.Append("\n## Differences from redis-server\n\n");
-        foreach (var command in table.All.SelectMany(Whole)
+        foreach (var command in table.All.SelectMany(WithSubcommands)
             .Where(command => command.Difference is not null)
             .OrderBy(command => command.Name, StringComparer.Ordinal))
         {
-            text.Append(CultureInfo.InvariantCulture, $"- `{NameOf(command)}`: {command.Difference}\n");
+            text.Append(CultureInfo.InvariantCulture, $"- `{GetName(command)}`: {command.Difference}\n");
         }
     }
 
@@ -94,16 +94,16 @@ internal static class CommandDocument
 
     private static void WriteRow(StringBuilder text, Command command) => text.Append(
         CultureInfo.InvariantCulture,
-        $"| {Code($"{NameOf(command)} {command.Arguments}".TrimEnd())} | {command.Since} | {Escaped(command.Complexity)} "
-        + $"| {Escaped(command.Summary)} |\n");
+        $"| {Code($"{GetName(command)} {command.Arguments}".TrimEnd())} | {command.Since} | {Escape(command.Complexity)} "
+        + $"| {Escape(command.Summary)} |\n");
 
-    private static IEnumerable<Command> Whole(Command command) => command.Subcommands.Prepend(command);
+    private static IEnumerable<Command> WithSubcommands(Command command) => command.Subcommands.Prepend(command);
 
-    private static string NameOf(Command command) => command.Name.ToUpperInvariant().Replace('|', ' ');
+    private static string GetName(Command command) => command.Name.ToUpperInvariant().Replace('|', ' ');
 
-    private static string Code(string text) => $"`{Escaped(text)}`";
+    private static string Code(string text) => $"`{Escape(text)}`";
 
-    private static string Escaped(string text) => text.Replace("|", "\\|");
+    private static string Escape(string text) => text.Replace("|", "\\|");
 
     private static string Title(string group) => char.ToUpperInvariant(group[0]) + group[1..];
 }

@@ -21,7 +21,7 @@ internal static class HealthCheck
     /// The socket timeout, in milliseconds. A healthy server replies almost immediately, and orchestrators retry a failed check before
     /// acting.
     /// </summary>
-    private const int PatienceMilliseconds = 3000;
+    private const int TimeoutMilliseconds = 3000;
 
     /// <summary>The maximum number of reply bytes to read, which is enough to show a one-line error.</summary>
     private const int MaxReplyBytes = 1024;
@@ -47,9 +47,9 @@ internal static class HealthCheck
 
             output.WriteLine($"Unexpected reply to PING: {Encoding.UTF8.GetString(reply).TrimEnd()}");
         }
-        catch (Exception problem) when (problem is SocketException or IOException or AuthenticationException)
+        catch (Exception exception) when (exception is SocketException or IOException or AuthenticationException)
         {
-            output.WriteLine($"The server is not responding: {problem.GetBaseException().Message}");
+            output.WriteLine($"The server is not responding: {exception.GetBaseException().Message}");
         }
 
         return 1;
@@ -67,8 +67,8 @@ internal static class HealthCheck
             return new NetworkStream(Connect(settings, settings.Port), ownsSocket: true);
         }
 
-        var context = new TlsContext(new TlsFiles(settings.Tls, configuration.Snapshots.Folder), TimeProvider.System.GetUtcNow());
-        var options = context.DialingOptions();
+        var context = new TlsContext(new TlsFiles(settings.Tls, configuration.Snapshots.DirectoryPath), TimeProvider.System.GetUtcNow());
+        var options = context.GetClientOptions();
 
         // Accept any certificate. The probe sends no secrets, and the configured CA might not be the one that issued the server's
         // certificate.
@@ -86,18 +86,18 @@ internal static class HealthCheck
     private static Socket Connect(ServerSettings settings, int port)
     {
         EndPoint endpoint = port > 0
-            ? new IPEndPoint(AddressOf(settings), port)
+            ? new IPEndPoint(GetAddress(settings), port)
             : new UnixDomainSocketEndPoint(settings.UnixSocket);
         var socket = port > 0
             ? new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
             : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        socket.ReceiveTimeout = socket.SendTimeout = PatienceMilliseconds;
+        socket.ReceiveTimeout = socket.SendTimeout = TimeoutMilliseconds;
         socket.Connect(endpoint);
         return socket;
     }
 
     /// <summary>Returns the address to connect to. A wildcard bind address is replaced with the loopback address.</summary>
-    private static IPAddress AddressOf(ServerSettings settings) => settings.Bind.Select(address => address.Address).FirstOrDefault() switch
+    private static IPAddress GetAddress(ServerSettings settings) => settings.Bind.Select(address => address.Address).FirstOrDefault() switch
     {
         null => IPAddress.Loopback,
         var address when address.Equals(IPAddress.Any) => IPAddress.Loopback,

@@ -26,7 +26,7 @@ internal sealed class RedisServer : IDisposable
     {
         _setup = setup;
         var server = _server = new ServerContext(setup.Configuration, setup.Table, machine, log);
-        _features = [.. setup.Features.Select(feature => feature.Join(server)).SelectMany(parts => parts.Sides.Prepend(parts))];
+        _features = [.. setup.Features.Select(feature => feature.Attach(server)).SelectMany(parts => parts.AdditionalParts.Prepend(parts))];
         server.Complete(_features);
         _acceptor = new Acceptor(
             machine.Network, server.Poller, server.Sessions, server.Settings, server.Statistics, server.State, server.Authentication, log);
@@ -46,13 +46,13 @@ internal sealed class RedisServer : IDisposable
     public MetricsCache Metrics { get; }
 
     /// <summary>Gets the object that manages the server's membership in a Raft group.</summary>
-    public GroupLifecycle Group => _server.Services.Group.Lifecycle;
+    public RaftLifecycle Raft => _server.Services.Raft.Lifecycle;
 
     /// <summary>Gets how long the event loop can wait for socket events before other work is due, in milliseconds.</summary>
     public int MillisecondsToWait => _loop.MillisecondsToWait();
 
-    /// <inheritdoc cref="EventLoop.IsCutShort"/>
-    public bool IsCutShort => _loop.IsCutShort;
+    /// <inheritdoc cref="EventLoop.HasPendingWork"/>
+    public bool IsCutShort => _loop.HasPendingWork;
 
     public static RedisServer Create(ServerSetup setup, TimeProvider time, ILogger log) => Create(setup, new Machine(time), log);
 
@@ -78,8 +78,8 @@ internal sealed class RedisServer : IDisposable
         _server.ResetStatistics();
         _server.Latency.Reset();
         _acceptor.Listen();
-        _server.Settings.Moving = _acceptor.Move;
-        _server.Settings.MovingTls = _acceptor.MoveTls;
+        _server.Settings.Rebind = _acceptor.Rebind;
+        _server.Settings.RebindTls = _acceptor.RebindTls;
         Metrics.Phase = ServerPhase.Serving;
         _server.Log.Ready(
             _server.Configuration, _server.Databases.Sum(database => (long)database.Count), _server.Time.GetElapsedTime(start));
@@ -89,7 +89,7 @@ internal sealed class RedisServer : IDisposable
     public void Admit(INetworkSocket socket) => _acceptor.Admit(socket);
 
     /// <summary>Runs one event loop iteration. Intended for callers that control the clock.</summary>
-    public void Round() => _loop.Round();
+    public void RunOnce() => _loop.RunOnce();
 
     /// <summary>
     /// Simulates killing the server while the process keeps running. Memory and threads are released, and nothing is written to disk.
@@ -137,8 +137,8 @@ internal sealed class RedisServer : IDisposable
         _server.Snapshots.Stop();
         _server.Services.Storage.TryStop();
         CloseParts();
-        _server.State.StringAhead.Clear();
-        _server.Context.Aside?.Free();
+        _server.State.StagedString.Clear();
+        _server.Context.ScratchKeyspace?.Free();
         foreach (var database in _server.Databases)
         {
             database.Free();
@@ -158,7 +158,7 @@ internal sealed class RedisServer : IDisposable
             feature.Close?.Invoke();
         }
 
-        _server.Services.Group.Dispose();
+        _server.Services.Raft.Dispose();
         _server.Services.Storage.Dispose();
         _server.Poller.Dispose();
     }

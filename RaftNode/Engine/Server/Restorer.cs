@@ -19,7 +19,7 @@ internal static class Restorer
     /// <summary>
     /// The maximum time to wait for the snapshot writer thread between steps, in milliseconds. The thread normally wakes the poller sooner.
     /// </summary>
-    private const int WriterWait = 100;
+    private const int WriterWaitMilliseconds = 100;
 
     /// <summary>Lists or restores backups. The backup itself is never modified.</summary>
     /// <exception cref="IOException">The backup can't be read, or it can't be restored to the data directory.</exception>
@@ -31,19 +31,19 @@ internal static class Restorer
         var setup = ServerSetup.Read(CommandLine.Read([.. options.Settings, "--raft.enabled", "yes", "--save", ""]));
 
         // Reject ignored options. If a misspelled --until were ignored, the restore would include the mistake that the user wants to undo.
-        if (setup.LeftOut.FirstOrDefault(line => line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })
+        if (setup.IgnoredSettings.FirstOrDefault(line => line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })
         {
             throw new ConfigurationException($"{unknown}: unknown option. --restore accepts --until, --list and server settings");
         }
 
-        using var archive = new Archive(options.Location, StoreVariables.OfProcess, cloudStores);
+        using var archive = new BackupArchive(options.Location, StoreVariables.FromEnvironment, cloudStores);
         var groups = List(archive, options.Group);
         var list = string.Join(Environment.NewLine, groups.Select(group => $"{options.Location}/{group.Id}: {group.Catalog}"));
         switch (groups)
         {
             case []:
                 throw new BackupException($"No backup was found at {options.Location}/{options.Group}. Specify the raft.backup location");
-            case not null when options.Lists:
+            case not null when options.ListOnly:
                 output.WriteLine(list);
                 break;
             case [var (id, catalog)]:
@@ -55,45 +55,45 @@ internal static class Restorer
     }
 
     /// <summary>Returns the backups at the location, oldest first.</summary>
-    private static List<(string Id, Catalog Catalog)> List(Archive archive, string? group)
+    private static List<(string Id, BackupCatalog Catalog)> List(BackupArchive archive, string? group)
     {
         var groups = new Dictionary<string, List<BackupObject>>(StringComparer.Ordinal);
         archive.ListAsync(group, found =>
         {
-            if (found.Name.Split('/')[0] is var id && BackupObject.IsGroup(id) && BackupObject.Parse(found.Name) is { } parsed)
+            if (found.Name.Split('/')[0] is var id && BackupObject.IsGroupId(id) && BackupObject.Parse(found.Name) is { } parsed)
             {
                 (CollectionsMarshal.GetValueRefOrAddDefault(groups, id, out _) ??= []).Add(parsed);
             }
         }).GetAwaiter().GetResult();
-        return [.. groups.Select(one => (one.Key, Catalog: new Catalog(one.Value))).OrderBy(one => one.Catalog.LastRun?.Time)];
+        return [.. groups.Select(entry => (entry.Key, Catalog: new BackupCatalog(entry.Value))).OrderBy(entry => entry.Catalog.LastRun?.Time)];
     }
 
-    private static void Run(ServerSetup setup, Archive archive, string group, Catalog catalog, long? until, TextWriter output)
+    private static void Run(ServerSetup setup, BackupArchive archive, string group, BackupCatalog catalog, long? until, TextWriter output)
     {
-        if (catalog.BasesFor(until) is not [_, ..] snapshots)
+        if (catalog.FindBases(until) is not [_, ..] snapshots)
         {
-            var wanted = until is { } moment ? Moment.Text(moment) : "its latest state";
+            var wanted = until is { } timestamp ? IsoTimestamp.Format(timestamp) : "its latest state";
             throw new BackupException($"The backup cannot be restored to {wanted}: {catalog}. Set --until to a time that it covers");
         }
 
         RequireNoOtherData(setup.Configuration);
         using var server = RedisServer.Create(setup, TimeProvider.System, NullLogger.Instance);
-        var (context, data, reached) = (server.Context, server.Group.Data, until ?? catalog.LastRun!.Time);
+        var (context, data, reached) = (server.Context, server.Raft.Data, until ?? catalog.LastRun!.Time);
         context.State.Now = reached;
         context.State.Role = context.State.Role with { IsApplyingLog = true };
-        using var folder = new RestoredFolder(server.Group.Folder, (ulong)Math.Max(1, setup.Configuration.Group.Id));
+        using var directory = new RestoreDirectory(server.Raft.DirectoryPath, (ulong)Math.Max(1, setup.Configuration.Raft.Id));
         var replay = new BackupReplay(archive, group, catalog, data, output);
-        replay.Execute(replay.Load(snapshots, folder.TemporaryPath), until);
-        if (context.Services.GroupFields.Any(field => field.IsDataPartial))
+        replay.Execute(replay.Load(snapshots, directory.TemporaryPath), until);
+        if (context.Services.RaftFields.Any(field => field.IsDataPartial))
         {
             throw new BackupException(
-                $"At {Moment.Text(reached)} the Raft group was still importing its master's snapshot. Set --until to a different time");
+                $"At {IsoTimestamp.Format(reached)} the Raft group was still importing its master's snapshot. Set --until to a different time");
         }
 
-        Save(server, folder.Found(server.Group.Endpoints, context.Time));
-        folder.Commit();
-        output.WriteLine($"Restored {context.Databases.Sum(keys => (long)keys.Count)} keys of group {group} as of {Moment.Text(reached)}.");
-        output.WriteLine($"{server.Group.Folder} contains the only node of the new Raft group {folder.Identity.Cluster}.");
+        Save(server, directory.Bootstrap(server.Raft.Endpoints, context.Time));
+        directory.Commit();
+        output.WriteLine($"Restored {context.Databases.Sum(keys => (long)keys.Count)} keys of group {group} as of {IsoTimestamp.Format(reached)}.");
+        output.WriteLine($"{server.Raft.DirectoryPath} contains the only node of the new Raft group {directory.Identity.Cluster}.");
         output.WriteLine("Start a server in that directory with --raft.enabled yes, then add empty servers with RAFT.CLUSTER JOIN.");
     }
 
@@ -103,8 +103,8 @@ internal static class Restorer
     /// </summary>
     private static void RequireNoOtherData(ServerConfiguration configuration)
     {
-        string[] names = [configuration.Snapshots.FileName, configuration.Aof.FileName, configuration.Aof.FolderName];
-        if (names.Select(name => Path.Combine(configuration.Snapshots.Folder, name)).FirstOrDefault(Path.Exists) is { } path)
+        string[] names = [configuration.Snapshots.FileName, configuration.Aof.FileName, configuration.Aof.DirectoryName];
+        if (names.Select(name => Path.Combine(configuration.Snapshots.DirectoryPath, name)).FirstOrDefault(Path.Exists) is { } path)
         {
             throw new BackupException($"{path} contains existing server data. Move the data or specify a different --dir");
         }
@@ -112,20 +112,20 @@ internal static class Restorer
 
     private static void Save(RedisServer server, ISnapshotTarget target)
     {
-        IOException? problem = null;
-        server.Group.Data.BeginSnapshot(target, result => problem = result.Problem);
+        IOException? error = null;
+        server.Raft.Data.BeginSnapshot(target, result => error = result.Error);
         var (snapshots, ready) = (server.Context.Snapshots, new (int, Readiness)[1]);
         while (snapshots.IsRunning)
         {
             if (!snapshots.Work() && snapshots.IsRunning)
             {
-                server.Context.Poller.Wait(ready, WriterWait);
+                server.Context.Poller.Wait(ready, WriterWaitMilliseconds);
             }
         }
 
-        if (problem is not null)
+        if (error is not null)
         {
-            throw new BackupException($"Failed to write the restored data: {problem.Message}");
+            throw new BackupException($"Failed to write the restored data: {error.Message}");
         }
     }
 }

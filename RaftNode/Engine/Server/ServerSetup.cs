@@ -10,10 +10,10 @@ namespace RaftNode.Server;
 /// <param name="Configuration">The setting values.</param>
 /// <param name="Features">The features, each with its own settings.</param>
 /// <param name="Table">The settings, indexed by name.</param>
-/// <param name="LeftOut">The ignored settings, each with its origin, its name and the reason.</param>
+/// <param name="IgnoredSettings">The ignored settings, each with its origin, its name and the reason.</param>
 internal sealed record ServerSetup(
     ServerConfiguration Configuration, IReadOnlyList<Feature> Features, SettingsTable Table,
-    IReadOnlyList<(string Origin, string Name, string Reason)> LeftOut)
+    IReadOnlyList<(string Origin, string Name, string Reason)> IgnoredSettings)
 {
     /// <summary>
     /// Applies the command line and redis.conf. A later line overrides an earlier line for the same setting, even if the earlier line is
@@ -27,56 +27,56 @@ internal sealed record ServerSetup(
         var configuration = new ServerConfiguration { Path = start.Path };
         var features = FeatureList.Create(cloudStores);
         var table = new SettingsTable(configuration, features.SelectMany(feature => feature.Settings(configuration)));
-        var leftOut = new List<(string, string, string)>();
-        var problems = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        var ignored = new List<(string, string, string)>();
+        var errors = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (index, (line, origin)) in start.Lines.Index())
         {
-            var name = ConfigurationLine.ShownName(line);
-            var subject = table.Find(name)?.AliasOf ?? UnsupportedSettings.SubjectOf(line);
-            problems.Remove(subject);
+            var name = ConfigurationLine.GetDisplayName(line);
+            var subject = table.Find(name)?.AliasOf ?? UnsupportedSettings.GetOverrideKey(line);
+            errors.Remove(subject);
             try
             {
-                if (table.Apply(line, isOfFile: index < start.FileLines) is var (omitted, reason))
+                if (table.Apply(line, isFromFile: index < start.FileLines) is var (omitted, reason))
                 {
-                    leftOut.Add((origin, omitted, reason));
+                    ignored.Add((origin, omitted, reason));
                 }
             }
-            catch (SettingException problem)
+            catch (SettingException exception)
             {
-                problems.Add(subject, $"{origin}: {name}: {problem.Message}");
+                errors.Add(subject, $"{origin}: {name}: {exception.Message}");
             }
         }
 
         // An unknown TLS setting could be a security restriction, so it can be ignored only if TLS is disabled.
-        foreach (var (origin, name, reason) in configuration.Server.Tls.Port == 0 ? [] : leftOut)
+        foreach (var (origin, name, reason) in configuration.Server.Tls.Port == 0 ? [] : ignored)
         {
             if (name.StartsWith("tls-", StringComparison.OrdinalIgnoreCase))
             {
-                problems[name] = $"{origin}: {name}: {reason}. Remove the setting to start the server";
+                errors[name] = $"{origin}: {name}: {reason}. Remove the setting to start the server";
             }
         }
 
-        if (problems.Count > 0)
+        if (errors.Count > 0)
         {
-            throw new ConfigurationException(string.Join(Environment.NewLine, problems.Values));
+            throw new ConfigurationException(string.Join(Environment.NewLine, errors.Values));
         }
 
         // Accept this combination for compatibility with releases that had no TLS. CONFIG SET rejects it, so a running node never falls
         // back to plaintext.
-        if (configuration is { Group.IsOn: true, Server.Tls: { Port: 0, BetweenMembers: true } tls })
+        if (configuration is { Raft.IsEnabled: true, Server.Tls: { Port: 0, IsPeerTlsEnabled: true } tls })
         {
             configuration.Server.Tls = tls with { Cluster = false, Replication = false };
-            leftOut.Add(("TLS", tls.Cluster ? "tls-cluster" : "tls-replication", "tls-port is not set, so this node uses plaintext"));
+            ignored.Add(("TLS", tls.Cluster ? "tls-cluster" : "tls-replication", "tls-port is not set, so this node uses plaintext"));
         }
 
         configuration.Snapshots.Rules.IsStarting = false;
-        return new ServerSetup(configuration, features, table, leftOut);
+        return new ServerSetup(configuration, features, table, ignored);
     }
 
     /// <summary>Logs the settings that were ignored.</summary>
     public void Report(ILogger log)
     {
-        foreach (var (origin, name, reason) in LeftOut)
+        foreach (var (origin, name, reason) in IgnoredSettings)
         {
             log.SettingLeftOut(origin, name, reason);
         }

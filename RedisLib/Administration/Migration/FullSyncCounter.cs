@@ -17,7 +17,7 @@ internal sealed class FullSyncCounter
     /// <summary>
     /// Gets the reason why the source rejects further full resynchronizations from the target, or null if it accepts them.
     /// </summary>
-    public string? Rejection => _last?.From.RejectionOf(_last.To);
+    public string? Rejection => _last?.From.GetRejectionReason(_last.To);
 
     /// <summary>
     /// Gets the most specific known cause of the synchronization failures. Redis and Valkey report the exact cause only in their logs.

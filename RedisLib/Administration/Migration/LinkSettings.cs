@@ -8,25 +8,25 @@ namespace RedisLib.Administration.Migration;
 /// </summary>
 internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
 {
-    private readonly Dictionary<(RedisEndpoint Server, string Name), string> _former = [];
+    private readonly Dictionary<(RedisEndpoint Server, string Name), string> _originalValues = [];
 
     /// <summary>
     /// Applies the replication settings to the target's master, or to every reachable node of a Raft group because any node can become the
     /// leader.
     /// </summary>
-    public async Task ApplyAsync(ServerState head, CancellationToken cancellationToken)
+    public async Task ApplyAsync(ServerState master, CancellationToken cancellationToken)
     {
-        foreach (var server in head.IsInGroup ? target.Options.Endpoints : [head.Endpoint])
+        foreach (var server in master.IsInGroup ? target.Options.Endpoints : [master.Endpoint])
         {
-            foreach (var (name, value, usual) in Wanted(head))
+            foreach (var (name, value, defaultValue) in GetRequiredSettings(master))
             {
-                var present = await target.SettingAsync(server, name, cancellationToken).ConfigureAwait(false);
-                if ((present ?? usual) == value)
+                var current = await target.GetConfigAsync(server, name, cancellationToken).ConfigureAwait(false);
+                if ((current ?? defaultValue) == value)
                 {
                     continue;
                 }
 
-                _former.TryAdd((server, name), present ?? usual);
+                _originalValues.TryAdd((server, name), current ?? defaultValue);
                 try
                 {
                     await target.RunAsync(server, Set(name, value), cancellationToken).ConfigureAwait(false);
@@ -45,8 +45,8 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     /// </summary>
     public async Task RestoreAsync()
     {
-        await SendAsync(_former).ConfigureAwait(false);
-        _former.Clear();
+        await SendAsync(_originalValues).ConfigureAwait(false);
+        _originalValues.Clear();
     }
 
     /// <summary>
@@ -56,26 +56,26 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     /// The established replication link no longer needs the source's credentials. A process that recovers an interrupted switchover saves
     /// the target's configuration without knowing the original values.
     /// </remarks>
-    public async Task<bool> RestoreCredentialsAsync(ServerState head)
+    public async Task<bool> RestoreCredentialsAsync(ServerState master)
     {
-        var credentials = _former.Where(one => !head.IsInGroup && one.Key.Name is ("masteruser" or "masterauth")).ToArray();
+        var credentials = _originalValues.Where(setting => !master.IsInGroup && setting.Key.Name is ("masteruser" or "masterauth")).ToArray();
         await SendAsync(credentials).ConfigureAwait(false);
         return credentials.Length > 0;
     }
 
     public static RedisCommand Set(string name, string value) => RedisCommand.Create("CONFIG", "SET", name, value);
 
-    private Task<NodeAnswer[]> SendAsync(IEnumerable<KeyValuePair<(RedisEndpoint Server, string Name), string>> settings) =>
-        Task.WhenAll(settings.Select(one => target.AskAsync(one.Key.Server, Set(one.Key.Name, one.Value), CancellationToken.None)));
+    private Task<NodeResponse[]> SendAsync(IEnumerable<KeyValuePair<(RedisEndpoint Server, string Name), string>> settings) =>
+        Task.WhenAll(settings.Select(setting => target.SendAsync(setting.Key.Server, Set(setting.Key.Name, setting.Value), CancellationToken.None)));
 
     /// <summary>
     /// Returns the settings that the target needs to replicate from the source. A Raft group uses <c>raft.import-tls</c> because
     /// <c>tls-replication</c> also affects the connections between its nodes.
     /// </summary>
-    private (string Name, string Value, string Default)[] Wanted(ServerState head) =>
+    private (string Name, string Value, string Default)[] GetRequiredSettings(ServerState master) =>
     [
-        (head.IsInGroup ? "raft.import-tls" : "tls-replication", source.Tls is null ? "no" : "yes", head.IsInGroup ? "auto" : "no"),
-        .. head.IsRaftNode ? [("replica-protect-data", "yes", "yes")] : Array.Empty<(string, string, string)>(),
+        (master.IsInGroup ? "raft.import-tls" : "tls-replication", source.Tls is null ? "no" : "yes", master.IsInGroup ? "auto" : "no"),
+        .. master.IsRaftNode ? [("replica-protect-data", "yes", "yes")] : Array.Empty<(string, string, string)>(),
         ("masteruser", source.User ?? "", ""),
         ("masterauth", source.Password ?? "", ""),
     ];

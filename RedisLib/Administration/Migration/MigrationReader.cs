@@ -17,8 +17,8 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
     /// <summary>Reads the migration state without modifying any server.</summary>
     public async Task<MigrationState> ReadAsync(CancellationToken cancellationToken)
     {
-        var from = await source.HeadAsync(cancellationToken).ConfigureAwait(false);
-        var state = StateOf(from, await target.HeadAsync(cancellationToken).ConfigureAwait(false));
+        var from = await source.WaitForMasterAsync(cancellationToken).ConfigureAwait(false);
+        var state = CreateState(from, await target.WaitForMasterAsync(cancellationToken).ConfigureAwait(false));
         _following = state.IsFollowingSource ? _following ?? state : null;
         return state;
     }
@@ -36,13 +36,13 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
             from = null;
         }
 
-        from ??= await source.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
-        var state = StateOf(from, await target.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false));
+        from ??= await source.WaitForMasterAsync(Timeout, cancellationToken).ConfigureAwait(false);
+        var state = CreateState(from, await target.WaitForMasterAsync(Timeout, cancellationToken).ConfigureAwait(false));
         _following = state.IsFollowingSource ? state : null;
         return state;
     }
 
-    private MigrationState StateOf(ServerState from, ServerState to) => new(options, from, to) { WasFollowing = IsSwitching };
+    private MigrationState CreateState(ServerState from, ServerState to) => new(options, from, to) { WasFollowing = IsSwitching };
 
     /// <summary>
     /// Detaches the target from the source until the source's data is verified. Otherwise, Redis and Valkey would resynchronize with any
@@ -55,12 +55,12 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
             return;
         }
 
-        await target.SetMasterAsync(ServerState.Detached, cancellationToken).ConfigureAwait(false);
-        var from = await source.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
-        var to = await target.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
-        var state = StateOf(from, to);
-        var isPromotedReplica = from.Endpoint != before.Endpoint && from.FormerId == to.CopyId;
-        var hasAllWrites = from.FormerId == to.CopyId ? from.FormerOffset >= to.CopyOffset : to.HasAllOf(from) && from.IsRetired;
+        await target.SetMasterAsync(ServerState.DetachedMarker, cancellationToken).ConfigureAwait(false);
+        var from = await source.WaitForMasterAsync(Timeout, cancellationToken).ConfigureAwait(false);
+        var to = await target.WaitForMasterAsync(Timeout, cancellationToken).ConfigureAwait(false);
+        var state = CreateState(from, to);
+        var isPromotedReplica = from.Endpoint != before.Endpoint && from.PreviousId == to.CopyId;
+        var hasAllWrites = from.PreviousId == to.CopyId ? from.PreviousOffset >= to.CopyOffset : to.HasAllOf(from) && from.IsRetired;
         state.Require(
             from.RunId == before.RunId || isPromotedReplica || hasAllWrites,
             $"{options.Source.Name} (keys: {from.Keys}) has restarted and may have older data than the copy in {options.Target.Name} "

@@ -11,17 +11,17 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
 
     private readonly NodePool _nodes = new(endpoint => new NodeConnection(NodeOptions(options, endpoint)));
 
-    private ServerState? _head;
+    private ServerState? _master;
 
     public static RedisCommand Promote { get; } = RedisCommand.Create("REPLICAOF", "NO", "ONE");
 
     public RedisOptions Options => options;
 
     /// <summary>Gets the reason why the last query found no master or leader.</summary>
-    public string Problem { get; private set; } = "";
+    public string Error { get; private set; } = "";
 
     /// <summary>Gets whether the last query failed with an authentication or permission error, which retrying won't fix.</summary>
-    public bool IsRefused { get; private set; }
+    public bool IsAccessDenied { get; private set; }
 
     public static RedisCommand Follow(RedisEndpoint master) => RedisCommand.Create("REPLICAOF", master.Host, master.Port);
 
@@ -29,28 +29,28 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
     /// Returns the replication state of the master or leader, or null if none is found. The last known master is queried first so that an
     /// unresponsive node doesn't prolong a write pause.
     /// </summary>
-    public Task<ServerState?> LookAsync(CancellationToken cancellationToken) => LookAsync(ReplicationInfo, cancellationToken);
+    public Task<ServerState?> FindMasterAsync(CancellationToken cancellationToken) => FindMasterAsync(ReplicationInfo, cancellationToken);
 
     /// <summary>Returns the detailed state of the master or leader, or null if none is found.</summary>
-    public Task<ServerState?> InspectAsync(CancellationToken cancellationToken) => LookAsync(FullInfo, cancellationToken);
+    public Task<ServerState?> InspectAsync(CancellationToken cancellationToken) => FindMasterAsync(FullInfo, cancellationToken);
 
     /// <summary>Returns the detailed state of the master or leader, waiting for an election if necessary.</summary>
-    public Task<ServerState> HeadAsync(CancellationToken cancellationToken) => HeadAsync(TimeSpan.Zero, cancellationToken);
+    public Task<ServerState> WaitForMasterAsync(CancellationToken cancellationToken) => WaitForMasterAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>
     /// Returns the detailed state of the master or leader, waiting up to the given timeout or the operation timeout, whichever is longer.
     /// </summary>
-    public async Task<ServerState> HeadAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<ServerState> WaitForMasterAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        ServerState? head = null;
-        await AdministeredNodes.UntilAsync(
-            async token => (head = await InspectAsync(token).ConfigureAwait(false)) is not null ? null
-                : IsRefused ? throw new RedisAdministrationException(Problem)
-                : Problem,
+        ServerState? state = null;
+        await AdministeredNodes.PollAsync(
+            async token => (state = await InspectAsync(token).ConfigureAwait(false)) is not null ? null
+                : IsAccessDenied ? throw new RedisAdministrationException(Error)
+                : Error,
             timeout > options.OperationTimeout ? timeout : options.OperationTimeout,
             $"looking for the master of {options.Name}",
             cancellationToken).ConfigureAwait(false);
-        return head!;
+        return state!;
     }
 
     /// <summary>
@@ -79,18 +79,18 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
     /// Makes this side replicate from the given master, or promotes it if the master is null. Retries during elections and after lost
     /// replies.
     /// </summary>
-    public Task SetMasterAsync(RedisEndpoint? master, CancellationToken cancellationToken) => AdministeredNodes.UntilAsync(
+    public Task SetMasterAsync(RedisEndpoint? master, CancellationToken cancellationToken) => AdministeredNodes.PollAsync(
         async token =>
         {
-            if (await LookAsync(token).ConfigureAwait(false) is not { } head)
+            if (await FindMasterAsync(token).ConfigureAwait(false) is not { } state)
             {
-                return Problem;
+                return Error;
             }
 
-            var answer = await AskAsync(head.Endpoint, master is { } other ? Follow(other) : Promote, token).ConfigureAwait(false);
+            var answer = await SendAsync(state.Endpoint, master is { } other ? Follow(other) : Promote, token).ConfigureAwait(false);
             return answer.Replies is [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }]
-                ? throw new RedisAdministrationException($"REPLICAOF was rejected by {answer.Problem}")
-                : answer.Problem;
+                ? throw new RedisAdministrationException($"REPLICAOF was rejected by {answer.Error}")
+                : answer.Error;
         },
         options.OperationTimeout,
         $"running REPLICAOF on {options.Name}",
@@ -99,25 +99,25 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
     /// <summary>
     /// Persists the server's replication role across restarts. Returns false if the server has no writable configuration file.
     /// </summary>
-    public async Task<bool> SaveRoleAsync(ServerState head) => head.IsInGroup
-        || (await AskAsync(head.Endpoint, RedisCommand.Create("CONFIG", "REWRITE"), default).ConfigureAwait(false)).Problem is null;
+    public async Task<bool> SaveRoleAsync(ServerState state) => state.IsInGroup
+        || (await SendAsync(state.Endpoint, RedisCommand.Create("CONFIG", "REWRITE"), default).ConfigureAwait(false)).Error is null;
 
-    public Task PauseAsync(ServerState head, TimeSpan time, CancellationToken cancellationToken) =>
-        RunAsync(head.Endpoint, RedisCommand.Create("CLIENT", "PAUSE", (long)time.TotalMilliseconds, "WRITE"), cancellationToken);
+    public Task PauseAsync(ServerState state, TimeSpan time, CancellationToken cancellationToken) =>
+        RunAsync(state.Endpoint, RedisCommand.Create("CLIENT", "PAUSE", (long)time.TotalMilliseconds, "WRITE"), cancellationToken);
 
     /// <summary>Ends the write pause early. Failures are ignored because the pause expires on its own.</summary>
-    public Task UnpauseAsync(ServerState head) => AskAsync(head.Endpoint, RedisCommand.Create("CLIENT", "UNPAUSE"), default);
+    public Task UnpauseAsync(ServerState state) => SendAsync(state.Endpoint, RedisCommand.Create("CLIENT", "UNPAUSE"), default);
 
     /// <summary>Returns the value of a configuration parameter, or null if the server doesn't return it.</summary>
-    public async Task<string?> SettingAsync(RedisEndpoint server, string name, CancellationToken cancellationToken) =>
-        await AskAsync(server, RedisCommand.Create("CONFIG", "GET", name), cancellationToken).ConfigureAwait(false)
-            is { Problem: null, Replies: [var reply] } && reply.AsMap().TryGetValue(name, out var value)
+    public async Task<string?> GetConfigAsync(RedisEndpoint server, string name, CancellationToken cancellationToken) =>
+        await SendAsync(server, RedisCommand.Create("CONFIG", "GET", name), cancellationToken).ConfigureAwait(false)
+            is { Error: null, Replies: [var reply] } && reply.AsMap().TryGetValue(name, out var value)
             ? value.AsString()
             : null;
 
     /// <summary>Sends a command and returns the reply or error without throwing on failure.</summary>
-    public Task<NodeAnswer> AskAsync(RedisEndpoint server, RedisCommand command, CancellationToken cancellationToken) =>
-        NodeQuery.AskAsync(_nodes.Get(server), [command], options.CommandTimeout, cancellationToken);
+    public Task<NodeResponse> SendAsync(RedisEndpoint server, RedisCommand command, CancellationToken cancellationToken) =>
+        NodeQuery.QueryAsync(_nodes.Get(server), [command], options.CommandTimeout, cancellationToken);
 
     /// <summary>Sends a command and throws if it fails.</summary>
     public Task<RespValue> RunAsync(RedisEndpoint server, RedisCommand command, CancellationToken cancellationToken) =>
@@ -137,39 +137,39 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         Mode = options.Mode,
     };
 
-    private async Task<ServerState?> LookAsync(RedisCommand[] question, CancellationToken cancellationToken)
+    private async Task<ServerState?> FindMasterAsync(RedisCommand[] commands, CancellationToken cancellationToken)
     {
-        if (_head is { } last
-            && await LookAtAsync([last.Endpoint], question, cancellationToken).ConfigureAwait(false) is { } same
-            && (same.IsMaster || same.IsRetired || same.Followed == last.Followed))
+        if (_master is { } last
+            && await QueryServersAsync([last.Endpoint], commands, cancellationToken).ConfigureAwait(false) is { } same
+            && (same.IsMaster || same.IsRetired || same.MasterEndpoint == last.MasterEndpoint))
         {
-            return _head = same;
+            return _master = same;
         }
 
-        return _head = await LookAtAsync(options.Endpoints, question, cancellationToken).ConfigureAwait(false);
+        return _master = await QueryServersAsync(options.Endpoints, commands, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<ServerState?> LookAtAsync(
-        IReadOnlyList<RedisEndpoint> servers, RedisCommand[] question, CancellationToken cancellationToken)
+    private async Task<ServerState?> QueryServersAsync(
+        IReadOnlyList<RedisEndpoint> servers, RedisCommand[] commands, CancellationToken cancellationToken)
     {
-        var answers = await NodeQuery.RunAsync(
-            servers.Select(_nodes.Get), question, (server, answer) => (server, answer), options.CommandTimeout, cancellationToken)
+        var responses = await NodeQuery.RunAsync(
+            servers.Select(_nodes.Get), commands, (server, answer) => (server, answer), options.CommandTimeout, cancellationToken)
             .ConfigureAwait(false);
-        var states = answers.Where(one => one.answer.Problem is null)
+        var states = responses.Where(one => one.answer.Error is null)
             .Select(one => new ServerState(one.server, one.answer.Replies[0].AsString()));
-        var head = ServerState.HeadOf([.. states], options.Endpoints);
-        IsRefused = answers.All(one => one.answer is { IsRefusal: true } or { Replies: [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }] });
-        if (head is null)
+        var state = ServerState.SelectMaster([.. states], options.Endpoints);
+        IsAccessDenied = responses.All(one => one.answer is { IsAuthFailure: true } or { Replies: [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }] });
+        if (state is null)
         {
-            Problem = answers.Select(one => one.answer.Problem).FirstOrDefault(problem => problem is not null)
+            Error = responses.Select(one => one.answer.Error).FirstOrDefault(problem => problem is not null)
                 ?? $"expected exactly one master or leader among {string.Join(", ", servers)}. Specify all servers of {options.Name}";
         }
-        else if (head.IsStarting)
+        else if (state.IsStarting)
         {
-            Problem = $"{head.Endpoint} is loading its data";
+            Error = $"{state.Endpoint} is loading its data";
             return null;
         }
 
-        return head;
+        return state;
     }
 }

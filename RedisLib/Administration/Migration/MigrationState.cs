@@ -7,7 +7,7 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
     public bool WasFollowing { get; init; }
 
     public MigrationPhase Phase =>
-        To.Followed == ServerState.Detached && Lineage.IsSourceOlder(From, To) ? MigrationPhase.SourceRestarted
+        To.MasterEndpoint == ServerState.DetachedMarker && ReplicationLineage.IsSourceOlder(From, To) ? MigrationPhase.SourceRestarted
         : To.IsRetired && !(From.IsRetired && To.IsCopyOf(From)) ? MigrationPhase.TargetRetired
         : To.IsWritable && From.IsRetired ? (Loss is null ? MigrationPhase.Switched : MigrationPhase.TargetLostData)
         : !To.IsRetired && !IsFollowingSource ? MigrationPhase.Apart
@@ -17,23 +17,23 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
         : To.IsLinkUp ? MigrationPhase.Following
         : MigrationPhase.Connecting;
 
-    public bool IsPointed => Phase is MigrationPhase.Connecting or MigrationPhase.Copying or MigrationPhase.Following;
+    public bool IsReplicating => Phase is MigrationPhase.Connecting or MigrationPhase.Copying or MigrationPhase.Following;
 
     /// <summary>Gets the address that the target uses to reach the source's current master or leader.</summary>
     public RedisEndpoint SourceAddress => Options.AddressForTarget(From.Endpoint);
 
     /// <summary>Gets whether the target is configured to replicate from one of the source's servers.</summary>
-    public bool IsFollowingSource => Options.Source.Endpoints.Any(server => Options.AddressForTarget(server) == To.Followed);
+    public bool IsFollowingSource => Options.Source.Endpoints.Any(server => Options.AddressForTarget(server) == To.MasterEndpoint);
 
-    private string? Loss => Lineage.FindLoss(From, To, WasFollowing);
+    private string? Loss => ReplicationLineage.FindLoss(From, To, WasFollowing);
 
     /// <summary>
     /// Gets whether the source has restarted with older data. A RaftNode target detects this itself for its current master. If the source
     /// is retired or is not the target's master, the replication histories are compared instead.
     /// </summary>
-    private bool HasSourceRestarted => To.Followed == SourceAddress && !From.IsRetired
+    private bool HasSourceRestarted => To.MasterEndpoint == SourceAddress && !From.IsRetired
         ? To.IsProtectingData
-        : Lineage.IsSourceOlder(From, To) && !To.HasAllOf(From);
+        : ReplicationLineage.IsSourceOlder(From, To) && !To.HasAllOf(From);
 
     /// <summary>Returns whether the given source and target states indicate an interrupted switchover.</summary>
     public bool IsInterrupted(ServerState from, ServerState to) => (this with { From = from, To = to }).Phase == MigrationPhase.Interrupted;
@@ -49,7 +49,7 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
             + $"To continue with the data in {source}, cancel the migration and run it again with overwrite.");
         if (Phase == MigrationPhase.TargetLostData)
         {
-            throw Failure(
+            throw CreateException(
                 $"{source} is retired, and {target} is missing its data: {Loss}. If no other server has newer data, "
                 + $"cancel the migration or run REPLICAOF NO ONE on {source}, and migrate again.");
         }
@@ -59,10 +59,10 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
     {
         if (!condition)
         {
-            throw Failure(advice);
+            throw CreateException(advice);
         }
     }
 
-    public RedisAdministrationException Failure(string advice) =>
+    public RedisAdministrationException CreateException(string advice) =>
         new($"The migration from {Options.Source.Name} to {Options.Target.Name} is in the {Phase} phase. {advice}");
 }

@@ -20,7 +20,7 @@ public sealed class RedisMigration : IAsyncDisposable
     /// The maximum number of migration attempts. A single attempt can fail because of an election or restart, but repeated failures need an
     /// operator's attention.
     /// </summary>
-    private const int Attempts = 3;
+    private const int MaxAttempts = 3;
 
     /// <summary>The delay between attempts, which lets calls that were paused during a failed switchover complete.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
@@ -63,7 +63,7 @@ public sealed class RedisMigration : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         var side = new MigrationSide(options.ValidatedForMigration(nameof(options)));
         await using var closing = side.ConfigureAwait(false);
-        await side.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
+        await side.SetMasterAsync(ServerState.RetiredMarker, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -86,7 +86,7 @@ public sealed class RedisMigration : IAsyncDisposable
             if (state.Phase != MigrationPhase.Switched)
             {
                 await PointAsync(overwrite, cancellationToken).ConfigureAwait(false);
-                if (!await TryCatchUpAsync(mayRestart: attempt < Attempts, cancellationToken).ConfigureAwait(false))
+                if (!await TryCatchUpAsync(mayRestart: attempt < MaxAttempts, cancellationToken).ConfigureAwait(false))
                 {
                     continue;
                 }
@@ -96,7 +96,7 @@ public sealed class RedisMigration : IAsyncDisposable
             {
                 return await SwitchAsync(cancellationToken).ConfigureAwait(false);
             }
-            catch (RedisAdministrationException failure) when (attempt < Attempts)
+            catch (RedisAdministrationException failure) when (attempt < MaxAttempts)
             {
                 _logger.SwitchFailed(failure.Message);
                 await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
@@ -128,12 +128,12 @@ public sealed class RedisMigration : IAsyncDisposable
         _reader.IsSwitching = false;
         try
         {
-            if (!overwrite && !state.IsPointed)
+            if (!overwrite && !state.IsReplicating)
             {
                 // Pause writes. Otherwise, a write between the check and REPLICAOF would be acknowledged and then lost.
                 await _target.PauseAsync(state.To, _target.Options.OperationTimeout, cancellationToken).ConfigureAwait(false);
-                var paused = await _target.HeadAsync(cancellationToken).ConfigureAwait(false);
-                if (!Lineage.IsUnusedCopy(state.From, paused))
+                var paused = await _target.WaitForMasterAsync(cancellationToken).ConfigureAwait(false);
+                if (!ReplicationLineage.IsUnusedCopy(state.From, paused))
                 {
                     await MigrationChecks.CheckEmptyAsync(_target, state.To, cancellationToken).ConfigureAwait(false);
                 }
@@ -173,7 +173,7 @@ public sealed class RedisMigration : IAsyncDisposable
         state.Require(
             state.Phase is MigrationPhase.Following or MigrationPhase.Interrupted,
             "Start replication to the target and wait for it to catch up first.");
-        await MigrationChecks.CheckRoomAsync(_target, state.To, cancellationToken).ConfigureAwait(false);
+        await MigrationChecks.CheckMemoryAsync(_target, state.To, cancellationToken).ConfigureAwait(false);
         var promotion = await _target.ConnectOnceAsync(state.To.Endpoint, cancellationToken).ConfigureAwait(false);
         await using var closing = promotion.ConfigureAwait(false);
         _reader.IsSwitching = true;
@@ -188,7 +188,7 @@ public sealed class RedisMigration : IAsyncDisposable
         catch (Exception failure) when (hadCredentials && failure is (RedisException or OperationCanceledException))
         {
             // Reapply the credentials so that the target can reconnect. Suppress errors so that they don't hide the switchover failure.
-            if (await _source.LookAsync(CancellationToken.None).ConfigureAwait(false) is { IsWritable: true })
+            if (await _source.FindMasterAsync(CancellationToken.None).ConfigureAwait(false) is { IsWritable: true })
             {
                 await _settings.ApplyAsync(state.To, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -208,7 +208,7 @@ public sealed class RedisMigration : IAsyncDisposable
             state is { Phase: MigrationPhase.SourceRestarted, To.HasCopy: true },
             "The target can be kept only after the source has restarted. Run the migration instead.");
         var start = Stopwatch.GetTimestamp();
-        await _source.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
+        await _source.SetMasterAsync(ServerState.RetiredMarker, cancellationToken).ConfigureAwait(false);
         await _target.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);
         return await CompleteAsync(state, Stopwatch.GetElapsedTime(start)).ConfigureAwait(false);
     }
@@ -225,7 +225,7 @@ public sealed class RedisMigration : IAsyncDisposable
         {
             await (state.From.IsRetired
                 ? _recovery.RollBackAsync(state.From, state.To)
-                : _target.SetMasterAsync(ServerState.Nowhere, cancellationToken)).ConfigureAwait(false);
+                : _target.SetMasterAsync(ServerState.RetiredMarker, cancellationToken)).ConfigureAwait(false);
         }
 
         await _settings.RestoreAsync().ConfigureAwait(false);
@@ -243,7 +243,7 @@ public sealed class RedisMigration : IAsyncDisposable
     /// </summary>
     private async Task<bool> TryCatchUpAsync(bool mayRestart, CancellationToken cancellationToken)
     {
-        var catchUp = new CatchUp(_options, _logger);
+        var catchUp = new CatchUpMonitor(_options, _logger);
         while (true)
         {
             var state = await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
@@ -270,14 +270,14 @@ public sealed class RedisMigration : IAsyncDisposable
                 await LinkAsync(state, cancellationToken).ConfigureAwait(false);
             }
 
-            await Task.Delay(CatchUp.PollInterval, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(CatchUpMonitor.PollInterval, cancellationToken).ConfigureAwait(false);
         }
     }
 
     private async Task LinkAsync(MigrationState state, CancellationToken cancellationToken)
     {
         await _settings.ApplyAsync(state.To, cancellationToken).ConfigureAwait(false);
-        if (state.To.Followed != state.SourceAddress || state.To.HasStopped)
+        if (state.To.MasterEndpoint != state.SourceAddress || state.To.HasStopped)
         {
             await _target.SetMasterAsync(state.SourceAddress, cancellationToken).ConfigureAwait(false);
         }

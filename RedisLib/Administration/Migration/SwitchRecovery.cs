@@ -17,9 +17,9 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
     private static readonly RedisCommand CloseConnections = RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal");
 
     /// <summary>Returns whether the source is retired while the target is still its replica.</summary>
-    public bool IsInterrupted(ServerState from, ServerState to) => from.IsRetired && to.Followed is { } followed
+    public bool IsInterrupted(ServerState from, ServerState to) => from.IsRetired && to.MasterEndpoint is { } followed
         && (to.IsCopyOf(from) || source.Options.Endpoints.Contains(followed)
-            || (!to.IsRetired && to.HasCopy && to.CopyId == from.FormerId));
+            || (!to.IsRetired && to.HasCopy && to.CopyId == from.PreviousId));
 
     /// <summary>
     /// Promotes the target if it has every write, and otherwise rolls back the switchover. Does nothing if the source may have lost data.
@@ -30,11 +30,11 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
     /// <param name="cancellationToken">A token to cancel the operation. It has no effect once servers are being modified.</param>
     public async Task RecoverAsync(Func<ServerState, ServerState, bool> isInterrupted, CancellationToken cancellationToken)
     {
-        var head = await target.HeadAsync(cancellationToken).ConfigureAwait(false);
+        var head = await target.WaitForMasterAsync(cancellationToken).ConfigureAwait(false);
         var promotion = await target.ConnectOnceAsync(head.Endpoint, cancellationToken).ConfigureAwait(false);
         await using var closing = promotion.ConfigureAwait(false);
-        var from = await source.HeadAsync(cancellationToken).ConfigureAwait(false);
-        var to = await target.HeadAsync(cancellationToken).ConfigureAwait(false);
+        var from = await source.WaitForMasterAsync(cancellationToken).ConfigureAwait(false);
+        var to = await target.WaitForMasterAsync(cancellationToken).ConfigureAwait(false);
         if (!isInterrupted(from, to))
         {
             return;
@@ -46,10 +46,10 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
             await AdministeredNodes.RunAsync(promotion, MigrationSide.Promote, CancellationToken.None).ConfigureAwait(false);
             await TargetConfiguration.SaveAsync(source, from, target, to).ConfigureAwait(false);
         }
-        else if (!Lineage.IsSourceOlder(from, to))
+        else if (!ReplicationLineage.IsSourceOlder(from, to))
         {
             await RollBackAsync(from, to).ConfigureAwait(false);
-            await target.SetMasterAsync(to.Followed, CancellationToken.None).ConfigureAwait(false);
+            await target.SetMasterAsync(to.MasterEndpoint, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -59,18 +59,18 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
     /// </exception>
     public async Task RollBackAsync(ServerState from, ServerState to)
     {
-        await target.SetMasterAsync(ServerState.Nowhere, CancellationToken.None).ConfigureAwait(false);
-        await Task.WhenAll(target.Options.Endpoints.Select(server => target.AskAsync(server, CloseConnections, CancellationToken.None)))
+        await target.SetMasterAsync(ServerState.RetiredMarker, CancellationToken.None).ConfigureAwait(false);
+        await Task.WhenAll(target.Options.Endpoints.Select(server => target.SendAsync(server, CloseConnections, CancellationToken.None)))
             .ConfigureAwait(false);
 
         // Retire the target again. This command is ordered after any in-flight promotion, including in a Raft log.
-        await target.SetMasterAsync(ServerState.Nowhere, CancellationToken.None).ConfigureAwait(false);
-        var retired = await target.HeadAsync(CancellationToken.None).ConfigureAwait(false);
+        await target.SetMasterAsync(ServerState.RetiredMarker, CancellationToken.None).ConfigureAwait(false);
+        var retired = await target.WaitForMasterAsync(CancellationToken.None).ConfigureAwait(false);
 
         // Promotion changes a standalone server's replication ID and clears a Raft group's. If this rollback was delayed, the
         // promotion could be from a later switchover, so also compare with the source's latest replication ID.
-        var latest = await source.HeadAsync(CancellationToken.None).ConfigureAwait(false);
-        var wasPromoted = retired.FormerId == from.StreamId || retired.FormerId == latest.StreamId;
+        var latest = await source.WaitForMasterAsync(CancellationToken.None).ConfigureAwait(false);
+        var wasPromoted = retired.PreviousId == from.StreamId || retired.PreviousId == latest.StreamId;
         var hasChanged = retired.CopyId != to.CopyId && !retired.IsCopyOf(from) && !retired.IsCopying;
         if (hasChanged && (retired.IsInGroup ? retired.CopyId is null : wasPromoted))
         {

@@ -40,12 +40,12 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             await source.PauseAsync(from, maxPause, cancellationToken).ConfigureAwait(false);
             await WaitUntilEqualAsync(mustBeRetired: false, cancellationToken).ConfigureAwait(false);
             undo = new Deadline(TimeProvider.System, UndoWindow);
-            await source.RunAsync(from.Endpoint, MigrationSide.Follow(ServerState.Nowhere), default).ConfigureAwait(false);
+            await source.RunAsync(from.Endpoint, MigrationSide.Follow(ServerState.RetiredMarker), default).ConfigureAwait(false);
             var to = await VerifyAsync(cancellationToken).ConfigureAwait(false);
 
             // Persist the retired role so that the source can't restart as a master. Abort if it has already crashed or restarted.
             if (!await source.SaveRoleAsync(from).ConfigureAwait(false)
-                && await source.LookAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true })
+                && await source.FindMasterAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true })
             {
                 throw new RedisAdministrationException($"{from.Endpoint} stopped or restarted during the switchover.");
             }
@@ -60,17 +60,17 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             // Don't roll back blindly if the target is writable. It may have restarted as a master, and apps may be using it.
             if (undo is not null && await IsTargetWritableAsync().ConfigureAwait(false))
             {
-                return await SettleAsync(state).ConfigureAwait(false);
+                return await ResolveOutcomeAsync(state).ConfigureAwait(false);
             }
 
             // Don't roll back if an earlier attempt retired the source, because that attempt's promotion may still arrive.
             if (from.IsRetired || (undo is { } window && !await TryUndoAsync(window).ConfigureAwait(false)))
             {
-                throw Interrupted(failure);
+                throw CreateInterruptedException(failure);
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            throw GivenUp(failure.Message, failure);
+            throw CreateAbortedException(failure.Message, failure);
         }
         finally
         {
@@ -78,7 +78,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             await source.UnpauseAsync(from).ConfigureAwait(false);
         }
 
-        return await SettleAsync(state).ConfigureAwait(false);
+        return await ResolveOutcomeAsync(state).ConfigureAwait(false);
     }
 
     /// <summary>Promotes the target. Returns false if the outcome is unknown, and throws if the promotion definitely failed.</summary>
@@ -115,8 +115,8 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
     {
         while (true)
         {
-            var from = await source.LookAsync(cancellationToken).ConfigureAwait(false);
-            var to = await target.LookAsync(cancellationToken).ConfigureAwait(false);
+            var from = await source.FindMasterAsync(cancellationToken).ConfigureAwait(false);
+            var to = await target.FindMasterAsync(cancellationToken).ConfigureAwait(false);
 
             // If the source is retired, a writable target was promoted or restarted. A retired target means a rollback is in progress.
             if (from is not null && to is { IsRetired: false }
@@ -127,8 +127,8 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
 
             if (_deadline.HasPassed)
             {
-                throw new RedisAdministrationException(from is null ? source.Problem
-                    : to is null ? target.Problem
+                throw new RedisAdministrationException(from is null ? source.Error
+                    : to is null ? target.Error
                     : $"{to.Endpoint} did not receive the last writes within {maxPause.TotalMilliseconds:F0} ms (MaxPause). Try again.");
             }
 
@@ -138,10 +138,10 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
 
     private async Task<bool> IsTargetWritableAsync()
     {
-        using var limit = new CancellationTokenSource(AdministeredNodes.AnswerTimeout);
+        using var limit = new CancellationTokenSource(AdministeredNodes.ReplyTimeout);
         try
         {
-            return await target.LookAsync(limit.Token).ConfigureAwait(false) is { IsWritable: true };
+            return await target.FindMasterAsync(limit.Token).ConfigureAwait(false) is { IsWritable: true };
         }
         catch (OperationCanceledException)
         {
@@ -154,10 +154,10 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
     {
         while (!window.HasPassed)
         {
-            if (await source.LookAsync(CancellationToken.None).ConfigureAwait(false) is { } head && !window.HasPassed
-                && (await source.AskAsync(head.Endpoint, MigrationSide.Promote, default).ConfigureAwait(false)).Problem is null)
+            if (await source.FindMasterAsync(CancellationToken.None).ConfigureAwait(false) is { } master && !window.HasPassed
+                && (await source.SendAsync(master.Endpoint, MigrationSide.Promote, default).ConfigureAwait(false)).Error is null)
             {
-                await source.SaveRoleAsync(head).ConfigureAwait(false);
+                await source.SaveRoleAsync(master).ConfigureAwait(false);
                 return true;
             }
 
@@ -171,7 +171,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
     /// Resolves an uncertain switchover by checking whether the target was promoted with its data intact. The target may already have
     /// accepted writes.
     /// </summary>
-    private async Task<ServerState> SettleAsync(MigrationState before)
+    private async Task<ServerState> ResolveOutcomeAsync(MigrationState before)
     {
         MigrationState state;
         try
@@ -179,30 +179,30 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             await _recovery.RecoverAsync(before.IsInterrupted, CancellationToken.None).ConfigureAwait(false);
             state = before with
             {
-                From = await source.HeadAsync(CancellationToken.None).ConfigureAwait(false),
-                To = await target.HeadAsync(CancellationToken.None).ConfigureAwait(false),
+                From = await source.WaitForMasterAsync(CancellationToken.None).ConfigureAwait(false),
+                To = await target.WaitForMasterAsync(CancellationToken.None).ConfigureAwait(false),
             };
         }
         catch (RedisAdministrationException failure)
         {
-            throw Interrupted(failure);
+            throw CreateInterruptedException(failure);
         }
 
-        if (state.Phase == MigrationPhase.TargetLostData && (state.To.Keys == 0 || Lineage.IsUnusedCopy(state.From, state.To)))
+        if (state.Phase == MigrationPhase.TargetLostData && (state.To.Keys == 0 || ReplicationLineage.IsUnusedCopy(state.From, state.To)))
         {
             await _recovery.RollBackAsync(state.From, state.To).ConfigureAwait(false);
             await target.SetMasterAsync(state.SourceAddress, CancellationToken.None).ConfigureAwait(false);
-            throw GivenUp($"{state.To.Endpoint} restarted without its data.");
+            throw CreateAbortedException($"{state.To.Endpoint} restarted without its data.");
         }
 
         state.RequireIntactData();
-        return state.Phase == MigrationPhase.Switched ? state.To : throw GivenUp("The promotion did not take effect.");
+        return state.Phase == MigrationPhase.Switched ? state.To : throw CreateAbortedException("The promotion did not take effect.");
     }
 
-    private RedisAdministrationException GivenUp(string cause, Exception? failure = null) =>
+    private RedisAdministrationException CreateAbortedException(string cause, Exception? failure = null) =>
         new($"The switchover was aborted. {source.Options.Name} continues to accept writes. {cause}", failure);
 
-    private RedisAdministrationException Interrupted(Exception failure) => new(
+    private RedisAdministrationException CreateInterruptedException(Exception failure) => new(
         "The switchover was interrupted, and both sides may be read-only. When both are reachable, rerun or cancel the migration. "
         + $"If {target.Options.Name} is permanently lost, run REPLICAOF NO ONE on {source.Options.Name}. {failure.Message}",
         failure);

@@ -13,18 +13,18 @@ internal static class TargetConfiguration
             return;
         }
 
-        if (await target.SettingAsync(to.Endpoint, "masterauth", default).ConfigureAwait(false) is { Length: > 0 } password)
+        if (await target.GetConfigAsync(to.Endpoint, "masterauth", default).ConfigureAwait(false) is { Length: > 0 } password)
         {
             // Keep credentials that the target also accepts, because it needs them for its own failovers.
-            var user = await target.SettingAsync(to.Endpoint, "masteruser", default).ConfigureAwait(false) is { Length: > 0 } name
+            var user = await target.GetConfigAsync(to.Endpoint, "masteruser", default).ConfigureAwait(false) is { Length: > 0 } name
                 ? name
                 : "default";
             if (await HasPasswordAsync(target, to, user, password).ConfigureAwait(false) is false
                 && (password == source.Options.Password
                     || await HasPasswordAsync(source, from, user, password).ConfigureAwait(false) is true))
             {
-                await target.AskAsync(to.Endpoint, LinkSettings.Set("masterauth", ""), default).ConfigureAwait(false);
-                await target.AskAsync(to.Endpoint, LinkSettings.Set("masteruser", ""), default).ConfigureAwait(false);
+                await target.SendAsync(to.Endpoint, LinkSettings.Set("masterauth", ""), default).ConfigureAwait(false);
+                await target.SendAsync(to.Endpoint, LinkSettings.Set("masteruser", ""), default).ConfigureAwait(false);
             }
         }
 
@@ -35,11 +35,11 @@ internal static class TargetConfiguration
     /// Returns whether an ACL user has the given password, or null if the server doesn't say. Hashes are compared locally, so the password
     /// is not sent.
     /// </summary>
-    private static async Task<bool?> HasPasswordAsync(MigrationSide side, ServerState head, string user, string password)
+    private static async Task<bool?> HasPasswordAsync(MigrationSide side, ServerState master, string user, string password)
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
-        var answer = await side.AskAsync(head.Endpoint, RedisCommand.Create("ACL", "GETUSER", user), default).ConfigureAwait(false);
-        return answer is { Problem: null, Replies: [var reply] }
+        var response = await side.SendAsync(master.Endpoint, RedisCommand.Create("ACL", "GETUSER", user), default).ConfigureAwait(false);
+        return response is { Error: null, Replies: [var reply] }
             ? !reply.IsNull && reply.AsMap()["passwords"].AsArray().Any(known => known.AsString() == hash)
             : null;
     }

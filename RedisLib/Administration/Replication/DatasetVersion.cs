@@ -4,9 +4,9 @@ namespace RedisLib.Administration.Replication;
 /// <param name="HasKeys">Whether any database contains keys.</param>
 /// <param name="ReplicationId">The current replication ID. A replica gets a new ID when it is promoted.</param>
 /// <param name="Offset">The replication offset, in bytes.</param>
-/// <param name="FormerId">The previous replication ID, or null if there is none.</param>
-/// <param name="FormerEnd">The first offset of the previous replication history that the node doesn't have.</param>
-internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long Offset, string? FormerId = null, long FormerEnd = 0)
+/// <param name="PreviousId">The previous replication ID, or null if there is none.</param>
+/// <param name="PreviousEnd">The first offset of the previous replication history that the node doesn't have.</param>
+internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long Offset, string? PreviousId = null, long PreviousEnd = 0)
 {
     private static readonly RedisCommand Command = RedisCommand.Create("INFO");
 
@@ -26,9 +26,9 @@ internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long O
         return new DatasetVersion(
             KeyCounts.Parse(info) > 0,
             fields.GetValueOrDefault("master_replid", ""),
-            fields.Number("master_repl_offset"),
+            fields.GetNumber("master_repl_offset"),
             former.Any(digit => digit != '0') ? former : null,
-            fields.Number("second_repl_offset"));
+            fields.GetNumber("second_repl_offset"));
     }
 
     /// <summary>Returns whether this node would permanently lose data by becoming a replica of the given master.</summary>
@@ -38,10 +38,10 @@ internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long O
     /// </remarks>
     /// <param name="master">The master's dataset version.</param>
     /// <param name="isMaster">Whether this node is currently a master.</param>
-    public bool WouldBeLostUnder(DatasetVersion master, bool isMaster) =>
+    public bool WouldLoseData(DatasetVersion master, bool isMaster) =>
         HasKeys && !master.Includes(this) && (isMaster || !master.HasKeys);
 
     /// <summary>Returns whether the other version is part of this version's current or previous replication history.</summary>
     private bool Includes(DatasetVersion other) =>
-        (other.ReplicationId == ReplicationId && other.Offset <= Offset) || (other.ReplicationId == FormerId && other.Offset < FormerEnd);
+        (other.ReplicationId == ReplicationId && other.Offset <= Offset) || (other.ReplicationId == PreviousId && other.Offset < PreviousEnd);
 }

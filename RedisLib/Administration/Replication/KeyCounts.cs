@@ -15,19 +15,19 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
     public static RedisCommand Command { get; } = RedisCommand.Create("INFO", "keyspace");
 
     /// <summary>Gets the nodes that have at least one key.</summary>
-    public IReadOnlyList<RedisEndpoint> Holders { get; } = [.. counts.Where(count => count.Keys > 0).Select(count => count.Node)];
+    public IReadOnlyList<RedisEndpoint> NodesWithKeys { get; } = [.. counts.Where(count => count.Keys > 0).Select(count => count.Node)];
 
     /// <summary>
-    /// Gets the error message for when <see cref="Best"/> finds no suitable node. The message doesn't recommend one of several nodes,
+    /// Gets the error message for when <see cref="ChooseMaster"/> finds no suitable node. The message doesn't recommend one of several nodes,
     /// because only the user can tell which has the newest data.
     /// </summary>
-    public string NoneIsCurrent
+    public string StaleDataError
     {
         get
         {
-            var names = string.Join(" and ", Holders);
+            var names = string.Join(" and ", NodesWithKeys);
             var sizes = counts.Where(count => count.Keys > 0).Select(count => $"{count.Node} (keys: {count.Keys})");
-            var (holders, remedy) = Holders is [var only]
+            var (holders, remedy) = NodesWithKeys is [var only]
                 ? ($"{only} holds", $"REPLICAOF {only.Host} {only.Port} on all others")
                 : ($"{string.Join(" and ", sizes)} hold", "REPLICAOF with the address of the node to keep on all others");
             return $"Only {holders} data, but that data was behind the master when the master was last seen, "
@@ -44,10 +44,10 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
     /// </remarks>
     /// <param name="lastMaster">The node that most recently accepted writes.</param>
     /// <param name="current">The nodes that were in sync when the master was last seen, or null if unknown.</param>
-    public RedisEndpoint? Best(RedisEndpoint lastMaster, IReadOnlyCollection<RedisEndpoint>? current)
+    public RedisEndpoint? ChooseMaster(RedisEndpoint lastMaster, IReadOnlyCollection<RedisEndpoint>? current)
     {
         var candidates = counts.Where(count => count.Keys > 0 && (current is null || current.Contains(count.Node))).ToList();
-        return Holders.Count == 0 || candidates.Exists(count => count.Node == lastMaster) ? lastMaster
+        return NodesWithKeys.Count == 0 || candidates.Exists(count => count.Node == lastMaster) ? lastMaster
             : candidates.Count > 0 ? candidates.MaxBy(count => count.Keys).Node
             : null;
     }

@@ -3,24 +3,24 @@ namespace RedisLib.Administration.Replication;
 /// <summary>Selects the replica to promote in a failover, based on the roles and offsets that the nodes report.</summary>
 internal static class ReplicaSelection
 {
-    private const string HeirRemedy = "Restart the master, or run REPLICAOF NO ONE on the node that should become the master.";
+    private const string RecoveryHint = "Restart the master, or run REPLICAOF NO ONE on the node that should become the master.";
 
     /// <summary>
     /// Selects the replica to promote in a planned failover: the requested replica or, by default, the most up-to-date one.
     /// </summary>
     /// <param name="reports">The role reports of all nodes.</param>
-    /// <param name="wanted">The requested replica, or null to select one automatically.</param>
+    /// <param name="requested">The requested replica, or null to select one automatically.</param>
     /// <param name="neverPromoted">The replicas with a <c>replica-priority</c> of 0, which are promoted only on explicit request.</param>
     /// <exception cref="RedisAdministrationException">No replica is eligible, or the requested replica can't be promoted.</exception>
     public static RedisEndpoint Choose(
-        IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
+        IReadOnlyList<DataNodeReport> reports, RedisEndpoint? requested, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
     {
         var candidates = reports
             .Where(report => report.Role is { Role: NodeRole.Replica, IsLinkUp: true })
             .OrderByDescending(report => report.Role!.Offset)
             .Select(report => report.Endpoint)
             .ToList();
-        return wanted switch
+        return requested switch
         {
             null when candidates.Find(candidate => neverPromoted?.Contains(candidate) != true) is { Port: > 0 } best => best,
             null when candidates.Count > 0 => throw new RedisAdministrationException(
@@ -28,7 +28,7 @@ internal static class ReplicaSelection
                 + "Specify the replica to promote, or change its priority."),
             null => throw new RedisAdministrationException("No replica is in sync with its master, so none can be promoted."),
             { } endpoint when candidates.Contains(endpoint) => endpoint,
-            _ => throw new RedisAdministrationException($"{wanted} cannot be promoted because it is not an in-sync replica."),
+            _ => throw new RedisAdministrationException($"{requested} cannot be promoted because it is not an in-sync replica."),
         };
     }
 
@@ -38,34 +38,34 @@ internal static class ReplicaSelection
     /// </summary>
     /// <inheritdoc cref="Choose" path="/param"/>
     /// <exception cref="RedisAdministrationException">No replica is eligible, or the requested replica can't be promoted.</exception>
-    public static RedisEndpoint ChooseHeir(
-        IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
+    public static RedisEndpoint ChooseAfterFailure(
+        IReadOnlyList<DataNodeReport> reports, RedisEndpoint? requested, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
     {
         var candidates = reports
             .Where(report => report.Role is { Role: NodeRole.Replica } role && (role.IsLinkUp || role.HasStaleCopy))
-            .Where(report => report.Endpoint == wanted || neverPromoted?.Contains(report.Endpoint) != true)
+            .Where(report => report.Endpoint == requested || neverPromoted?.Contains(report.Endpoint) != true)
             .ToList();
         if (candidates.Count == 0)
         {
-            throw new RedisAdministrationException($"No replica is known to have the master's data, so none can be promoted. {HeirRemedy}");
+            throw new RedisAdministrationException($"No replica is known to have the master's data, so none can be promoted. {RecoveryHint}");
         }
 
         var best = candidates.MaxBy(report => report.Role!.Offset)!;
-        if (wanted is null)
+        if (requested is null)
         {
             return best.Endpoint;
         }
 
-        var role = reports.FirstOrDefault(report => report.Endpoint == wanted)?.Role;
-        var problem = role is not { Role: NodeRole.Replica } ? "is not a reachable replica"
+        var role = reports.FirstOrDefault(report => report.Endpoint == requested)?.Role;
+        var error = role is not { Role: NodeRole.Replica } ? "is not a reachable replica"
             : role.IsCopying ? "was in the middle of a full resynchronization and may have incomplete data"
-            : candidates.TrueForAll(candidate => candidate.Endpoint != wanted)
+            : candidates.TrueForAll(candidate => candidate.Endpoint != requested)
                 ? "has not synchronized since it started and may be stale or empty"
             : role.Offset < best.Role!.Offset ? $"is {best.Role.Offset - role.Offset} bytes behind {best.Endpoint}"
             : null;
-        return problem is null
-            ? wanted.Value
+        return error is null
+            ? requested.Value
             : throw new RedisAdministrationException(
-                $"{wanted} {problem}, so it cannot be promoted. Fail over to {best.Endpoint} instead.");
+                $"{requested} {error}, so it cannot be promoted. Fail over to {best.Endpoint} instead.");
     }
 }

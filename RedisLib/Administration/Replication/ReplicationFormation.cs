@@ -5,14 +5,14 @@ namespace RedisLib.Administration.Replication;
 /// <summary>Configures data nodes as one master and its replicas.</summary>
 internal sealed class ReplicationFormation(TopologySpecification specification, AdministeredNodes nodes)
 {
-    private const string Remedy = "Run REPLICAOF on the nodes that should become replicas. This discards their data.";
+    private const string RecoveryHint = "Run REPLICAOF on the nodes that should become replicas. This discards their data.";
 
     /// <summary>
     /// The data nodes that have been in sync with this topology, during the previous run or the current one. If one of them restarts as a
     /// master, its data is known to come from this topology.
     /// </summary>
     /// <remarks>Health checks and repairs can update the set concurrently.</remarks>
-    private ImmutableHashSet<RedisEndpoint> _members = [.. specification.LastInSync];
+    private ImmutableHashSet<RedisEndpoint> _syncedNodes = [.. specification.LastInSync];
 
     /// <summary>The nodes that were up to date with the master when the topology was last in sync, or null if unknown.</summary>
     private ImmutableHashSet<RedisEndpoint>? _current = specification.LastCurrent?.ToImmutableHashSet();
@@ -27,7 +27,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     {
         var reports = await ReadAllRolesAsync(cancellationToken).ConfigureAwait(false);
         var masters = reports.Where(report => report.Role?.Role == NodeRole.Master).ToList();
-        if (FollowedMaster(reports) is { } followed)
+        if (FindReplicatedMaster(reports) is { } followed)
         {
             return followed;
         }
@@ -49,15 +49,15 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
 
         var copies = new KeyCounts(
             await Task.WhenAll(masters.Select(master => ReadKeysAsync(master.Endpoint, cancellationToken))).ConfigureAwait(false));
-        var holders = string.Join(" and ", copies.Holders);
-        if (copies.Holders.Count > 1 && !copies.Holders.All(_members.Contains))
+        var holders = string.Join(" and ", copies.NodesWithKeys);
+        if (copies.NodesWithKeys.Count > 1 && !copies.NodesWithKeys.All(_syncedNodes.Contains))
         {
             throw new RedisAdministrationException(
-                $"{holders} are masters with separate data, so replicating from one of them would erase the others. {Remedy}");
+                $"{holders} are masters with separate data, so replicating from one of them would erase the others. {RecoveryHint}");
         }
 
         // Prefer the last master over lagging copies. Fail if it has lost its data and only lagging copies remain.
-        return copies.Best(lastMaster: nodes.DataNodes[0], _current) ?? throw new RedisAdministrationException(copies.NoneIsCurrent);
+        return copies.ChooseMaster(lastMaster: nodes.DataNodes[0], _current) ?? throw new RedisAdministrationException(copies.StaleDataError);
     }
 
     /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>
@@ -69,8 +69,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         var pause = await WritePause.BeginAsync(nodes, others.Select(report => report.Endpoint), cancellationToken).ConfigureAwait(false);
         await using var held = pause.ConfigureAwait(false);
         var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
-        RefuseRetired(reports);
-        await RefuseToWipeAsync(master, reports, cancellationToken).ConfigureAwait(false);
+        ThrowIfRetired(reports);
+        await ThrowIfDataLossAsync(master, reports, cancellationToken).ConfigureAwait(false);
         foreach (var report in reports.Where(report => report.Role is not null))
         {
             if (report.Endpoint == master && report.Role!.Role != NodeRole.Master)
@@ -82,7 +82,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             {
                 if (report.Role.Role == NodeRole.Master)
                 {
-                    pause.RefuseUnlessHeld(report.Endpoint);
+                    pause.ThrowIfNotPaused(report.Endpoint);
                 }
 
                 await nodes.RunAsync(report.Endpoint, RedisCommand.Create("REPLICAOF", master.Host, master.Port), cancellationToken)
@@ -94,16 +94,16 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
 
     /// <summary>Waits until every reachable node is synchronized with the master.</summary>
     public Task WaitUntilSyncedAsync(
-        RedisEndpoint master, TimeSpan timeout, CancellationToken cancellationToken) => AdministeredNodes.UntilAsync(
+        RedisEndpoint master, TimeSpan timeout, CancellationToken cancellationToken) => AdministeredNodes.PollAsync(
             async token =>
             {
-                var answering = (await nodes.ReadRolesAsync(token).ConfigureAwait(false)).Where(report => report.Role is not null).ToList();
-                var problem = answering.Select(report => SyncProblem(report, master)).FirstOrDefault(problem => problem is not null);
+                var reachable = (await nodes.ReadRolesAsync(token).ConfigureAwait(false)).Where(report => report.Role is not null).ToList();
+                var problem = reachable.Select(report => GetSyncError(report, master)).FirstOrDefault(problem => problem is not null);
                 if (problem is null)
                 {
-                    var current = ImmutableHashSet.CreateRange(answering.Select(report => report.Endpoint));
+                    var current = ImmutableHashSet.CreateRange(reachable.Select(report => report.Endpoint));
                     _current = current;
-                    ImmutableInterlocked.Update(ref _members, static (members, joined) => members.Union(joined), current);
+                    ImmutableInterlocked.Update(ref _syncedNodes, static (members, joined) => members.Union(joined), current);
                 }
 
                 return problem;
@@ -116,16 +116,16 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     /// Stops treating a node as in sync if it acts as a second master and has accepted writes. Otherwise, after a restart it would be
     /// mistaken for a node that only has stale data.
     /// </summary>
-    public async Task ForgetStrayedAsync(TopologyDescription seen, CancellationToken cancellationToken)
+    public async Task RemoveDivergedNodesAsync(TopologyDescription seen, CancellationToken cancellationToken)
     {
         foreach (var node in seen.Nodes.Where(node => node.Role == NodeRole.Master && !seen.Masters.Contains(node.Endpoint))
             .Select(node => node.Endpoint))
         {
             try
             {
-                if (_members.Contains(node) && await ServedCommands.HaveChangedAsync(nodes, node, cancellationToken).ConfigureAwait(false))
+                if (_syncedNodes.Contains(node) && await CommandStats.HasChangedAsync(nodes, node, cancellationToken).ConfigureAwait(false))
                 {
-                    ImmutableInterlocked.Update(ref _members, static (members, left) => members.Remove(left), node);
+                    ImmutableInterlocked.Update(ref _syncedNodes, static (members, left) => members.Remove(left), node);
                 }
             }
             catch (RedisAdministrationException)
@@ -137,7 +137,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
 
     /// <summary>Throws if a migration has retired any node, so that a retired topology is not made writable again by accident.</summary>
     /// <exception cref="RedisAdministrationException">A node is retired.</exception>
-    public static void RefuseRetired(IReadOnlyList<DataNodeReport> reports)
+    public static void ThrowIfRetired(IReadOnlyList<DataNodeReport> reports)
     {
         if (reports.FirstOrDefault(report => report.Role?.Master is { Port: 0 }) is { } retired)
         {
@@ -149,17 +149,17 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
 
     /// <summary>Returns the only node that reports the master role, or null if there is none.</summary>
     /// <exception cref="RedisAdministrationException">Multiple nodes report the master role.</exception>
-    public static DataNodeReport? OnlyMaster(IReadOnlyList<DataNodeReport> reports)
+    public static DataNodeReport? GetSingleMaster(IReadOnlyList<DataNodeReport> reports)
     {
         var masters = reports.Where(report => report.Role?.Role == NodeRole.Master).ToList();
         return masters.Count <= 1 ? masters.FirstOrDefault() : throw new RedisAdministrationException(
             $"{string.Join(" and ", masters.Select(master => master.Endpoint))} are masters, but a failover requires "
-            + $"exactly one master. {Remedy}");
+            + $"exactly one master. {RecoveryHint}");
     }
 
     /// <summary>Throws if any node would lose data by becoming a replica of the master. A new replica discards its own dataset.</summary>
     /// <exception cref="RedisAdministrationException">A node has data that the master doesn't have.</exception>
-    public async Task RefuseToWipeAsync(
+    public async Task ThrowIfDataLossAsync(
         RedisEndpoint master, IReadOnlyList<DataNodeReport> reports, CancellationToken cancellationToken)
     {
         var toFollow =
@@ -169,14 +169,14 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             return;
         }
 
-        var kept = await DatasetVersion.ReadAsync(nodes, master, cancellationToken).ConfigureAwait(false);
+        var masterVersion = await DatasetVersion.ReadAsync(nodes, master, cancellationToken).ConfigureAwait(false);
         foreach (var report in toFollow)
         {
             var node = report.Endpoint;
             var isMaster = report.Role!.Role == NodeRole.Master;
-            var holding = await DatasetVersion.ReadAsync(nodes, node, cancellationToken).ConfigureAwait(false);
-            if (holding.WouldBeLostUnder(kept, isMaster)
-                && !(isMaster && await IsBackFromDiskAsync(node, cancellationToken).ConfigureAwait(false)))
+            var nodeVersion = await DatasetVersion.ReadAsync(nodes, node, cancellationToken).ConfigureAwait(false);
+            if (nodeVersion.WouldLoseData(masterVersion, isMaster)
+                && !(isMaster && await IsUnchangedSinceRestartAsync(node, cancellationToken).ConfigureAwait(false)))
             {
                 throw new RedisAdministrationException(
                     $"{node} holds data that {master} does not have, so it was not made a replica. To discard the data on {node}, "
@@ -194,11 +194,11 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     private async Task<DataNodeReport[]> ReadAllRolesAsync(CancellationToken cancellationToken)
     {
         DataNodeReport[] reports = [];
-        await AdministeredNodes.UntilAsync(
+        await AdministeredNodes.PollAsync(
             async token =>
             {
                 reports = await nodes.ReadRolesAsync(token).ConfigureAwait(false);
-                return Array.Find(reports, report => report.Role is null)?.Problem;
+                return Array.Find(reports, report => report.Role is null)?.Error;
             },
             AdministeredNodes.StepTimeout,
             "querying the node roles",
@@ -214,11 +214,11 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     /// Returns whether a known node of this topology has restarted from disk and has not been modified since. Such a node has lost its
     /// replication history, but its data is no newer than the current master's.
     /// </summary>
-    private async Task<bool> IsBackFromDiskAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
-        _members.Contains(node) && !await ServedCommands.HaveChangedAsync(nodes, node, cancellationToken).ConfigureAwait(false);
+    private async Task<bool> IsUnchangedSinceRestartAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
+        _syncedNodes.Contains(node) && !await CommandStats.HasChangedAsync(nodes, node, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Returns the master that has the most replicas, or null if no master has any.</summary>
-    private static RedisEndpoint? FollowedMaster(IReadOnlyList<DataNodeReport> reports) => reports
+    private static RedisEndpoint? FindReplicatedMaster(IReadOnlyList<DataNodeReport> reports) => reports
         .Where(report => report.Role?.Role == NodeRole.Master)
         .Select(master => (master.Endpoint, Followers: reports.Count(report => report.Role?.Master == master.Endpoint)))
         .Where(master => master.Followers > 0)
@@ -226,7 +226,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         .Select(master => (RedisEndpoint?)master.Endpoint)
         .FirstOrDefault();
 
-    private static string? SyncProblem(DataNodeReport report, RedisEndpoint master) => report.Endpoint == master
+    private static string? GetSyncError(DataNodeReport report, RedisEndpoint master) => report.Endpoint == master
         ? (report.Role!.Role == NodeRole.Master ? null : $"{master} is not a master")
         : report.Role!.Master != master ? $"{report.Endpoint} is not a replica of {master}"
         : report.Role.IsLinkUp ? null

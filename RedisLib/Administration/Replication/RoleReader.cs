@@ -16,7 +16,7 @@ internal sealed class RoleReader(string topology, ILogger logger)
     /// <summary>
     /// The commands that report a node's role, in order of preference. The last one, <c>HELLO</c>, can't be denied by an ACL.
     /// </summary>
-    private static readonly Question[] Questions =
+    private static readonly RoleQuery[] Queries =
     [
         new(RoleReply.Command, RoleReply.Parse, "using INFO replication instead"),
         new(
@@ -26,10 +26,10 @@ internal sealed class RoleReader(string topology, ILogger logger)
         new(RedisCommand.Create("HELLO", (int)RespVersion.Resp3), RoleReply.ParseHello, "the node's role can't be determined"),
     ];
 
-    /// <summary>For each node, the index in <see cref="Questions"/> of the first command that the node has not rejected.</summary>
-    private readonly ConcurrentDictionary<RedisEndpoint, int> _answered = new();
+    /// <summary>For each node, the index in <see cref="Queries"/> of the first command that the node has not rejected.</summary>
+    private readonly ConcurrentDictionary<RedisEndpoint, int> _queryIndexes = new();
 
-    private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _loggedCommands = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Queries the roles of data nodes in parallel. <c>ROLE</c> doesn't report the offset of a disconnected replica, so those offsets are
@@ -40,12 +40,12 @@ internal sealed class RoleReader(string topology, ILogger logger)
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<DataNodeReport[]> ReadAsync(IEnumerable<NodeConnection> nodes, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var asked = nodes.ToArray();
-        var reports = await NodeQuery.RunAsync(asked, (node, limit) => AskAsync(node, timeout, limit), timeout, cancellationToken)
+        var connections = nodes.ToArray();
+        var reports = await NodeQuery.RunAsync(connections, (node, limit) => QueryAsync(node, timeout, limit), timeout, cancellationToken)
             .ConfigureAwait(false);
         var copies = await StaleCopy.ReadAsync(
-            asked.Where((_, index) => reports[index].Role is { IsCutOff: true }),
-            node => TellWithheld(node, "INFO", "replicas that are disconnected from their master won't be used for reads"),
+            connections.Where((_, index) => reports[index].Role is { IsDisconnected: true }),
+            node => LogCommandDenied(node, "INFO", "replicas that are disconnected from their master won't be used for reads"),
             timeout,
             cancellationToken).ConfigureAwait(false);
         return [.. reports.Select(report => copies.TryGetValue(report.Endpoint, out var copy)
@@ -57,9 +57,9 @@ internal sealed class RoleReader(string topology, ILogger logger)
     /// <param name="node">The node that rejected the command.</param>
     /// <param name="command">The command name.</param>
     /// <param name="consequence">A description of what doesn't work without the command.</param>
-    public void TellWithheld(RedisEndpoint node, string command, string consequence)
+    public void LogCommandDenied(RedisEndpoint node, string command, string consequence)
     {
-        if (_told.TryAdd(command, true))
+        if (_loggedCommands.TryAdd(command, true))
         {
             logger.CommandWithheld(topology, node, command, consequence);
         }
@@ -69,38 +69,38 @@ internal sealed class RoleReader(string topology, ILogger logger)
     /// <param name="node">The node to query.</param>
     /// <param name="timeout">The timeout to report in the error message.</param>
     /// <param name="limit">A token that is canceled when the timeout elapses.</param>
-    public async Task<DataNodeReport> AskAsync(NodeConnection node, TimeSpan timeout, CancellationToken limit)
+    public async Task<DataNodeReport> QueryAsync(NodeConnection node, TimeSpan timeout, CancellationToken limit)
     {
-        for (var index = _answered.GetValueOrDefault(node.Endpoint); index < Questions.Length; index++)
+        for (var index = _queryIndexes.GetValueOrDefault(node.Endpoint); index < Queries.Length; index++)
         {
-            var question = Questions[index];
-            var answer = await NodeQuery.AskAsync(node, [question.Command], timeout, limit).ConfigureAwait(false);
-            if (answer.Problem is null && question.Parse(answer.Replies[0]) is { } role)
+            var query = Queries[index];
+            var response = await NodeQuery.QueryAsync(node, [query.Command], timeout, limit).ConfigureAwait(false);
+            if (response.Error is null && query.Parse(response.Replies[0]) is { } role)
             {
                 return new DataNodeReport(node.Endpoint, role, null);
             }
 
-            if (answer is { Problem: not null, Replies: [var refusal, ..] } && refusal.ErrorCode is "NOPERM" or "NOPROTO" or "ERR")
+            if (response is { Error: not null, Replies: [var error, ..] } && error.ErrorCode is "NOPERM" or "NOPROTO" or "ERR")
             {
-                TellWithheld(node.Endpoint, question.Command.Name, question.WithoutIt);
+                LogCommandDenied(node.Endpoint, query.Command.Name, query.Consequence);
             }
-            else if (answer.Problem is not null)
+            else if (response.Error is not null)
             {
-                return new DataNodeReport(node.Endpoint, null, answer.Problem);
+                return new DataNodeReport(node.Endpoint, null, response.Error);
             }
 
-            _answered[node.Endpoint] = index + 1;
+            _queryIndexes[node.Endpoint] = index + 1;
         }
 
         // Permissions can be granted at any time, so start the next query from the first command again.
-        _answered.TryRemove(node.Endpoint, out _);
+        _queryIndexes.TryRemove(node.Endpoint, out _);
         return new DataNodeReport(
-            node.Endpoint, null, $"{node.Endpoint}: role unknown. Allow this user to run ROLE or INFO") { HidesRole = true };
+            node.Endpoint, null, $"{node.Endpoint}: role unknown. Allow this user to run ROLE or INFO") { IsRoleDenied = true };
     }
 
     /// <summary>Describes a command that reports a node's role.</summary>
     /// <param name="Command">The command to send.</param>
     /// <param name="Parse">Parses the reply, returning null if it doesn't contain a role.</param>
-    /// <param name="WithoutIt">A description of the consequence if a node rejects the command.</param>
-    private sealed record Question(RedisCommand Command, Func<RespValue, RoleReply?> Parse, string WithoutIt);
+    /// <param name="Consequence">A description of the consequence if a node rejects the command.</param>
+    private sealed record RoleQuery(RedisCommand Command, Func<RespValue, RoleReply?> Parse, string Consequence);
 }

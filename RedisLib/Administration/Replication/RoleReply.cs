@@ -15,26 +15,26 @@ namespace RedisLib.Administration.Replication;
 /// The replication offset. It is 0 for a replica that has not synchronized since it started. <c>ROLE</c> reports -1 for a replica that is
 /// disconnected from its master.
 /// </param>
-/// <param name="Followers">The announced endpoints of the master's connected replicas.</param>
+/// <param name="Replicas">The announced endpoints of the master's connected replicas.</param>
 internal sealed record RoleReply(
-    NodeRole Role, RedisEndpoint? Master, bool IsLinkUp, bool IsCopying, long Offset, IReadOnlyList<RedisEndpoint> Followers)
+    NodeRole Role, RedisEndpoint? Master, bool IsLinkUp, bool IsCopying, long Offset, IReadOnlyList<RedisEndpoint> Replicas)
 {
     public static RedisCommand Command { get; } = RedisCommand.Create("ROLE");
 
     /// <summary>Gets a reply that represents a master whose offset and replicas are unknown.</summary>
-    public static RoleReply LoneMaster { get; } = new(NodeRole.Master, null, IsLinkUp: true, IsCopying: false, 0, []);
+    public static RoleReply StandaloneMaster { get; } = new(NodeRole.Master, null, IsLinkUp: true, IsCopying: false, 0, []);
 
     /// <summary>Gets whether <see cref="IsLinkUp"/> was reported by the node rather than assumed.</summary>
     public bool IsLinkKnown { get; init; } = true;
 
     /// <summary>Gets whether the node is a replica that is disconnected from its master or has not finished synchronizing.</summary>
-    public bool IsCutOff => Role == NodeRole.Replica && !IsLinkUp;
+    public bool IsDisconnected => Role == NodeRole.Replica && !IsLinkUp;
 
     /// <summary>
     /// Gets whether a disconnected replica still has its replicated data. A replica that has restarted or is in a full resynchronization
     /// doesn't qualify, because it could report existing keys as missing.
     /// </summary>
-    public bool HasStaleCopy => IsCutOff && !IsCopying && Offset > 0;
+    public bool HasStaleCopy => IsDisconnected && !IsCopying && Offset > 0;
 
     /// <summary>
     /// Parses a <c>ROLE</c> reply: <c>["master", offset, [[host, port, offset], ...]]</c>, <c>["slave", host, port, state, offset]</c>, or
@@ -52,10 +52,10 @@ internal sealed record RoleReply(
                     IsLinkUp: true,
                     IsCopying: false,
                     fields[1].AsInt64(),
-                    [.. fields[2].AsArray().Select(Follower)]),
+                    [.. fields[2].AsArray().Select(ParseReplica)]),
             "slave" => new RoleReply(
                 NodeRole.Replica,
-                RedisEndpoint.Announced(fields[1].AsString(), (int)fields[2].AsInt64()),
+                RedisEndpoint.FromAnnounced(fields[1].AsString(), (int)fields[2].AsInt64()),
                 fields[3].AsString() == "connected",
                 fields[3].AsString() == "sync",
                 fields[4].AsInt64(),
@@ -77,14 +77,14 @@ internal sealed record RoleReply(
                 null,
                 IsLinkUp: true,
                 IsCopying: false,
-                fields.Number("master_repl_offset"),
-                [.. fields.Values.Select(OnlineFollower).OfType<RedisEndpoint>()]),
+                fields.GetNumber("master_repl_offset"),
+                [.. fields.Values.Select(ParseOnlineReplica).OfType<RedisEndpoint>()]),
             "slave" => new RoleReply(
                 NodeRole.Replica,
-                RedisEndpoint.Announced(fields.GetValueOrDefault("master_host", ""), (int)fields.Number("master_port")),
+                RedisEndpoint.FromAnnounced(fields.GetValueOrDefault("master_host", ""), (int)fields.GetNumber("master_port")),
                 fields.GetValueOrDefault("master_link_status") == "up",
-                fields.Number("master_sync_in_progress") == 1,
-                fields.Number("slave_repl_offset"),
+                fields.GetNumber("master_sync_in_progress") == 1,
+                fields.GetNumber("slave_repl_offset"),
                 []),
             _ => null,
         };
@@ -102,14 +102,14 @@ internal sealed record RoleReply(
             : "";
         return role switch
         {
-            "master" => LoneMaster,
+            "master" => StandaloneMaster,
             "replica" or "slave" => new RoleReply(NodeRole.Replica, null, IsLinkUp: true, IsCopying: false, 0, []) { IsLinkKnown = false },
             "sentinel" => new RoleReply(NodeRole.Sentinel, null, IsLinkUp: true, IsCopying: false, 0, []),
             _ => null,
         };
     }
 
-    private static RedisEndpoint? OnlineFollower(string text)
+    private static RedisEndpoint? ParseOnlineReplica(string text)
     {
         var fields = text.Split(',')
             .Select(part => part.Split('=', 2))
@@ -117,10 +117,10 @@ internal sealed record RoleReply(
             .ToLookup(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
         return fields["state"].Contains("online")
             && int.TryParse(fields["port"].FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            ? RedisEndpoint.Announced(fields["ip"].First(), port)
+            ? RedisEndpoint.FromAnnounced(fields["ip"].First(), port)
             : null;
     }
 
-    private static RedisEndpoint Follower(RespValue follower) =>
-        RedisEndpoint.Announced(follower.AsArray()[0].AsString(), (int)follower.AsArray()[1].AsInt64());
+    private static RedisEndpoint ParseReplica(RespValue replica) =>
+        RedisEndpoint.FromAnnounced(replica.AsArray()[0].AsString(), (int)replica.AsArray()[1].AsInt64());
 }

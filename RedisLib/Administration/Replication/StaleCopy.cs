@@ -10,24 +10,24 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
     /// <summary>
     /// The commands that read a replica's offset and key count. <c>ROLE</c> doesn't report an offset while the replica is disconnected.
     /// </summary>
-    private static readonly RedisCommand[] Questions = [RedisCommand.Create("INFO", "replication"), KeyCounts.Command];
+    private static readonly RedisCommand[] Commands = [RedisCommand.Create("INFO", "replication"), KeyCounts.Command];
 
     /// <summary>Queries replicas in parallel. Replicas that don't respond are omitted from the result.</summary>
     /// <param name="nodes">The replicas to query.</param>
-    /// <param name="onWithheld">A callback for each replica that doesn't allow this user to run <c>INFO</c>.</param>
+    /// <param name="onDenied">A callback for each replica that doesn't allow this user to run <c>INFO</c>.</param>
     /// <param name="timeout">The timeout for each replica.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task<Dictionary<RedisEndpoint, StaleCopy>> ReadAsync(
-        IEnumerable<NodeConnection> nodes, Action<RedisEndpoint> onWithheld, TimeSpan timeout, CancellationToken cancellationToken)
+        IEnumerable<NodeConnection> nodes, Action<RedisEndpoint> onDenied, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var answers = await NodeQuery.RunAsync(nodes, Questions, (endpoint, answer) => (endpoint, answer), timeout, cancellationToken)
+        var responses = await NodeQuery.RunAsync(nodes, Commands, (endpoint, answer) => (endpoint, answer), timeout, cancellationToken)
             .ConfigureAwait(false);
-        foreach (var (endpoint, _) in answers.Where(one => one.answer.Replies.Any(WithheldCommand.Is)))
+        foreach (var (endpoint, _) in responses.Where(one => one.answer.Replies.Any(UnavailableCommand.Matches)))
         {
-            onWithheld(endpoint);
+            onDenied(endpoint);
         }
 
-        return answers.Where(one => one.answer.Problem is null)
+        return responses.Where(one => one.answer.Error is null)
             .ToDictionary(one => one.endpoint, one => Parse(one.answer.Replies[0].AsString(), one.answer.Replies[1].AsString()));
     }
 
@@ -39,8 +39,8 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
     public static StaleCopy Parse(string replication, string keyspace)
     {
         var fields = InfoReply.Parse(replication);
-        var wasInSync = fields.Number("master_link_down_since_seconds", absent: -1) >= 0;
-        return new StaleCopy(Math.Max(fields.Number("master_repl_offset", absent: -1), wasInSync ? 1 : 0), KeyCounts.Parse(keyspace));
+        var wasInSync = fields.GetNumber("master_link_down_since_seconds", defaultValue: -1) >= 0;
+        return new StaleCopy(Math.Max(fields.GetNumber("master_repl_offset", defaultValue: -1), wasInSync ? 1 : 0), KeyCounts.Parse(keyspace));
     }
 
     /// <summary>Returns whether this replica may have data that the best replica (by offset, then by key count) doesn't have.</summary>

@@ -23,7 +23,7 @@ internal sealed class WritePause : IAsyncDisposable
 
     private readonly AdministeredNodes _nodes;
     private readonly Deadline _deadline = new(TimeProvider.System, Limit);
-    private readonly List<RedisEndpoint> _held = [];
+    private readonly List<RedisEndpoint> _paused = [];
 
     private WritePause(AdministeredNodes nodes) => _nodes = nodes;
 
@@ -38,7 +38,7 @@ internal sealed class WritePause : IAsyncDisposable
         {
             foreach (var master in masters)
             {
-                pause._held.Add(master);
+                pause._paused.Add(master);
                 await nodes.RunAsync(master, command, cancellationToken).ConfigureAwait(false);
             }
 
@@ -53,9 +53,9 @@ internal sealed class WritePause : IAsyncDisposable
 
     /// <summary>Throws unless writes on the master have been paused continuously since it was checked.</summary>
     /// <exception cref="RedisAdministrationException">The master may have accepted writes and must be checked again.</exception>
-    public void RefuseUnlessHeld(RedisEndpoint master)
+    public void ThrowIfNotPaused(RedisEndpoint master)
     {
-        if (!_held.Contains(master) || _deadline.HasPassed)
+        if (!_paused.Contains(master) || _deadline.HasPassed)
         {
             throw new RedisAdministrationException(
                 $"{master} was not made a replica because it may have accepted writes since it was checked. "
@@ -65,7 +65,7 @@ internal sealed class WritePause : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var master in _held)
+        foreach (var master in _paused)
         {
             try
             {

@@ -23,35 +23,35 @@ internal sealed class Claim(EntryStore entries, string key, TimeProvider clock) 
     private readonly Entry _claim = Entry.NewClaim();
     private PeriodicTimer? _renewals;
 
-    public bool IsTaken { get; private set; }
+    public bool IsAcquired { get; private set; }
 
     /// <summary>
     /// Tries to acquire the claim by replacing the entry that has the expected ID. The call can't be canceled, because that could leave an
     /// orphaned claim.
     /// </summary>
-    public async Task<bool> TryTakeAsync(string expectedId)
+    public async Task<bool> TryAcquireAsync(string expectedId)
     {
-        IsTaken = await entries.ReplaceAsync(key, expectedId, _claim, Lease, CancellationToken.None).ConfigureAwait(false);
-        if (IsTaken)
+        IsAcquired = await entries.ReplaceAsync(key, expectedId, _claim, Lease, CancellationToken.None).ConfigureAwait(false);
+        if (IsAcquired)
         {
             _renewals = new PeriodicTimer(RenewalInterval, clock);
             _ = RenewAsync(_renewals);
         }
 
-        return IsTaken;
+        return IsAcquired;
     }
 
     /// <summary>Stores the computed value if the key still holds this claim.</summary>
-    public Task FulfilAsync(Entry entry, TimeSpan life)
+    public Task CompleteAsync(Entry entry, TimeSpan ttl)
     {
-        IsTaken = false;
-        return entries.ReplaceAsync(key, _claim.Id, entry, life, CancellationToken.None);
+        IsAcquired = false;
+        return entries.ReplaceAsync(key, _claim.Id, entry, ttl, CancellationToken.None);
     }
 
     public async ValueTask DisposeAsync()
     {
         _renewals?.Dispose();
-        if (IsTaken)
+        if (IsAcquired)
         {
             await SetLeaseAsync(TimeSpan.Zero).ConfigureAwait(false);
         }

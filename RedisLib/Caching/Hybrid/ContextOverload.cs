@@ -10,21 +10,21 @@ namespace RedisLib.Caching.Hybrid;
 /// </summary>
 /// <remarks>
 /// The inherited implementation calls <c>SetAsync</c> after the factory, which can overwrite a newer value. The overload is not visible at
-/// compile time (see <see cref="Version11"/>), so this class emits a subclass that overrides it at run time.
+/// compile time (see <see cref="HybridCacheCompat"/>), so this class emits a subclass that overrides it at run time.
 /// </remarks>
 internal static class ContextOverload
 {
     /// <summary>The name of the dynamic assembly. RedisLib.csproj grants this assembly access to the internal base class.</summary>
     private const string EmittedAssembly = "RedisLib.HybridCache11";
 
-    private static readonly Lazy<Type> Subclass = new(() => Emit(Version11.ContextType!));
+    private static readonly Lazy<Type> Subclass = new(() => Emit(HybridCacheCompat.ContextType!));
 
     /// <summary>
     /// Creates the cache. The emitted subclass is used if the .NET 11 API is available and the runtime supports dynamic code.
     /// </summary>
     public static RedisHybridCache CreateCache(
         IRedisConnection connection, string instanceName, TimeProvider clock, IServiceProvider services) =>
-        Version11.ContextType is not null && RuntimeFeature.IsDynamicCodeSupported
+        HybridCacheCompat.ContextType is not null && RuntimeFeature.IsDynamicCodeSupported
             ? (RedisHybridCache)Subclass.Value.GetConstructors()[0].Invoke(
                 BindingFlags.DoNotWrapExceptions, binder: null, [connection, instanceName, clock, services], culture: null)
             : new RedisHybridCache(connection, instanceName, clock, services);

@@ -46,7 +46,7 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
     /// </summary>
     public object? SharedValue { get; set; }
 
-    /// <summary>Gets or sets whether this near cache entry has been recorded in <see cref="HeldEntries"/>.</summary>
+    /// <summary>Gets or sets whether this near cache entry has been recorded in <see cref="LocalEntryTracker"/>.</summary>
     public bool IsHeld { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Gets or sets the timestamp at which this entry was last read from the server.</summary>

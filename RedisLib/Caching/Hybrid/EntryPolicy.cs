@@ -38,35 +38,35 @@ internal readonly record struct EntryPolicy(
 
     public bool WritesShared => Allows(DisableDistributedCacheWrite) && !IsOffline;
 
-    /// <summary>Gets whether the value is stored only in this process, in <see cref="PrivateEntries"/>.</summary>
-    public bool WritesPrivate => Allows(DisableLocalCacheWrite) && !Allows(DisableDistributedCacheWrite);
+    /// <summary>Gets whether the value is stored only in this process, in <see cref="LocalOnlyEntries"/>.</summary>
+    public bool WritesLocalOnly => Allows(DisableLocalCacheWrite) && !Allows(DisableDistributedCacheWrite);
 
     public bool Computes => Allows(DisableUnderlyingData);
 
     /// <summary>Gets the minimum TTL for an entry's tags, which covers both the computation and the entry's lifetime.</summary>
-    public TimeSpan TagLife => Claim.MaxComputation + Claim.Lease + (WritesPrivate ? LocalExpiration : Expiration);
+    public TimeSpan TagTtl => Claim.MaxComputation + Claim.Lease + (WritesLocalOnly ? LocalExpiration : Expiration);
 
     /// <summary>Combines a call's options with the default options.</summary>
     /// <exception cref="ArgumentException"><c>LocalSize</c> is negative.</exception>
-    public static EntryPolicy Of(HybridCacheEntryOptions? options, HybridCacheEntryOptions? defaults)
+    public static EntryPolicy Create(HybridCacheEntryOptions? options, HybridCacheEntryOptions? defaults)
     {
         var expiration = Clamp(options?.Expiration ?? defaults?.Expiration ?? DefaultExpiration, MaxExpiration);
-        var local = Clamp(LocalExpirationOf(options) ?? LocalExpirationOf(defaults) ?? expiration, MaxExpiration);
-        var sliding = options.SlidingExpiration() ?? defaults.SlidingExpiration() ?? TimeSpan.Zero;
-        var size = Version11.LocalSizeOf(options) ?? Version11.LocalSizeOf(defaults);
+        var local = Clamp(GetLocalExpiration(options) ?? GetLocalExpiration(defaults) ?? expiration, MaxExpiration);
+        var sliding = options.GetSlidingExpiration() ?? defaults.GetSlidingExpiration() ?? TimeSpan.Zero;
+        var size = HybridCacheCompat.ReadLocalSize(options) ?? HybridCacheCompat.ReadLocalSize(defaults);
         return size < 0
             ? throw new ArgumentException("HybridCacheEntryOptions.LocalSize must not be negative.", nameof(options))
             : new(expiration, local, Clamp(sliding, MaxExpiration), options?.Flags ?? defaults?.Flags ?? None, size);
     }
 
     /// <summary>Returns a copy of this policy with the expirations, size, and write flags that the factory set.</summary>
-    public EntryPolicy ChangedTo(EntryPolicy chosen) =>
+    public EntryPolicy WithOverrides(EntryPolicy chosen) =>
         chosen with { Sliding = Sliding, Flags = (Flags & ~WriteFlags) | (chosen.Flags & WriteFlags), IsOffline = IsOffline };
 
-    private static TimeSpan? LocalExpirationOf(HybridCacheEntryOptions? options) =>
+    private static TimeSpan? GetLocalExpiration(HybridCacheEntryOptions? options) =>
         options?.LocalCacheExpiration is not { } local || local > options.Expiration ? options?.Expiration : local;
 
     private static TimeSpan Clamp(TimeSpan time, TimeSpan max) => new(Math.Clamp(time.Ticks, 0, max.Ticks));
 
-    private bool Allows(HybridCacheEntryFlags forbidding) => (Flags & forbidding) == None;
+    private bool Allows(HybridCacheEntryFlags disableFlag) => (Flags & disableFlag) == None;
 }

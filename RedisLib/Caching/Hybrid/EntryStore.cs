@@ -61,7 +61,7 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
     /// <summary>Reads an entry through the near cache.</summary>
     public async ValueTask<Entry> ReadNearAsync(string key, CancellationToken token)
     {
-        var fields = (await connection.ReadFieldsAsync(KeyOf(key), Entry.Fields, token).ConfigureAwait(false)).Values;
+        var fields = (await connection.ReadFieldsAsync(GetKey(key), Entry.Fields, token).ConfigureAwait(false)).Values;
         if (!_parsed.TryGetValue(fields, out var entry))
         {
             entry = Entry.Read(fields);
@@ -75,42 +75,42 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
     /// <summary>Reads an entry from the server, bypassing the near cache.</summary>
     public async ValueTask<Entry> ReadAsync(string key, CancellationToken token)
     {
-        var reply = await connection.QueryAsync(RedisCommand.Create("HMGET", [KeyOf(key), .. Entry.Fields]), token).ConfigureAwait(false);
+        var reply = await connection.QueryAsync(RedisCommand.Create("HMGET", [GetKey(key), .. Entry.Fields]), token).ConfigureAwait(false);
         return Entry.Read(reply.AsArray());
     }
 
     /// <summary>
     /// Stores an entry if the key's current entry has the expected ID, and returns whether it was stored. A TTL of zero deletes the key.
     /// </summary>
-    public async Task<bool> ReplaceAsync(string key, string expectedId, Entry entry, TimeSpan life, CancellationToken token)
+    public async Task<bool> ReplaceAsync(string key, string expectedId, Entry entry, TimeSpan ttl, CancellationToken token)
     {
-        var whole = Milliseconds(life);
-        var first = entry.Sliding > TimeSpan.Zero ? Math.Min(whole, Milliseconds(entry.Sliding * SlidingMargin)) : whole;
-        var (tags, sliding) = (TagVersion.Format(entry.Tags), (first < whole ? entry.Sliding : TimeSpan.Zero).ToString());
+        var totalMs = Milliseconds(ttl);
+        var initialMs = entry.Sliding > TimeSpan.Zero ? Math.Min(totalMs, Milliseconds(entry.Sliding * SlidingMargin)) : totalMs;
+        var (tags, sliding) = (TagVersion.Format(entry.Tags), (initialMs < totalMs ? entry.Sliding : TimeSpan.Zero).ToString());
         var replace = RedisCommand.Create(
-            "EVAL", ReplaceScript, 1, KeyOf(key), expectedId, entry.Id, entry.Kind, tags, entry.Data, sliding, whole - first, first);
+            "EVAL", ReplaceScript, 1, GetKey(key), expectedId, entry.Id, entry.Kind, tags, entry.Data, sliding, totalMs - initialMs, initialMs);
         return (await connection.ExecuteRepeatableAsync(replace, token).ConfigureAwait(false)).AsBoolean();
     }
 
     public Task RemoveAsync(string key, CancellationToken token) =>
-        connection.ExecuteRepeatableAsync(RedisCommand.Create("UNLINK", KeyOf(key)), token);
+        connection.ExecuteRepeatableAsync(RedisCommand.Create("UNLINK", GetKey(key)), token);
 
     /// <summary>Renews an entry's sliding expiration in the background if a renewal is due.</summary>
-    public void Slide(string key, Entry entry)
+    public void RenewIfDue(string key, Entry entry)
     {
         if (entry.Sliding > TimeSpan.Zero && clock.GetTimestamp() >= entry.RenewAt)
         {
-            _renewals.Start((Store: this, Key: KeyOf(key), Entry: entry), static read => read.Store.RenewAsync(read.Key, read.Entry));
+            _renewals.Start((Store: this, Key: GetKey(key), Entry: entry), static read => read.Store.RenewAsync(read.Key, read.Entry));
         }
     }
 
     private static long Milliseconds(TimeSpan time) => (long)Math.Ceiling(time.TotalMilliseconds);
 
-    private string KeyOf(string key) => string.Concat(instanceName, KeyPrefix, key);
+    private string GetKey(string key) => string.Concat(instanceName, KeyPrefix, key);
 
     private async Task RenewAsync(string storedKey, Entry entry)
     {
-        var askedAt = clock.GetTimestamp();
+        var sentAt = clock.GetTimestamp();
         var extra = 0L;
         entry.RenewAt = long.MaxValue;
         try
@@ -126,7 +126,7 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
         }
         finally
         {
-            entry.RenewAt = askedAt + (long)(extra / 1000.0 * clock.TimestampFrequency);
+            entry.RenewAt = sentAt + (long)(extra / 1000.0 * clock.TimestampFrequency);
         }
     }
 }

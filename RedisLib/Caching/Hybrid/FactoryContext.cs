@@ -6,12 +6,12 @@ namespace RedisLib.Caching.Hybrid;
 internal sealed class FactoryContext(HybridCacheEntryOptions? options, HybridCacheEntryOptions? defaults)
 {
     /// <summary>Gets the context to pass to the factory. It is initialized from the call's options, with defaults applied.</summary>
-    public object Value => field ??= Version11.CreateContext(Version11.CreateOptions(
+    public object Value => field ??= HybridCacheCompat.CreateContext(HybridCacheCompat.CreateOptions(
         options?.Expiration ?? defaults?.Expiration,
         options?.LocalCacheExpiration ?? (options?.Expiration is null ? defaults?.LocalCacheExpiration : null),
         options?.Flags ?? defaults?.Flags,
-        Version11.LocalSizeOf(options) ?? Version11.LocalSizeOf(defaults)));
+        HybridCacheCompat.ReadLocalSize(options) ?? HybridCacheCompat.ReadLocalSize(defaults)));
 
     /// <summary>Applies the factory's changes to the call's policy.</summary>
-    public EntryPolicy ApplyTo(EntryPolicy policy) => policy.ChangedTo(EntryPolicy.Of(Version11.OptionsOf(Value), defaults));
+    public EntryPolicy ApplyTo(EntryPolicy policy) => policy.WithOverrides(EntryPolicy.Create(HybridCacheCompat.ReadOptions(Value), defaults));
 }

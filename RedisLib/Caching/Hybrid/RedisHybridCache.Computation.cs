@@ -14,9 +14,9 @@ internal partial class RedisHybridCache
     /// <summary>
     /// The polling interval while another instance holds the claim. It is short compared to any computation worth caching.
     /// </summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    private readonly SharedCalls<(string Key, HybridCacheEntryFlags Flags, bool IsOffline)> _calls = new();
+    private readonly SingleFlight<(string Key, HybridCacheEntryFlags Flags, bool IsOffline)> _calls = new();
 
     private async Task<T> CreateAsync<TState, T>(
         Request request, TState state, Func<TState, CancellationToken, ValueTask<T>> factory, CancellationToken token)
@@ -35,7 +35,7 @@ internal partial class RedisHybridCache
         var (key, tagKeys, policy, context) = request;
         var claim = new Claim(_entries, key, _clock);
         await using var releasing = claim.ConfigureAwait(false);
-        var original = _held.OriginalOf(key);
+        var original = _tracker.GetOriginal(key);
         var isRefresh = policy.WritesShared && !policy.ReadsShared;
         TagVersion[]? versions = null;
         try
@@ -46,15 +46,15 @@ internal partial class RedisHybridCache
             }
 
             // Read the tag versions before computing, so that removing a tag during the computation invalidates the value.
-            if (claim.IsTaken)
+            if (claim.IsAcquired)
             {
-                versions = await _tags.KeepAsync(tagKeys, policy.TagLife, token).ConfigureAwait(false);
+                versions = await _tags.EnsureAsync(tagKeys, policy.TagTtl, token).ConfigureAwait(false);
             }
             else if (isRefresh)
             {
                 // A refresh takes no claim, so that the old value stays readable. Use the per-key tag to detect concurrent changes.
-                await RemovePrivateAsync(key, token).ConfigureAwait(false);
-                versions = await _tags.KeepAsync([.. tagKeys, _tags.PrivateKeyOf(key)], policy.TagLife, token).ConfigureAwait(false);
+                await RemoveLocalOnlyAsync(key, token).ConfigureAwait(false);
+                versions = await _tags.EnsureAsync([.. tagKeys, _tags.GetPerKeyTag(key)], policy.TagTtl, token).ConfigureAwait(false);
             }
         }
         catch (RedisException failure)
@@ -63,8 +63,8 @@ internal partial class RedisHybridCache
         }
 
         // A factory that takes a context can still switch to a local-only entry, so it needs a snapshot too.
-        var snapshot = policy.WritesPrivate || context is not null ? _private.TakeSnapshot(key, tagKeys, policy.TagLife) : null;
-        if (snapshot is not null && await _optional.WaitAsync(snapshot.Versions, token).ConfigureAwait(false) is (true, var taken)
+        var snapshot = policy.WritesLocalOnly || context is not null ? _localOnly.TakeSnapshot(key, tagKeys, policy.TagTtl) : null;
+        if (snapshot is not null && await _circuitBreaker.WaitAsync(snapshot.Versions, token).ConfigureAwait(false) is (true, var taken)
             && !policy.WritesShared)
         {
             versions = taken;
@@ -73,23 +73,23 @@ internal partial class RedisHybridCache
         var value = await factory().ConfigureAwait(false);
         var chosen = context?.ApplyTo(policy) ?? policy;
         var entry = _serializers.Write(value, chosen);
-        if (entry is null || !Accepts(entry, chosen))
+        if (entry is null || !IsCacheable(entry, chosen))
         {
             return (value, entry);
         }
 
-        var outlivesTags = chosen.TagLife > policy.TagLife;
-        if (chosen.WritesPrivate && _private.TrySet(key, entry, snapshot!, chosen))
+        var outlivesTags = chosen.TagTtl > policy.TagTtl;
+        if (chosen.WritesLocalOnly && _localOnly.TrySet(key, entry, snapshot!, chosen))
         {
-            _held.Remove(key);
+            _tracker.Remove(key);
             if (outlivesTags)
             {
-                _ = _optional.StartAsync(() => _tags.KeepAsync(snapshot!.TagKeys, chosen.TagLife, CancellationToken.None));
+                _ = _circuitBreaker.StartAsync(() => _tags.EnsureAsync(snapshot!.TagKeys, chosen.TagTtl, CancellationToken.None));
             }
         }
         else if (chosen.WritesShared && versions is not null)
         {
-            _held.NoteWriteIfUnchanged(key, original, entry, chosen);
+            _tracker.RecordWriteIfUnchanged(key, original, entry, chosen);
             await ShareAsync(request with { Policy = chosen }, entry, versions, claim, outlivesTags).ConfigureAwait(false);
         }
 
@@ -104,17 +104,17 @@ internal partial class RedisHybridCache
         {
             if (outlivesTags)
             {
-                await _tags.KeepAsync(tagKeys, policy.TagLife, CancellationToken.None).ConfigureAwait(false);
+                await _tags.EnsureAsync(tagKeys, policy.TagTtl, CancellationToken.None).ConfigureAwait(false);
             }
 
             // If no claim is held yet, check the tags twice: before claiming, to avoid overwriting a newer value, and after, to
             // detect changes made in between.
-            if (claim.IsTaken || (await AreCurrentAsync().ConfigureAwait(false)
-                && await claim.TryTakeAsync(EntryStore.AnyId).ConfigureAwait(false)
+            if (claim.IsAcquired || (await AreCurrentAsync().ConfigureAwait(false)
+                && await claim.TryAcquireAsync(EntryStore.AnyId).ConfigureAwait(false)
                 && await AreCurrentAsync().ConfigureAwait(false)))
             {
-                await claim.FulfilAsync(entry.With(versions[..tagKeys.Length], policy.Sliding), policy.Expiration).ConfigureAwait(false);
-                DropBypassedPrivateEntry(key, policy);
+                await claim.CompleteAsync(entry.With(versions[..tagKeys.Length], policy.Sliding), policy.Expiration).ConfigureAwait(false);
+                DropBypassedLocalEntry(key, policy);
             }
         }
         catch (RedisException failure)
@@ -130,7 +130,7 @@ internal partial class RedisHybridCache
     /// </summary>
     private async Task<(T Value, Entry? Entry)?> FindOrClaimAsync<T>(string key, EntryPolicy policy, Claim claim, CancellationToken token)
     {
-        if (policy.ReadsLocal && await _private.FindAsync(key, mayBeLocal: false, token).ConfigureAwait(false) is { } own
+        if (policy.ReadsLocal && await _localOnly.FindAsync(key, mayBeLocal: false, token).ConfigureAwait(false) is { } own
             && _serializers.Read<T>(own) is (true, var ownValue))
         {
             return (ownValue, own);
@@ -149,13 +149,13 @@ internal partial class RedisHybridCache
             if (entry.IsClaim)
             {
                 awaited.Add(entry.Id);
-                await Task.Delay(LookInterval, _clock, token).ConfigureAwait(false);
+                await Task.Delay(PollInterval, _clock, token).ConfigureAwait(false);
             }
             else if (lookup.IsFound)
             {
                 return (lookup.Value, entry);
             }
-            else if (!policy.WritesShared || await claim.TryTakeAsync(entry.Id).ConfigureAwait(false))
+            else if (!policy.WritesShared || await claim.TryAcquireAsync(entry.Id).ConfigureAwait(false))
             {
                 break;
             }

@@ -5,13 +5,13 @@ internal partial class RedisHybridCache
 {
     /// <summary>Looks up a valid value. Completes synchronously if the entry and its tags are in memory.</summary>
     private ValueTask<Lookup<T>> FindAsync<T>(string key, EntryPolicy policy, CancellationToken token) =>
-        policy.ReadsShared && !(policy.ReadsLocal && _private.IsUsed)
+        policy.ReadsShared && !(policy.ReadsLocal && _localOnly.IsUsed)
             ? FindSharedAsync<T>(key, policy, token)
             : FindLocalFirstAsync<T>(key, policy, token);
 
     private async ValueTask<Lookup<T>> FindLocalFirstAsync<T>(string key, EntryPolicy policy, CancellationToken token)
     {
-        if (policy.ReadsLocal && await _private.FindAsync(key, mayBeLocal: true, token).ConfigureAwait(false) is { } own
+        if (policy.ReadsLocal && await _localOnly.FindAsync(key, mayBeLocal: true, token).ConfigureAwait(false) is { } own
             && _serializers.Read<T>(own) is { IsFound: true } found)
         {
             return found;
@@ -31,7 +31,7 @@ internal partial class RedisHybridCache
     private async ValueTask<TResult?> ReadHeldAsync<TResult>(
         string key, EntryPolicy policy, Func<ValueTask<TResult>> read, CancellationToken token)
     {
-        if (!policy.ReadsLocal || policy.IsOffline || !_held.Contains(key))
+        if (!policy.ReadsLocal || policy.IsOffline || !_tracker.Contains(key))
         {
             return default;
         }
@@ -41,7 +41,7 @@ internal partial class RedisHybridCache
             return await read().ConfigureAwait(false);
         }
 
-        return _optional.IsServerDown ? default : (await _optional.WaitAsync(read(), token).ConfigureAwait(false)).Value;
+        return _circuitBreaker.IsServerDown ? default : (await _circuitBreaker.WaitAsync(read(), token).ConfigureAwait(false)).Value;
     }
 
     private async ValueTask<Lookup<T>> FindSharedAsync<T>(string key, EntryPolicy policy, CancellationToken token)
@@ -49,18 +49,18 @@ internal partial class RedisHybridCache
         var copy = policy.ReadsNear ? await _entries.ReadNearAsync(key, token).ConfigureAwait(false) : null;
         if (copy is { IsHeld: false })
         {
-            _held.NoteRead(key, copy, policy);
+            _tracker.RecordRead(key, copy, policy);
             copy.IsHeld = true;
         }
 
         if (copy is not null && _clock.GetElapsedTime(copy.ReadAt) < policy.LocalExpiration)
         {
-            _entries.Slide(key, copy);
-            return await ValueAsync<T>(copy, mayBeLocal: true, token).ConfigureAwait(false);
+            _entries.RenewIfDue(key, copy);
+            return await GetValueAsync<T>(copy, mayBeLocal: true, token).ConfigureAwait(false);
         }
 
         var (lookup, entry) = await ReadSharedAsync<T>(key, policy, token).ConfigureAwait(false);
-        _entries.Slide(key, entry);
+        _entries.RenewIfDue(key, entry);
         if (lookup.IsFound && copy?.Id == entry.Id)
         {
             copy.ReadAt = _clock.GetTimestamp();
@@ -73,11 +73,11 @@ internal partial class RedisHybridCache
     private async ValueTask<(Lookup<T> Lookup, Entry Entry)> ReadSharedAsync<T>(string key, EntryPolicy policy, CancellationToken token)
     {
         var entry = await _entries.ReadAsync(key, token).ConfigureAwait(false);
-        _held.NoteRead(key, entry, policy);
-        var lookup = await ValueAsync<T>(entry, mayBeLocal: false, token).ConfigureAwait(false);
+        _tracker.RecordRead(key, entry, policy);
+        var lookup = await GetValueAsync<T>(entry, mayBeLocal: false, token).ConfigureAwait(false);
         if (lookup.IsFound)
         {
-            DropBypassedPrivateEntry(key, policy);
+            DropBypassedLocalEntry(key, policy);
         }
 
         return (lookup, entry);
@@ -87,7 +87,7 @@ internal partial class RedisHybridCache
     /// Returns the entry's value if its tags are still current. The reads don't need to be atomic, because a tag version that is current
     /// now was also current when the entry was read.
     /// </summary>
-    private async ValueTask<Lookup<T>> ValueAsync<T>(Entry entry, bool mayBeLocal, CancellationToken token) =>
+    private async ValueTask<Lookup<T>> GetValueAsync<T>(Entry entry, bool mayBeLocal, CancellationToken token) =>
         entry.HasValue && await _tags.AreCurrentAsync(entry.Tags, mayBeLocal, token).ConfigureAwait(false)
             ? _serializers.Read<T>(entry)
             : default;
@@ -95,11 +95,11 @@ internal partial class RedisHybridCache
     /// <summary>
     /// Removes the local-only entry when a call writes to the local cache without reading it, so that the shared entry takes its place.
     /// </summary>
-    private void DropBypassedPrivateEntry(string key, EntryPolicy policy)
+    private void DropBypassedLocalEntry(string key, EntryPolicy policy)
     {
         if (policy.WritesLocal && !policy.ReadsLocal)
         {
-            _private.Remove(key);
+            _localOnly.Remove(key);
         }
     }
 }

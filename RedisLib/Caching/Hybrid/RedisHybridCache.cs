@@ -22,9 +22,9 @@ internal partial class RedisHybridCache : HybridCache
     private readonly Serializers _serializers;
     private readonly EntryStore _entries;
     private readonly TagStore _tags;
-    private readonly OptionalCalls _optional;
-    private readonly PrivateEntries _private;
-    private readonly HeldEntries _held;
+    private readonly CircuitBreaker _circuitBreaker;
+    private readonly LocalOnlyEntries _localOnly;
+    private readonly LocalEntryTracker _tracker;
 
     public RedisHybridCache(IRedisConnection connection, string instanceName, TimeProvider clock, IServiceProvider services)
     {
@@ -35,10 +35,10 @@ internal partial class RedisHybridCache : HybridCache
         _serializers = new(services, _logger);
         _entries = new(connection, instanceName, clock);
         _tags = new(connection, instanceName);
-        var timeout = services.GetRequiredService<IOptions<OptionalCallOptions>>().Value.Timeout;
-        _optional = new(connection, _tags.ReadWildcard, timeout, _logger);
-        _private = new(services.GetRequiredService<IMemoryCache>(), _tags, _optional);
-        _held = services.GetRequiredService<HeldEntries>();
+        var timeout = services.GetRequiredService<IOptions<CircuitBreakerOptions>>().Value.Timeout;
+        _circuitBreaker = new(connection, _tags.ReadWildcard, timeout, _logger);
+        _localOnly = new(services.GetRequiredService<IMemoryCache>(), _tags, _circuitBreaker);
+        _tracker = services.GetRequiredService<LocalEntryTracker>();
     }
 
     public override ValueTask<T> GetOrCreateAsync<TState, T>(
@@ -81,18 +81,18 @@ internal partial class RedisHybridCache : HybridCache
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var policy = PolicyOf(key, options);
-        if (!policy.WritesShared && !policy.WritesPrivate)
+        var policy = GetPolicy(key, options);
+        if (!policy.WritesShared && !policy.WritesLocalOnly)
         {
             return;
         }
 
-        var tagKeys = _tags.KeysOf(tags);
-        if (!Accepts(key) || _serializers.Write(value, policy) is not { } entry || !Accepts(entry, policy))
+        var tagKeys = _tags.GetKeys(tags);
+        if (!IsCacheable(key) || _serializers.Write(value, policy) is not { } entry || !IsCacheable(entry, policy))
         {
             // The new value can't be cached, so remove the old value to avoid serving stale data.
-            _private.Remove(key);
-            _held.Remove(key);
+            _localOnly.Remove(key);
+            _tracker.Remove(key);
             if (policy.WritesShared)
             {
                 await RemoveAsync(key, cancellationToken).ConfigureAwait(false);
@@ -100,25 +100,25 @@ internal partial class RedisHybridCache : HybridCache
         }
         else if (policy.WritesShared)
         {
-            var versions = await _tags.KeepAsync(tagKeys, policy.TagLife, cancellationToken).ConfigureAwait(false);
-            _held.NoteWrite(key, entry, policy);
-            await RemovePrivateAsync(key, cancellationToken).ConfigureAwait(false);
+            var versions = await _tags.EnsureAsync(tagKeys, policy.TagTtl, cancellationToken).ConfigureAwait(false);
+            _tracker.RecordWrite(key, entry, policy);
+            await RemoveLocalOnlyAsync(key, cancellationToken).ConfigureAwait(false);
             await _entries.ReplaceAsync(key, EntryStore.AnyId, entry.With(versions, policy.Sliding), policy.Expiration, cancellationToken)
                 .ConfigureAwait(false);
         }
         else
         {
-            var snapshot = _private.TakeSnapshot(key, tagKeys, policy.TagLife);
-            _private.Set(key, entry, snapshot, policy);
-            _held.Remove(key);
-            await _optional.WaitAsync(snapshot.Versions, cancellationToken).ConfigureAwait(false);
+            var snapshot = _localOnly.TakeSnapshot(key, tagKeys, policy.TagTtl);
+            _localOnly.Set(key, entry, snapshot, policy);
+            _tracker.Remove(key);
+            await _circuitBreaker.WaitAsync(snapshot.Versions, cancellationToken).ConfigureAwait(false);
         }
     }
 
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
-        _held.Remove(key);
+        _tracker.Remove(key);
 
         return new(RemoveInOrderAsync());
 
@@ -126,7 +126,7 @@ internal partial class RedisHybridCache : HybridCache
         // The tag may be on another shard, so the two removals can't be atomic.
         async Task RemoveInOrderAsync()
         {
-            await RemovePrivateAsync(key, cancellationToken).ConfigureAwait(false);
+            await RemoveLocalOnlyAsync(key, cancellationToken).ConfigureAwait(false);
             await _entries.RemoveAsync(key, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -138,8 +138,8 @@ internal partial class RedisHybridCache : HybridCache
             return default;
         }
 
-        var tagKey = _tags.KeyOf(tag);
-        _private.RemoveTag(tagKey);
+        var tagKey = _tags.GetKey(tag);
+        _localOnly.RemoveTag(tagKey);
         return new(_tags.RemoveAsync(tagKey, cancellationToken));
     }
 
@@ -173,8 +173,8 @@ internal partial class RedisHybridCache : HybridCache
     {
         ArgumentNullException.ThrowIfNull(factory);
         token.ThrowIfCancellationRequested();
-        var policy = PolicyOf(key, options);
-        if (!Accepts(key))
+        var policy = GetPolicy(key, options);
+        if (!IsCacheable(key))
         {
             return policy.Computes ? await factory(state, token).ConfigureAwait(false) : default!;
         }
@@ -193,13 +193,13 @@ internal partial class RedisHybridCache : HybridCache
         }
 
         return policy.Computes
-            ? await CreateAsync(new(key, _tags.KeysOf(tags), policy, context), state, factory, token).ConfigureAwait(false)
+            ? await CreateAsync(new(key, _tags.GetKeys(tags), policy, context), state, factory, token).ConfigureAwait(false)
             : default!;
     }
 
-    private EntryPolicy PolicyOf(string? key, HybridCacheEntryOptions? options)
+    private EntryPolicy GetPolicy(string? key, HybridCacheEntryOptions? options)
     {
-        var policy = EntryPolicy.Of(options, _options.DefaultEntryOptions);
+        var policy = EntryPolicy.Create(options, _options.DefaultEntryOptions);
         if (IsValidUnicode(key))
         {
             return policy;
@@ -210,13 +210,13 @@ internal partial class RedisHybridCache : HybridCache
     }
 
     /// <summary>Invalidates a key's local-only entries on all app instances.</summary>
-    private Task RemovePrivateAsync(string key, CancellationToken token)
+    private Task RemoveLocalOnlyAsync(string key, CancellationToken token)
     {
-        _private.Remove(key);
-        return _tags.RemoveAsync(_tags.PrivateKeyOf(key), token);
+        _localOnly.Remove(key);
+        return _tags.RemoveAsync(_tags.GetPerKeyTag(key), token);
     }
 
-    private bool Accepts(string? key)
+    private bool IsCacheable(string? key)
     {
         if (string.IsNullOrWhiteSpace(key) || key.Length > _options.MaximumKeyLength)
         {
@@ -231,7 +231,7 @@ internal partial class RedisHybridCache : HybridCache
     /// Returns whether an entry is within the payload size limit. The limit doesn't apply to local-only immutable values, which are stored
     /// as objects.
     /// </summary>
-    private bool Accepts(Entry entry, EntryPolicy policy)
+    private bool IsCacheable(Entry entry, EntryPolicy policy)
     {
         if (entry.Data.Length > _options.MaximumPayloadBytes && (policy.WritesShared || entry.SharedValue is null))
         {

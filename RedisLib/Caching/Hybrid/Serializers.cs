@@ -33,7 +33,7 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
         // A local-only immutable value is serialized only to measure its size for the memory cache.
         var entry = policy.WritesShared
             ? Serialize(value, isRequired: true)
-            : (policy is { WritesPrivate: true, LocalSize: null } ? Serialize(value, isRequired: false) : null) ?? Entry.NewObject();
+            : (policy is { WritesLocalOnly: true, LocalSize: null } ? Serialize(value, isRequired: false) : null) ?? Entry.NewObject();
         entry?.SharedValue = new StrongBox<T>(value);
         return entry;
     }
@@ -62,7 +62,7 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
         try
         {
             // Copy the data for byte[] values. The built-in serializer can return its input array, which the near cache owns.
-            var value = Of<T>().Deserialize(new ReadOnlySequence<byte>(typeof(T) == typeof(byte[]) ? [.. entry.Data] : entry.Data));
+            var value = GetSerializer<T>().Deserialize(new ReadOnlySequence<byte>(typeof(T) == typeof(byte[]) ? [.. entry.Data] : entry.Data));
             if (Traits<T>.IsImmutable)
             {
                 entry.SharedValue ??= new StrongBox<T>(value);
@@ -91,7 +91,7 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
         try
         {
             var buffer = new ArrayBufferWriter<byte>();
-            Of<T>().Serialize(value, buffer);
+            GetSerializer<T>().Serialize(value, buffer);
             return Entry.NewValue(buffer.WrittenSpan.ToArray());
         }
         catch (Exception exception)
@@ -105,7 +105,7 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
         }
     }
 
-    private IHybridCacheSerializer<T> Of<T>() =>
+    private IHybridCacheSerializer<T> GetSerializer<T>() =>
         (IHybridCacheSerializer<T>)_byType.GetOrAdd(typeof(T), static (_, provider) => Find<T>(provider), services);
 
     private static class Traits<T>

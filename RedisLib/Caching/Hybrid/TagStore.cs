@@ -15,7 +15,7 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
 
     private const string VersionField = "version";
 
-    private const string KeepScript = $"""
+    private const string EnsureScript = $"""
         redis.call('HSETNX', KEYS[1], '{VersionField}', ARGV[1])
         if redis.call('PTTL', KEYS[1]) < tonumber(ARGV[2]) then redis.call('PEXPIRE', KEYS[1], ARGV[2]) end
         return redis.call('HGET', KEYS[1], '{VersionField}')
@@ -24,24 +24,24 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
     private static readonly string[] Fields = [VersionField];
 
     /// <summary>Gets an inexpensive read command that is used to check whether Redis is responding.</summary>
-    public RedisCommand ReadWildcard => ReadVersion(KeyOf(Wildcard));
+    public RedisCommand ReadWildcard => ReadVersion(GetKey(Wildcard));
 
-    public string KeyOf(string tag) => $"{instanceName}hybrid-tag:{tag}";
+    public string GetKey(string tag) => $"{instanceName}hybrid-tag:{tag}";
 
     /// <summary>Returns the Redis keys for an entry's tags, including the wildcard tag.</summary>
-    public string[] KeysOf(IEnumerable<string>? tags) => [.. (tags ?? []).Append(Wildcard).Select(KeyOf).Distinct()];
+    public string[] GetKeys(IEnumerable<string>? tags) => [.. (tags ?? []).Append(Wildcard).Select(GetKey).Distinct()];
 
     /// <summary>
-    /// Returns the Redis key of the per-key tag that all <see cref="PrivateEntries"/> for a cache key share. Setting or removing the shared
+    /// Returns the Redis key of the per-key tag that all <see cref="LocalOnlyEntries"/> for a cache key share. Setting or removing the shared
     /// entry removes this tag.
     /// </summary>
-    public string PrivateKeyOf(string key) => $"{instanceName}hybrid-private:{key}";
+    public string GetPerKeyTag(string key) => $"{instanceName}hybrid-private:{key}";
 
     /// <summary>
     /// Returns the current tag versions, creating the tags or extending their TTL so that they last at least the given time.
     /// </summary>
-    public Task<TagVersion[]> KeepAsync(string[] keys, TimeSpan time, CancellationToken token) =>
-        Task.WhenAll(keys.Select(key => KeepAsync(key, (long)time.TotalMilliseconds, token)));
+    public Task<TagVersion[]> EnsureAsync(string[] keys, TimeSpan time, CancellationToken token) =>
+        Task.WhenAll(keys.Select(key => EnsureAsync(key, (long)time.TotalMilliseconds, token)));
 
     public async ValueTask<bool> AreCurrentAsync(TagVersion[] tags, bool mayBeLocal, CancellationToken token)
     {
@@ -64,7 +64,7 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
 
     private static RedisCommand ReadVersion(string key) => RedisCommand.Create("HGET", key, VersionField);
 
-    private async Task<TagVersion> KeepAsync(string key, long milliseconds, CancellationToken token)
+    private async Task<TagVersion> EnsureAsync(string key, long milliseconds, CancellationToken token)
     {
         var replies = await Task.WhenAll(
             connection.QueryAsync(ReadVersion(key), token).AsTask(),
@@ -75,7 +75,7 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
         }
 
         // Changing the TTL invalidates the tag in every near cache, so double the TTL to make that rare.
-        var keep = RedisCommand.Create("EVAL", KeepScript, 1, key, Entry.NewId(), 2 * milliseconds);
+        var keep = RedisCommand.Create("EVAL", EnsureScript, 1, key, Entry.NewId(), 2 * milliseconds);
         return new(key, (await connection.ExecuteRepeatableAsync(keep, token).ConfigureAwait(false)).AsBytes());
     }
 }

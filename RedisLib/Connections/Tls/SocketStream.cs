@@ -32,7 +32,7 @@ internal sealed class SocketStream(NodeSocket socket) : Stream
     {
         if (Limit is not { } limit)
         {
-            return socket.ReceivePlain(buffer);
+            return socket.ReceiveRaw(buffer);
         }
 
         while (!TryFlush())
@@ -45,7 +45,7 @@ internal sealed class SocketStream(NodeSocket socket) : Stream
             }
         }
 
-        return socket.ReceivePlain(buffer, limit.Deadline, limit.Token);
+        return socket.ReceiveRaw(buffer, limit.Deadline, limit.Token);
     }
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
@@ -56,7 +56,7 @@ internal sealed class SocketStream(NodeSocket socket) : Stream
         {
             if (_unsent.Count == 0)
             {
-                buffer = buffer[socket.SendPlain(buffer)..];
+                buffer = buffer[socket.SendRaw(buffer)..];
             }
 
             _unsent.AddRange(buffer);
@@ -74,7 +74,7 @@ internal sealed class SocketStream(NodeSocket socket) : Stream
             if (_unsent.Count > 0)
             {
                 var unsent = System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_unsent);
-                _unsent.RemoveRange(0, socket.SendPlain(unsent));
+                _unsent.RemoveRange(0, socket.SendRaw(unsent));
             }
 
             return _unsent.Count == 0;

@@ -11,7 +11,7 @@ internal sealed class TlsChannel : IDisposable
     /// The maximum number of bytes to encrypt at a time (four TLS records). This limits how much data is buffered when the socket isn't
     /// writable.
     /// </summary>
-    private const int MostBytesAtOnce = 64 * 1024;
+    private const int MaxWriteBytes = 64 * 1024;
 
     private readonly SocketStream _socket;
     private readonly SslStream _stream;
@@ -28,19 +28,19 @@ internal sealed class TlsChannel : IDisposable
     public static TlsChannel Open(NodeSocket socket, RedisTls tls, string host, Deadline deadline, CancellationToken cancellationToken)
     {
         var target = tls.Host ?? host;
-        string? problem = null;
+        string? error = null;
         var inner = new SocketStream(socket) { Limit = (deadline, cancellationToken) };
         var stream = new SslStream(inner);
         try
         {
             stream.AuthenticateAsClient(
-                tls.CreateOptions?.Invoke(target) ?? OptionsOf(
-                    tls, target, (certificate, chain, errors) => problem = CertificateProblem.Of(certificate, chain, errors, target)));
+                tls.CreateOptions?.Invoke(target) ?? CreateOptions(
+                    tls, target, (certificate, chain, errors) => error = CertificateError.Describe(certificate, chain, errors, target)));
         }
-        catch (AuthenticationException exception) when (problem is not null)
+        catch (AuthenticationException exception) when (error is not null)
         {
             stream.Dispose();
-            throw new CertificateException(problem, exception);
+            throw new CertificateException(error, exception);
         }
         catch (TimeoutException exception)
         {
@@ -59,7 +59,7 @@ internal sealed class TlsChannel : IDisposable
     }
 
     /// <summary>Removes the handshake deadline so that reads wait indefinitely.</summary>
-    public void EndLimit() => _socket.Limit = null;
+    public void ClearDeadline() => _socket.Limit = null;
 
     /// <summary>
     /// Encrypts and sends the next chunk of data. Returns the number of bytes consumed, or 0 if the chunk hasn't been fully sent, in which
@@ -69,7 +69,7 @@ internal sealed class TlsChannel : IDisposable
     {
         if (_encrypted == 0)
         {
-            _encrypted = Math.Min(bytes.Length, MostBytesAtOnce);
+            _encrypted = Math.Min(bytes.Length, MaxWriteBytes);
             _stream.Write(bytes[.._encrypted]);
         }
 
@@ -87,8 +87,8 @@ internal sealed class TlsChannel : IDisposable
 
     public void Dispose() => _stream.Dispose();
 
-    private static SslClientAuthenticationOptions OptionsOf(
-        RedisTls tls, string target, Action<X509Certificate?, X509Chain?, SslPolicyErrors> note) => new()
+    private static SslClientAuthenticationOptions CreateOptions(
+        RedisTls tls, string target, Action<X509Certificate?, X509Chain?, SslPolicyErrors> onValidated) => new()
         {
             TargetHost = target,
             ClientCertificateContext = tls.CreateCertificateContext(),
@@ -96,7 +96,7 @@ internal sealed class TlsChannel : IDisposable
             CertificateRevocationCheckMode = tls.ChecksRevocation ? X509RevocationMode.Online : X509RevocationMode.NoCheck,
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             {
-                note(certificate, chain, errors);
+                onValidated(certificate, chain, errors);
                 return errors == SslPolicyErrors.None;
             },
         };

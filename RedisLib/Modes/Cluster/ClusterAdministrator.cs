@@ -14,21 +14,21 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
     /// A retry is needed if the shard failed over recently, because a master votes for the same shard at most once in twice the node
     /// timeout.
     /// </remarks>
-    private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(5.5);
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(5.5);
 
     public async Task FormAsync(CancellationToken cancellationToken)
     {
-        await nodes.WaitUntilAnsweringAsync(nodes.DataNodes, cancellationToken).ConfigureAwait(false);
-        var pointed = new HashSet<(string ReplicaId, string MasterId)>();
-        await AdministeredNodes.UntilAsync(
-            token => FormationProblemAsync(pointed, token), AdministeredNodes.StepTimeout, "forming the cluster", cancellationToken)
+        await nodes.WaitUntilReadyAsync(nodes.DataNodes, cancellationToken).ConfigureAwait(false);
+        var assigned = new HashSet<(string ReplicaId, string MasterId)>();
+        await AdministeredNodes.PollAsync(
+            token => AdvanceFormationAsync(assigned, token), AdministeredNodes.StepTimeout, "forming the cluster", cancellationToken)
             .ConfigureAwait(false);
         var description = await DescribeAsync(cancellationToken).ConfigureAwait(false);
         nodes.Logger.Formed(ModeNames.Of(specification.Mode), string.Join(", ", description.Masters));
     }
 
     public async Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        ClusterJudge.Describe(await ReadAsync(cancellationToken).ConfigureAwait(false));
+        ClusterHealthEvaluator.Describe(await ReadAsync(cancellationToken).ConfigureAwait(false));
 
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)
     {
@@ -38,21 +38,21 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
         var myself = reports.First(report => report.Endpoint == target).Myself!;
         var oldMaster = reports.First(report => report.Endpoint == target).Nodes.First(node => node.Id == myself.MasterId);
 
-        await nodes.RunAsync(target, Command(isForced), cancellationToken).ConfigureAwait(false);
-        var attempt = new Deadline(TimeProvider.System, AttemptLimit);
-        await AdministeredNodes.UntilAsync(
+        await nodes.RunAsync(target, CreateFailoverCommand(isForced), cancellationToken).ConfigureAwait(false);
+        var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
+        await AdministeredNodes.PollAsync(
             async token =>
             {
                 var seen = await ReadAsync(token).ConfigureAwait(false);
-                var problem = ClusterFailover.Problem(seen, myself.Id, oldMaster.Id);
+                var problem = ClusterFailover.GetPendingReason(seen, myself.Id, oldMaster.Id);
                 if (problem is not null && attempt.HasPassed)
                 {
                     // Retry the failover, and check again whether it must be forced, because the old master may have recovered.
                     // Ignore the reply: a replica that has been promoted in the meantime rejects the command.
                     var mustBeForced = ClusterFailover.MustBeForced(seen, target);
                     isForced |= mustBeForced;
-                    _ = await nodes[target].SendAsync(Command(mustBeForced), token).ConfigureAwait(false);
-                    attempt = new Deadline(TimeProvider.System, AttemptLimit);
+                    _ = await nodes[target].SendAsync(CreateFailoverCommand(mustBeForced), token).ConfigureAwait(false);
+                    attempt = new Deadline(TimeProvider.System, AttemptTimeout);
                 }
 
                 return problem;
@@ -69,27 +69,27 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
     public ValueTask DisposeAsync() => nodes.DisposeAsync();
 
     private Task<ClusterNodeReport[]> ReadAsync(CancellationToken cancellationToken) =>
-        ClusterNodeReport.ReadAsync(nodes.DataConnections, nodes.Roles, AdministeredNodes.AnswerTimeout, cancellationToken);
+        ClusterNodeReport.ReadAsync(nodes.DataConnections, nodes.Roles, AdministeredNodes.ReplyTimeout, cancellationToken);
 
     /// <summary>
     /// Creates the CLUSTER FAILOVER command. A normal failover coordinates with the current master, while a forced failover needs only the
     /// votes of the other masters.
     /// </summary>
-    private static RedisCommand Command(bool isForced) =>
+    private static RedisCommand CreateFailoverCommand(bool isForced) =>
         isForced ? RedisCommand.Create("CLUSTER", "FAILOVER", "FORCE") : RedisCommand.Create("CLUSTER", "FAILOVER");
 
     /// <summary>
     /// Sends each node its next cluster setup commands. Returns the reason that the cluster isn't ready yet, or null when it is.
     /// </summary>
-    private async Task<string?> FormationProblemAsync(HashSet<(string, string)> pointed, CancellationToken cancellationToken)
+    private async Task<string?> AdvanceFormationAsync(HashSet<(string, string)> assigned, CancellationToken cancellationToken)
     {
         var reports = await ReadAsync(cancellationToken).ConfigureAwait(false);
-        if (Array.Find(reports, report => report.Problem is not null) is { } silent)
+        if (Array.Find(reports, report => report.Error is not null) is { } failed)
         {
-            return silent.Problem!.Contains("cluster support disabled", StringComparison.Ordinal)
+            return failed.Error!.Contains("cluster support disabled", StringComparison.Ordinal)
                 ? throw new RedisAdministrationException(
-                    $"{silent.Endpoint} does not have cluster mode enabled. Start it with cluster-enabled yes.")
-                : silent.Problem;
+                    $"{failed.Endpoint} does not have cluster mode enabled. Start it with cluster-enabled yes.")
+                : failed.Error;
         }
 
         foreach (var step in ClusterPlan.Next(specification, reports))
@@ -97,16 +97,16 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
             // Send REPLICATE only once per replica and master, because repeating it restarts the synchronization. A replica that connects
             // to the master's TLS port appears to have the wrong master address until it has finished synchronizing.
             var myself = reports.First(report => report.Endpoint == step.Node).Myself!;
-            if (step.Arguments is not ["REPLICATE", var masterId] || pointed.Add((myself.Id, masterId)) || myself.MasterId != masterId)
+            if (step.Arguments is not ["REPLICATE", var masterId] || assigned.Add((myself.Id, masterId)) || myself.MasterId != masterId)
             {
-                await TakeAsync(step, cancellationToken).ConfigureAwait(false);
+                await ExecuteStepAsync(step, cancellationToken).ConfigureAwait(false);
             }
         }
 
-        return ClusterPlan.Problem(reports);
+        return ClusterPlan.GetPendingReason(reports);
     }
 
-    private async Task TakeAsync(ClusterStep step, CancellationToken cancellationToken)
+    private async Task ExecuteStepAsync(ClusterStep step, CancellationToken cancellationToken)
     {
         try
         {
@@ -129,6 +129,6 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
 
     /// <summary>Returns whether the server rejected a subcommand as unknown. ADDSLOTSRANGE requires Redis 7 or later.</summary>
     private static bool IsUnknown(RedisAdministrationException exception) =>
-        exception.InnerException is RedisServerException { Code: "ERR" } refusal
-        && refusal.ServerMessage.Contains("unknown", StringComparison.OrdinalIgnoreCase);
+        exception.InnerException is RedisServerException { Code: "ERR" } error
+        && error.ServerMessage.Contains("unknown", StringComparison.OrdinalIgnoreCase);
 }

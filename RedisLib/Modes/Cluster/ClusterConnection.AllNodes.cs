@@ -22,19 +22,19 @@ internal sealed partial class ClusterConnection
         var replies = new OrderedDictionary<RedisEndpoint, RespValue>();
 
         // Run the command on one master first, so that a rejected command doesn't run anywhere else. This also waits for the slot map.
-        var (first, firstReply) = await AskMasterAsync(Random.Shared.Next(HashSlot.Count)).ConfigureAwait(false);
+        var (first, firstReply) = await SendToMasterAsync(Random.Shared.Next(HashSlot.Count)).ConfigureAwait(false);
         replies[first] = firstReply;
         try
         {
             // Loop until every master has replied, to include masters that were added or promoted in the meantime.
-            while (MastersWithout(replies) is { Count: > 0 } slots)
+            while (GetPendingMasterSlots(replies) is { Count: > 0 } slots)
             {
-                await TakeAllAsync(slots.Select(AskMasterAsync)).ConfigureAwait(false);
+                await CollectAsync(slots.Select(SendToMasterAsync)).ConfigureAwait(false);
             }
 
             if (policy.IncludesReplicas)
             {
-                await TakeAllAsync(_routing.Map.Nodes.Where(node => !replies.ContainsKey(node)).ToList().Select(AskReplicaAsync))
+                await CollectAsync(_routing.Map.Nodes.Where(node => !replies.ContainsKey(node)).ToList().Select(SendToReplicaAsync))
                     .ConfigureAwait(false);
             }
         }
@@ -48,28 +48,28 @@ internal sealed partial class ClusterConnection
         var reply = policy.Combine([.. replies.Values]);
         return reply.IsError ? throw new RedisServerException(reply.ErrorCode, reply.AsString(), first) : reply;
 
-        async Task TakeAllAsync(IEnumerable<Task<(RedisEndpoint Node, RespValue Reply)>> asked)
+        async Task CollectAsync(IEnumerable<Task<(RedisEndpoint Node, RespValue Reply)>> tasks)
         {
-            foreach (var (node, answer) in await Task.WhenAll(asked).ConfigureAwait(false))
+            foreach (var (node, response) in await Task.WhenAll(tasks).ConfigureAwait(false))
             {
-                replies[node] = answer;
+                replies[node] = response;
             }
         }
 
-        async Task<(RedisEndpoint Node, RespValue Reply)> AskMasterAsync(int slot)
+        async Task<(RedisEndpoint Node, RespValue Reply)> SendToMasterAsync(int slot)
         {
             try
             {
-                var (answer, node) = await CallAsync(command, slot, access, deadline, cancellationToken).ConfigureAwait(false);
-                return (node.Endpoint, answer);
+                var (response, node) = await CallAsync(command, slot, access, deadline, cancellationToken).ConfigureAwait(false);
+                return (node.Endpoint, response);
             }
-            catch (RedisServerException refusal) when (policy.Combination == ReplyCombination.OneSucceeded)
+            catch (RedisServerException error) when (policy.Combination == ReplyCombination.OneSucceeded)
             {
-                return (refusal.Endpoint, RespValue.Error(refusal.ServerMessage));
+                return (error.Endpoint, RespValue.Error(error.ServerMessage));
             }
         }
 
-        async Task<(RedisEndpoint Node, RespValue Reply)> AskReplicaAsync(RedisEndpoint replica)
+        async Task<(RedisEndpoint Node, RespValue Reply)> SendToReplicaAsync(RedisEndpoint replica)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             limit.CancelAfter(deadline.Remaining);
@@ -88,9 +88,9 @@ internal sealed partial class ClusterConnection
     }
 
     /// <summary>Returns one hash slot for each master that hasn't replied yet.</summary>
-    private List<int> MastersWithout(OrderedDictionary<RedisEndpoint, RespValue> replies)
+    private List<int> GetPendingMasterSlots(OrderedDictionary<RedisEndpoint, RespValue> replies)
     {
         var map = _routing.Map;
-        return [.. map.Shards.Where(shard => !replies.ContainsKey(shard.Master)).Select(shard => map.SlotsOf(shard)[0].First)];
+        return [.. map.Shards.Where(shard => !replies.ContainsKey(shard.Master)).Select(shard => map.GetSlots(shard)[0].First)];
     }
 }

@@ -10,17 +10,17 @@ internal sealed partial class ClusterConnection
     /// <summary>
     /// The maximum number of per-slot commands in flight. It is enough to keep several masters busy without starving other callers.
     /// </summary>
-    private const int PartsAtOnce = 512;
+    private const int MaxPartsInFlight = 512;
 
     private async ValueTask<RespValue> ExecuteBySlotAsync(RedisCommand command, Access access, CancellationToken cancellationToken)
     {
-        var split = SplitCommand.Of(command) ?? throw new RedisServerException(
+        var split = SplitCommand.TryCreate(command) ?? throw new RedisServerException(
             "CROSSSLOT", "CROSSSLOT Keys in request don't hash to the same slot", MasterEndpoint ?? Options.Endpoints[0]);
         var deadline = NewDeadline();
         var sent = new List<Task<RespValue>>();
         try
         {
-            foreach (var parts in split.Parts.Chunk(PartsAtOnce))
+            foreach (var parts in split.Parts.Chunk(MaxPartsInFlight))
             {
                 if (deadline.HasPassed)
                 {

@@ -18,9 +18,9 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     /// The number of nodes to query for the slot map. One node is enough in a healthy cluster. During a failover, more nodes are queried to
     /// learn about the new master sooner.
     /// </summary>
-    private const int NodesAskedWhenSettled = 1;
+    private const int NodesToQueryWhenStable = 1;
 
-    private const int NodesAskedWhenUnsettled = 8;
+    private const int NodesToQueryWhenUnstable = 8;
 
     /// <summary>The READONLY command, which enables reads on a replica and has no effect on a master.</summary>
     private static readonly RedisCommand ReadOnly = RedisCommand.Create("READONLY");
@@ -30,8 +30,8 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     private ClusterRouting _routing = ClusterRouting.Empty;
     private ClusterReplicas _replicas = ClusterReplicas.None;
     private IReadOnlyList<RedisEndpoint> _known = [];
-    private string _absence = "no node has responded yet";
-    private int _turn;
+    private string _noMasterReason = "no node has responded yet";
+    private int _nextShard;
 
     public ClusterConnection(RedisOptions options, ILoggerFactory loggerFactory)
         : base(options, loggerFactory)
@@ -54,8 +54,8 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     {
         var known = Volatile.Read(ref _known);
         var endpoints = known.Count > 0 ? known : Options.Endpoints;
-        return ClusterJudge.Describe(await ClusterNodeReport.ReadAsync(
-            endpoints.Select(Nodes.Get), Roles, AnswerTimeout, cancellationToken).ConfigureAwait(false));
+        return ClusterHealthEvaluator.Describe(await ClusterNodeReport.ReadAsync(
+            endpoints.Select(Nodes.Get), Roles, QueryTimeout, cancellationToken).ConfigureAwait(false));
     }
 
     public ValueTask<FillResult> FillAsync(int count, CancellationToken cancellationToken = default) =>
@@ -81,28 +81,28 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     /// Gets a tracking protocol that caches missing keys only briefly. During slot migration, new keys are created on the target node,
     /// which doesn't know that it should invalidate this client's cache.
     /// </summary>
-    protected override CacheProtocol CacheProtocol => new TrackingProtocol { LifeOfAbsence = TrackingProtocol.Lease };
+    protected override CacheProtocol CacheProtocol => new TrackingProtocol { MissingKeyTtl = TrackingProtocol.Lease };
 
     protected override IReadOnlyList<ServingNodes> Shards => Volatile.Read(ref _routing).Shards;
 
-    protected override bool HasAllMasters => Volatile.Read(ref _routing).IsSettled;
+    protected override bool HasAllMasters => Volatile.Read(ref _routing).HasAllMasters;
 
-    protected override int SlotOf(string key) => HashSlot.Of(key);
+    protected override int GetSlot(string key) => HashSlot.Of(key);
 
-    protected override int CommandSlot(RedisCommand command) => CommandKeys.SlotOf(command);
+    protected override int GetCommandSlot(RedisCommand command) => CommandKeys.GetSlot(command);
 
-    protected override ServingNodes ServingNodesOf(int slot) =>
-        Volatile.Read(ref _routing).Serving(slot, slot < 0 ? Interlocked.Increment(ref _turn) : 0);
+    protected override ServingNodes GetServingNodes(int slot) =>
+        Volatile.Read(ref _routing).GetServingNodes(slot, slot < 0 ? Interlocked.Increment(ref _nextShard) : 0);
 
-    protected override string DescribeAbsence() => Volatile.Read(ref _absence);
+    protected override string DescribeNoMaster() => Volatile.Read(ref _noMasterReason);
 
     /// <summary>Handles MOVED and ASK redirections. A MOVED redirection also updates the slot map.</summary>
-    protected override Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection answered, int slot)
+    protected override Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection source, int slot)
     {
-        var redirection = Redirection.Parse(command, reply, answered.Endpoint, slot, out var moved);
+        var redirection = Redirection.Parse(command, reply, source.Endpoint, slot, out var moved);
         if (redirection is { IsAsking: false, Target: var target })
         {
-            TakeOver(map => map.WithMoved(moved, target), teller: answered.Endpoint);
+            UpdateMap(map => map.WithMoved(moved, target), source: source.Endpoint);
             TriggerRefresh();
         }
 
@@ -118,7 +118,7 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
         {
             _broken.Add(endpoint);
             _replicas = _replicas.Without([endpoint]);
-            Volatile.Write(ref _routing, ClusterRouting.Of(_routing.Map, _replicas, Nodes));
+            Volatile.Write(ref _routing, ClusterRouting.Create(_routing.Map, _replicas, Nodes));
         }
     }
 
@@ -132,34 +132,34 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
         }
 
         Random.Shared.Shuffle(connected);
-        var isSettled = _routing.IsSettled;
-        var (map, answers) = await ReadMapAsync(
-            connected.Take(isSettled ? NodesAskedWhenSettled : NodesAskedWhenUnsettled), cancellationToken)
+        var isStable = _routing.HasAllMasters;
+        var (map, responses) = await ReadMapAsync(
+            connected.Take(isStable ? NodesToQueryWhenStable : NodesToQueryWhenUnstable), cancellationToken)
             .ConfigureAwait(false);
-        if (isSettled && !map.HasMastersOf(_routing.Map))
+        if (isStable && !map.HasSameMasters(_routing.Map))
         {
             // Confirm the change with more nodes. One node's view may be stale, such as a paused master that doesn't know it was replaced.
-            (map, answers) = await ReadMapAsync(connected.Take(NodesAskedWhenUnsettled), cancellationToken).ConfigureAwait(false);
+            (map, responses) = await ReadMapAsync(connected.Take(NodesToQueryWhenUnstable), cancellationToken).ConfigureAwait(false);
         }
 
-        if (!ReferenceEquals(map.WithNewerOf(_routing.Map), map))
+        if (!ReferenceEquals(map.MergeNewer(_routing.Map), map))
         {
             // Some replies have older epochs than the current slot map. Query all connected nodes before accepting an older map.
-            (map, answers) = await ReadMapAsync(connected, cancellationToken).ConfigureAwait(false);
+            (map, responses) = await ReadMapAsync(connected, cancellationToken).ConfigureAwait(false);
         }
 
         if (map.Shards.Count > 0)
         {
-            TakeOver(before => IsOfMajority(answers, before) ? map : map.WithNewerOf(before));
+            UpdateMap(before => IsAuthoritative(responses, before) ? map : map.MergeNewer(before));
             await CheckReplicasAsync(cancellationToken).ConfigureAwait(false);
             map = _routing.Map;
-            Volatile.Write(ref _known, ClusterMapReader.KnownNodes(map, answers));
-            Nodes.Keep((map.IsComplete ? _known : _known.Concat(Options.Endpoints)).ToHashSet());
+            Volatile.Write(ref _known, ClusterMapReader.GetKnownNodes(map, responses));
+            Nodes.CloseAllExcept((map.IsComplete ? _known : _known.Concat(Options.Endpoints)).ToHashSet());
         }
 
-        Volatile.Write(ref _absence, Absence(answers));
+        Volatile.Write(ref _noMasterReason, GetNoMasterReason(responses));
         Changed.Set();
-        return RefreshIntervals.Settled;
+        return RefreshIntervals.Stable;
     }
 
     /// <summary>
@@ -168,23 +168,23 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     private async ValueTask<RespValue> RunAsync(RedisCommand command, Access access, CancellationToken cancellationToken)
     {
         SharedConnectionRules.Check(command);
-        if (CommandPolicy.Of(command) is { } policy)
+        if (CommandPolicy.Find(command) is { } policy)
         {
             var onMasters = access == Access.Write ? Access.Write : Access.RepeatableWrite;
             return await ExecuteOnAllAsync(command, policy, onMasters, cancellationToken).ConfigureAwait(false);
         }
 
-        var slot = CommandKeys.SlotOf(command);
+        var slot = CommandKeys.GetSlot(command);
         return slot == CommandKeys.CrossSlot
             ? await ExecuteBySlotAsync(command, access, cancellationToken).ConfigureAwait(false)
             : (await CallAsync(command, slot, access, cancellationToken).ConfigureAwait(false)).Reply;
     }
 
-    private async Task<(SlotMap Map, IReadOnlyList<ClusterMapAnswer> Answers)> ReadMapAsync(
+    private async Task<(SlotMap Map, IReadOnlyList<ClusterMapResponse> Answers)> ReadMapAsync(
         IEnumerable<NodeConnection> nodes, CancellationToken cancellationToken)
     {
-        var answers = await ClusterMapReader.ReadAsync(nodes, AnswerTimeout, cancellationToken).ConfigureAwait(false);
-        return (SlotMap.Create(ClusterMapReader.WithFreshReplicas(answers)), answers);
+        var responses = await ClusterMapReader.ReadAsync(nodes, QueryTimeout, cancellationToken).ConfigureAwait(false);
+        return (SlotMap.Create(ClusterMapReader.WithNewReplicas(responses)), responses);
     }
 
     /// <summary>
@@ -192,8 +192,8 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     /// masters and no recent failover.
     /// </summary>
     /// <remarks>Epochs can decrease when a cluster is recreated or slots are assigned manually.</remarks>
-    private bool IsOfMajority(IReadOnlyList<ClusterMapAnswer> answers, SlotMap before) =>
-        before.Shards.Count == 0 || (HasSettled && answers.Count(answer => answer.IsOfMaster) > before.Shards.Count / 2);
+    private bool IsAuthoritative(IReadOnlyList<ClusterMapResponse> responses, SlotMap before) =>
+        before.Shards.Count == 0 || (IsStable && responses.Count(response => response.IsFromMaster) > before.Shards.Count / 2);
 
     /// <summary>Queries the replication state of each replica and updates the set of replicas that can serve reads.</summary>
     private async Task CheckReplicasAsync(CancellationToken cancellationToken)
@@ -206,30 +206,30 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
         var replicas = _routing.Map.Shards.SelectMany(shard => shard.Replicas)
             .Distinct()
             .Select(Nodes.Get)
-            .ToLookup(node => node.Withheld.Contains(ReadOnly.Name));
+            .ToLookup(node => node.UnavailableCommands.Contains(ReadOnly.Name));
         if (replicas[true].FirstOrDefault() is { } unreadable)
         {
-            Roles.TellWithheld(unreadable.Endpoint, ReadOnly.Name, "its keys are read from the master");
+            Roles.LogCommandDenied(unreadable.Endpoint, ReadOnly.Name, "its keys are read from the master");
         }
 
-        var reports = await Roles.ReadAsync(replicas[false], AnswerTimeout, cancellationToken).ConfigureAwait(false);
+        var reports = await Roles.ReadAsync(replicas[false], QueryTimeout, cancellationToken).ConfigureAwait(false);
         lock (_lock)
         {
             _replicas = _replicas.With(reports).Without(_broken);
-            Volatile.Write(ref _routing, ClusterRouting.Of(_routing.Map, _replicas, Nodes));
+            Volatile.Write(ref _routing, ClusterRouting.Create(_routing.Map, _replicas, Nodes));
         }
     }
 
-    private static string Absence(IReadOnlyList<ClusterMapAnswer> answers) => answers.Count == 0
+    private static string GetNoMasterReason(IReadOnlyList<ClusterMapResponse> responses) => responses.Count == 0
         ? "no node is connected"
-        : answers.FirstOrDefault(answer => answer.Problem is not null)?.Problem
+        : responses.FirstOrDefault(response => response.Error is not null)?.Error
             ?? "the master of the slot is down and no replica has taken over yet";
 
     /// <summary>
     /// Updates the slot map and retires the connections to replaced masters, because a paused master could still acknowledge pending writes
     /// when it resumes. A master that sent the redirection itself isn't retired, because it also redirects its pending commands.
     /// </summary>
-    private void TakeOver(Func<SlotMap, SlotMap> change, RedisEndpoint? teller = null)
+    private void UpdateMap(Func<SlotMap, SlotMap> change, RedisEndpoint? source = null)
     {
         SlotMap before, map;
         lock (_lock)
@@ -241,13 +241,13 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
                 return;
             }
 
-            Volatile.Write(ref _routing, ClusterRouting.Of(map, _replicas, Nodes));
-            if (!map.HasMastersOf(before))
+            Volatile.Write(ref _routing, ClusterRouting.Create(map, _replicas, Nodes));
+            if (!map.HasSameMasters(before))
             {
-                BeginSettling();
+                MarkUnstable();
 
                 // Slots can move without sending invalidations, so cached entries could be stale if a slot later moved back.
-                EmptyNearCache();
+                ClearNearCache();
             }
         }
 
@@ -259,9 +259,9 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
             }
 
             Logger.ShardMoved(Name, successor.Master, shard.Master);
-            if (shard.Master != teller)
+            if (shard.Master != source)
             {
-                _ = Nodes.RetireAsync(Nodes.Get(shard.Master), $"{successor.Master} now serves its slots", AnswerTimeout);
+                _ = Nodes.RetireAsync(Nodes.Get(shard.Master), $"{successor.Master} now serves its slots", QueryTimeout);
             }
         }
     }

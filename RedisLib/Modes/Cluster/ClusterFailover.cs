@@ -10,12 +10,12 @@ internal static class ClusterFailover
     /// <inheritdoc cref="ReplicaSelection.Choose" path="/param"/>
     /// <exception cref="RedisAdministrationException">No replica is eligible, or the requested replica can't be promoted.</exception>
     public static (RedisEndpoint Replica, bool IsForced) Choose(
-        IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null) =>
-        wanted is { } replica && MustBeForced(reports, replica)
+        IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint? requested, IReadOnlySet<RedisEndpoint>? neverPromoted = null) =>
+        requested is { } replica && MustBeForced(reports, replica)
             ? (replica, true)
             : (
                 ReplicaSelection.Choose(
-                    [.. reports.Select(report => new DataNodeReport(report.Endpoint, report.Role, report.Problem))], wanted, neverPromoted),
+                    [.. reports.Select(report => new DataNodeReport(report.Endpoint, report.Role, report.Error))], requested, neverPromoted),
                 false);
 
     /// <summary>Returns whether a failover must be forced because the replica's master is unreachable.</summary>
@@ -25,15 +25,15 @@ internal static class ClusterFailover
     /// </remarks>
     public static bool MustBeForced(IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint replica) =>
         reports.FirstOrDefault(report => report.Endpoint == replica) is { Role.HasStaleCopy: true, Myself.MasterId: { } masterId }
-        && !reports.Any(report => report.Problem is null && report.Myself?.Id == masterId);
+        && !reports.Any(report => report.Error is null && report.Myself?.Id == masterId);
 
     /// <summary>
     /// Returns the reason that a failover isn't complete yet, or null if it is. A failover is complete when every reachable node recognizes
     /// the new master and the old master, if reachable, replicates from it.
     /// </summary>
-    public static string? Problem(IReadOnlyList<ClusterNodeReport> reports, string newMasterId, string oldMasterId)
+    public static string? GetPendingReason(IReadOnlyList<ClusterNodeReport> reports, string newMasterId, string oldMasterId)
     {
-        foreach (var report in reports.Where(report => report.Problem is null))
+        foreach (var report in reports.Where(report => report.Error is null))
         {
             var seen = report.Nodes.FirstOrDefault(node => node.Id == newMasterId);
             if (seen is null || !seen.Flags.Contains("master") || seen.Slots.Count == 0)

@@ -28,10 +28,10 @@ internal static class ClusterFill
         }).ConfigureAwait(false);
         var shards = map();
         return new FillResult(count, [.. counts
-            .Select(master => new MasterFill(master.Key, SlotsOf(shards, master.Key), master.Value))
+            .Select(master => new MasterFill(master.Key, GetSlots(shards, master.Key), master.Value))
             .OrderBy(master => master.Slots.Count > 0 ? master.Slots[0].First : HashSlot.Count)]);
     }
 
-    private static IReadOnlyList<SlotRange> SlotsOf(SlotMap map, RedisEndpoint master) =>
-        map.Shards.FirstOrDefault(shard => shard.Master == master) is { } shard ? map.SlotsOf(shard) : [];
+    private static IReadOnlyList<SlotRange> GetSlots(SlotMap map, RedisEndpoint master) =>
+        map.Shards.FirstOrDefault(shard => shard.Master == master) is { } shard ? map.GetSlots(shard) : [];
 }

@@ -7,11 +7,11 @@ namespace RedisLib.Modes.Cluster;
 /// <summary>Represents one node's view of the cluster's slot assignments.</summary>
 /// <param name="Claims">The slot ranges with their masters and configuration epochs.</param>
 /// <param name="Nodes">The cluster nodes that this node knows about.</param>
-/// <param name="Problem">The error if the query failed; otherwise, null.</param>
-internal sealed record ClusterMapAnswer(IReadOnlyList<SlotClaim> Claims, IReadOnlyList<ClusterNode> Nodes, string? Problem)
+/// <param name="Error">The error if the query failed; otherwise, null.</param>
+internal sealed record ClusterMapResponse(IReadOnlyList<SlotClaim> Claims, IReadOnlyList<ClusterNode> Nodes, string? Error)
 {
     /// <summary>Gets a value indicating whether the responding node reports that it is a master with assigned slots.</summary>
-    public bool IsOfMaster => Nodes.Any(node => node.Flags.Contains("myself") && node.Flags.Contains("master") && node.Slots.Count > 0);
+    public bool IsFromMaster => Nodes.Any(node => node.Flags.Contains("myself") && node.Flags.Contains("master") && node.Slots.Count > 0);
 }
 
 /// <summary>
@@ -19,20 +19,20 @@ internal sealed record ClusterMapAnswer(IReadOnlyList<SlotClaim> Claims, IReadOn
 /// </summary>
 internal static class ClusterMapReader
 {
-    private static readonly RedisCommand[] Questions = [RedisCommand.Create("CLUSTER", "SLOTS"), ClusterNodesReply.Command];
+    private static readonly RedisCommand[] Queries = [RedisCommand.Create("CLUSTER", "SLOTS"), ClusterNodesReply.Command];
 
     /// <summary>Queries the specified nodes for their slot maps in parallel.</summary>
-    public static async Task<IReadOnlyList<ClusterMapAnswer>> ReadAsync(
+    public static async Task<IReadOnlyList<ClusterMapResponse>> ReadAsync(
         IEnumerable<NodeConnection> nodes, TimeSpan timeout, CancellationToken cancellationToken) =>
-        await NodeQuery.RunAsync(nodes, Questions, Create, timeout, cancellationToken).ConfigureAwait(false);
+        await NodeQuery.RunAsync(nodes, Queries, Create, timeout, cancellationToken).ConfigureAwait(false);
 
     /// <summary>
     /// Returns all cluster nodes, including failed ones. If the cluster announces host names, only the nodes in the slot map are returned,
     /// because the IP addresses in CLUSTER NODES may be unreachable from the client.
     /// </summary>
-    public static IReadOnlyList<RedisEndpoint> KnownNodes(SlotMap map, IReadOnlyList<ClusterMapAnswer> answers)
+    public static IReadOnlyList<RedisEndpoint> GetKnownNodes(SlotMap map, IReadOnlyList<ClusterMapResponse> responses)
     {
-        var announced = answers.SelectMany(answer => answer.Nodes)
+        var announced = responses.SelectMany(response => response.Nodes)
             .Where(node => !node.Flags.Contains("handshake"))
             .Select(node => node.Endpoint)
             .OfType<RedisEndpoint>()
@@ -45,12 +45,12 @@ internal static class ClusterMapReader
     /// Returns the slot claims, adding new replicas that appear only in CLUSTER NODES. CLUSTER SLOTS omits a replica until its nonzero
     /// replication offset has been gossiped, which can take more than ten seconds in a new, empty cluster.
     /// </summary>
-    public static IReadOnlyList<SlotClaim> WithFreshReplicas(IReadOnlyList<ClusterMapAnswer> answers)
+    public static IReadOnlyList<SlotClaim> WithNewReplicas(IReadOnlyList<ClusterMapResponse> responses)
     {
-        var claims = answers.SelectMany(answer => answer.Claims).ToList();
+        var claims = responses.SelectMany(response => response.Claims).ToList();
         var mapped = claims.SelectMany(claim => claim.Shard.Replicas.Prepend(claim.Shard.Master)).ToHashSet();
         var leftOut = new Dictionary<RedisEndpoint, RedisEndpoint>();
-        foreach (var nodes in answers.Select(answer => answer.Nodes))
+        foreach (var nodes in responses.Select(response => response.Nodes))
         {
             foreach (var replica in nodes.Where(node => node is { MasterId: not null, Endpoint: not null } && !node.Flags.Any(IsUnusable)))
             {
@@ -72,16 +72,16 @@ internal static class ClusterMapReader
 
     private static bool IsUnusable(string flag) => flag is "fail" or "fail?" or "handshake" or "noaddr";
 
-    private static ClusterMapAnswer Create(RedisEndpoint endpoint, NodeAnswer answer)
+    private static ClusterMapResponse Create(RedisEndpoint endpoint, NodeResponse response)
     {
-        if (answer.Problem is { } problem)
+        if (response.Error is { } problem)
         {
-            return new ClusterMapAnswer([], [], problem);
+            return new ClusterMapResponse([], [], problem);
         }
 
-        var nodes = ClusterNodesReply.Parse(answer.Replies[1].AsString(), endpoint);
+        var nodes = ClusterNodesReply.Parse(response.Replies[1].AsString(), endpoint);
         var epochs = nodes.ToDictionary(known => known.Id, known => known.ConfigEpoch, StringComparer.Ordinal);
-        return new ClusterMapAnswer(
-            [.. ClusterSlotsReply.Parse(answer.Replies[0], endpoint, id => epochs.GetValueOrDefault(id))], nodes, null);
+        return new ClusterMapResponse(
+            [.. ClusterSlotsReply.Parse(response.Replies[0], endpoint, id => epochs.GetValueOrDefault(id))], nodes, null);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class ClusterMode : TopologyMode
 
     public override string Name => "cluster";
 
-    public override string MigrationObstacle => MigrationChecks.OfCluster;
+    public override string MigrationError => MigrationChecks.ClusterNotSupported;
 
     public override void Validate(TopologySpecification specification)
     {

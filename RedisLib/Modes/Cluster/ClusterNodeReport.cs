@@ -9,13 +9,13 @@ namespace RedisLib.Modes.Cluster;
 /// <param name="Info">The CLUSTER INFO fields, or an empty dictionary if the query failed.</param>
 /// <param name="Nodes">The CLUSTER NODES entries, or an empty list if the query failed.</param>
 /// <param name="Role">The node's replication role, or null if the query failed.</param>
-/// <param name="Problem">The error if the query failed; otherwise, null.</param>
+/// <param name="Error">The error if the query failed; otherwise, null.</param>
 internal sealed record ClusterNodeReport(
-    RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info, IReadOnlyList<ClusterNode> Nodes, RoleReply? Role, string? Problem)
+    RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info, IReadOnlyList<ClusterNode> Nodes, RoleReply? Role, string? Error)
 {
     public static RedisCommand InfoCommand { get; } = RedisCommand.Create("CLUSTER", "INFO");
 
-    private static readonly RedisCommand[] Questions = [InfoCommand, ClusterNodesReply.Command];
+    private static readonly RedisCommand[] Queries = [InfoCommand, ClusterNodesReply.Command];
 
     /// <summary>
     /// Gets the state of the data on a replica that is disconnected from its master. The value is null for other nodes, or if the state is
@@ -39,20 +39,20 @@ internal sealed record ClusterNodeReport(
     public static async Task<ClusterNodeReport[]> ReadAsync(
         IEnumerable<NodeConnection> nodes, RoleReader roles, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var asked = nodes.ToArray();
-        var replication = roles.ReadAsync(asked, timeout, cancellationToken);
-        var reports = await NodeQuery.RunAsync(asked, Questions, Create, timeout, cancellationToken).ConfigureAwait(false);
+        var queried = nodes.ToArray();
+        var replication = roles.ReadAsync(queried, timeout, cancellationToken);
+        var reports = await NodeQuery.RunAsync(queried, Queries, Create, timeout, cancellationToken).ConfigureAwait(false);
         return [.. reports.Zip(
             await replication.ConfigureAwait(false),
-            (report, role) => report with { Role = role.Role, Copy = role.Copy, Problem = report.Problem ?? role.Problem })];
+            (report, role) => report with { Role = role.Role, Copy = role.Copy, Error = report.Error ?? role.Error })];
     }
 
-    private static ClusterNodeReport Create(RedisEndpoint endpoint, NodeAnswer answer) => answer.Problem is { } problem
+    private static ClusterNodeReport Create(RedisEndpoint endpoint, NodeResponse response) => response.Error is { } problem
         ? new ClusterNodeReport(endpoint, new Dictionary<string, string>(), [], null, problem)
         : new ClusterNodeReport(
             endpoint,
-            InfoReply.Parse(answer.Replies[0].AsString()),
-            ClusterNodesReply.Parse(answer.Replies[1].AsString(), endpoint),
+            InfoReply.Parse(response.Replies[0].AsString()),
+            ClusterNodesReply.Parse(response.Replies[1].AsString(), endpoint),
             null,
             null);
 }

@@ -23,34 +23,34 @@ internal static class ClusterPlan
     /// </exception>
     public static IReadOnlyList<ClusterStep> Next(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
-        RefuseToMerge(specification, reports);
-        List<ClusterStep> steps = [.. MissingSlots(specification, reports), .. Epochs(specification, reports)];
-        var meetings = Meetings(specification, reports).ToList();
-        steps.AddRange(meetings.OfType<ClusterStep>());
-        if (steps.Count == 0 && meetings.Count == 0)
+        ThrowIfSeparateClusters(specification, reports);
+        List<ClusterStep> steps = [.. GetAddSlotsSteps(specification, reports), .. GetEpochSteps(specification, reports)];
+        var meetSteps = GetMeetSteps(specification, reports).ToList();
+        steps.AddRange(meetSteps.OfType<ClusterStep>());
+        if (steps.Count == 0 && meetSteps.Count == 0)
         {
             // Promote orphaned replicas first, so that new nodes are assigned to them instead of to masters that already have replicas.
             steps.AddRange(reports.Any(report => IsOrphan(report, reports))
-                ? Heirs(reports).Select(heir => ClusterStep.Of(heir.Endpoint, "FAILOVER", "FORCE"))
-                : Replicas(reports).Concat(MovedMasters(reports)));
+                ? GetPromotionCandidates(reports).Select(candidate => ClusterStep.Create(candidate.Endpoint, "FAILOVER", "FORCE"))
+                : GetReplicateSteps(reports).Concat(GetReconnectSteps(reports)));
         }
 
         // Fail immediately if slots are lost, because waiting can't recover their data.
-        return steps.Count > 0 || meetings.Count > 0 || LostSlots(reports) is not { } problem
+        return steps.Count > 0 || meetSteps.Count > 0 || DescribeLostSlots(reports) is not { } problem
             ? steps
             : throw new RedisAdministrationException(problem);
     }
 
     /// <summary>Returns the reason that the cluster isn't fully formed yet, or null if it is.</summary>
-    public static string? Problem(IReadOnlyList<ClusterNodeReport> reports)
+    public static string? GetPendingReason(IReadOnlyList<ClusterNodeReport> reports)
     {
         foreach (var report in reports)
         {
-            var problem = report.Problem
+            var problem = report.Error
                 ?? (report.Myself is not { } myself ? $"{report.Endpoint} does not list itself in CLUSTER NODES"
                 : !report.IsStateOk ? $"{report.Endpoint} reports that the cluster is down"
-                : reports.FirstOrDefault(other => !Knows(report, other)) is { } stranger
-                    ? $"{report.Endpoint} has not discovered {stranger.Endpoint} yet"
+                : reports.FirstOrDefault(other => !Knows(report, other)) is { } unknown
+                    ? $"{report.Endpoint} has not discovered {unknown.Endpoint} yet"
                 : myself is { MasterId: null, Slots.Count: 0 } ? $"{report.Endpoint} has neither slots nor a master"
                 : IsOrphan(report, reports) ? $"{report.Endpoint} is a replica of a lost master and has not been promoted yet"
                 : report.Role is not { IsLinkUp: true } ? $"{report.Endpoint} has not synchronized with its master yet"
@@ -61,18 +61,18 @@ internal static class ClusterPlan
             }
         }
 
-        return LostSlots(reports) ?? Disagreement(reports);
+        return DescribeLostSlots(reports) ?? DescribeDisagreement(reports);
     }
 
     /// <summary>Returns the slot range for the master at the specified index when all slots are divided evenly.</summary>
-    internal static SlotRange ShareOf(int master, int masters) =>
+    internal static SlotRange GetSlotRange(int master, int masters) =>
         new(master * HashSlot.Count / masters, ((master + 1) * HashSlot.Count / masters) - 1);
 
     /// <summary>
     /// Returns an error message if any slots belong to a master that no longer exists and has no replica, for example because its data
     /// directory was deleted. Otherwise, returns null.
     /// </summary>
-    private static string? LostSlots(IReadOnlyList<ClusterNodeReport> reports)
+    private static string? DescribeLostSlots(IReadOnlyList<ClusterNodeReport> reports)
     {
         var isServed = Served(reports.Select(report => report.Myself!));
         var lost = reports.SelectMany(report => report.Nodes)
@@ -90,12 +90,12 @@ internal static class ClusterPlan
     /// Returns a message if the nodes disagree about slot ownership, or null if they agree. A node with a stale view would redirect clients
     /// to the wrong master.
     /// </summary>
-    private static string? Disagreement(IReadOnlyList<ClusterNodeReport> reports)
+    private static string? DescribeDisagreement(IReadOnlyList<ClusterNodeReport> reports)
     {
         var owners = reports.Select(report => report.Myself!).Where(node => node.Slots.Count > 0).ToList();
-        var dissenter = reports.FirstOrDefault(report => owners.Exists(
+        var outdated = reports.FirstOrDefault(report => owners.Exists(
             owner => report.Nodes.FirstOrDefault(node => node.Id == owner.Id) is not { } seen || !seen.Slots.SequenceEqual(owner.Slots)));
-        return dissenter is null ? null : $"{dissenter.Endpoint} does not have the current slot assignments yet";
+        return outdated is null ? null : $"{outdated.Endpoint} does not have the current slot assignments yet";
     }
 
     /// <summary>Throws if joining the nodes would merge separate clusters that already own slots.</summary>
@@ -103,7 +103,7 @@ internal static class ClusterPlan
     /// Groups whose masters own exactly their planned slots aren't considered separate clusters, because they result from a formation that
     /// is in progress or was interrupted.
     /// </remarks>
-    private static void RefuseToMerge(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
+    private static void ThrowIfSeparateClusters(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
         var groups = Groups(reports)
             .Select(group => (First: group[0], Owners: OwnersIn(group)))
@@ -126,7 +126,7 @@ internal static class ClusterPlan
     private static bool IsPlanned(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports, ClusterNode owner) =>
         reports.Take(specification.Masters)
             .Select((report, index) =>
-                report.Myself!.Id == owner.Id && owner.Slots is [var slots] && slots == ShareOf(index, specification.Masters))
+                report.Myself!.Id == owner.Id && owner.Slots is [var slots] && slots == GetSlotRange(index, specification.Masters))
             .Any(isPlanned => isPlanned);
 
     /// <summary>Partitions the nodes into groups that know about each other, directly or indirectly.</summary>
@@ -135,9 +135,9 @@ internal static class ClusterPlan
         var groups = new List<List<ClusterNodeReport>>();
         foreach (var report in reports)
         {
-            var friends = groups.Where(group => group.Exists(other => HasId(report, other) || HasId(other, report))).ToList();
-            groups.RemoveAll(friends.Contains);
-            groups.Add([.. friends.SelectMany(group => group), report]);
+            var connected = groups.Where(group => group.Exists(other => HasId(report, other) || HasId(other, report))).ToList();
+            groups.RemoveAll(connected.Contains);
+            groups.Add([.. connected.SelectMany(group => group), report]);
         }
 
         return groups;
@@ -146,7 +146,7 @@ internal static class ClusterPlan
     private static bool HasId(ClusterNodeReport report, ClusterNodeReport other) =>
         report.Nodes.Any(node => node.Id == other.Myself?.Id && !node.Flags.Contains("handshake"));
 
-    private static IEnumerable<ClusterStep> MissingSlots(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
+    private static IEnumerable<ClusterStep> GetAddSlotsSteps(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
         var isServed = Served(reports.SelectMany(report => report.Nodes));
         for (var master = 0; master < specification.Masters; master++)
@@ -154,9 +154,9 @@ internal static class ClusterPlan
             var owner = reports[master].Myself!.MasterId is null
                 ? reports[master]
                 : reports.First(report => report.Myself!.MasterId is null);
-            foreach (var slots in Gaps(ShareOf(master, specification.Masters), isServed))
+            foreach (var slots in Gaps(GetSlotRange(master, specification.Masters), isServed))
             {
-                yield return ClusterStep.Of(owner.Endpoint, "ADDSLOTSRANGE", $"{slots.First}", $"{slots.Last}");
+                yield return ClusterStep.Create(owner.Endpoint, "ADDSLOTSRANGE", $"{slots.First}", $"{slots.Last}");
             }
         }
     }
@@ -194,18 +194,18 @@ internal static class ClusterPlan
     /// Returns the steps that give each new master a distinct configuration epoch, which avoids epoch collisions. Redis accepts
     /// SET-CONFIG-EPOCH only on a node that doesn't know any other nodes.
     /// </summary>
-    private static IEnumerable<ClusterStep> Epochs(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports) => reports
+    private static IEnumerable<ClusterStep> GetEpochSteps(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports) => reports
         .Take(specification.Masters)
         .Select((report, index) => (report, Epoch: index + 1))
         .Where(master => master.report.Nodes.Count == 1 && master.report.Myself!.ConfigEpoch == 0)
-        .Select(master => ClusterStep.Of(master.report.Endpoint, "SET-CONFIG-EPOCH", $"{master.Epoch}"));
+        .Select(master => ClusterStep.Create(master.report.Endpoint, "SET-CONFIG-EPOCH", $"{master.Epoch}"));
 
     /// <summary>
     /// Returns a CLUSTER MEET step for each pair of nodes that don't know each other yet. Introducing every pair directly is faster than
     /// waiting for gossip.
     /// </summary>
     /// <returns>A step for each pair, or null for a pair whose handshake is already in progress.</returns>
-    private static IEnumerable<ClusterStep?> Meetings(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
+    private static IEnumerable<ClusterStep?> GetMeetSteps(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
         for (var i = 0; i < reports.Count; i++)
         {
@@ -216,26 +216,26 @@ internal static class ClusterPlan
                     continue;
                 }
 
-                var isUnderWay = reports[i].Nodes.Any(node => node.Endpoint == reports[j].Endpoint && node.Flags.Contains("handshake"));
-                yield return isUnderWay ? null : Meet(reports[i].Endpoint, specification.DataNodes[j]);
+                var isInProgress = reports[i].Nodes.Any(node => node.Endpoint == reports[j].Endpoint && node.Flags.Contains("handshake"));
+                yield return isInProgress ? null : Meet(reports[i].Endpoint, specification.DataNodes[j]);
             }
         }
     }
 
     private static ClusterStep Meet(RedisEndpoint node, TopologyNode other) => other.BusPort == 0
-        ? ClusterStep.Of(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}")
-        : ClusterStep.Of(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}", $"{other.BusPort}");
+        ? ClusterStep.Create(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}")
+        : ClusterStep.Create(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}", $"{other.BusPort}");
 
     /// <summary>
     /// Returns the steps that reconnect replicas to a master whose address has changed, for example after TLS is enabled. A Redis 7.0
     /// replica that learns the new address through gossip keeps connecting to the old address.
     /// </summary>
-    private static IEnumerable<ClusterStep> MovedMasters(IReadOnlyList<ClusterNodeReport> reports) =>
+    private static IEnumerable<ClusterStep> GetReconnectSteps(IReadOnlyList<ClusterNodeReport> reports) =>
         from replica in reports
         from master in reports
         where master.Myself is { MasterId: null } myself && myself.Id == replica.Myself!.MasterId && IPAddress.IsValid(master.Endpoint.Host)
-        where replica.Role is { IsCutOff: true, IsCopying: false, Master: { } dialled } && dialled != master.Endpoint
-        select ClusterStep.Of(replica.Endpoint, "REPLICATE", master.Myself!.Id);
+        where replica.Role is { IsDisconnected: true, IsCopying: false, Master: { } configured } && configured != master.Endpoint
+        select ClusterStep.Create(replica.Endpoint, "REPLICATE", master.Myself!.Id);
 
     private static bool Knows(ClusterNodeReport report, ClusterNodeReport other) => ReferenceEquals(report, other)
         || report.Nodes.Any(node => node.Id == other.Myself?.Id && node.Endpoint == other.Endpoint && !node.Flags.Contains("handshake"));
@@ -246,13 +246,13 @@ internal static class ClusterPlan
     /// <remarks>
     /// A replica that starts after its master has failed never fails over automatically, because it can't tell how old its data is.
     /// </remarks>
-    private static IEnumerable<ClusterNodeReport> Heirs(IReadOnlyList<ClusterNodeReport> reports) => reports
+    private static IEnumerable<ClusterNodeReport> GetPromotionCandidates(IReadOnlyList<ClusterNodeReport> reports) => reports
         .Where(report => IsOrphan(report, reports))
         .GroupBy(report => report.Myself!.MasterId, report => (Report: report, report.Copy), StringComparer.Ordinal)
         .Where(orphans => orphans.All(orphan => orphan.Copy is not null))
-        .Select(orphans => Heir([.. orphans.Select(orphan => (orphan.Report, orphan.Copy!.Value))]));
+        .Select(orphans => SelectBestReplica([.. orphans.Select(orphan => (orphan.Report, orphan.Copy!.Value))]));
 
-    private static ClusterNodeReport Heir(List<(ClusterNodeReport Report, StaleCopy Copy)> orphans)
+    private static ClusterNodeReport SelectBestReplica(List<(ClusterNodeReport Report, StaleCopy Copy)> orphans)
     {
         var best = orphans.MaxBy(orphan => (orphan.Copy.Offset, orphan.Copy.Keys));
         return !orphans.Exists(orphan => orphan.Copy.MayHaveMoreThan(best.Copy)) ? best.Report : throw new RedisAdministrationException(
@@ -268,7 +268,7 @@ internal static class ClusterPlan
         && report.Nodes.Any(node => node.Id == masterId && node.Slots.Count > 0);
 
     /// <summary>Returns the steps that make each node without slots a replica of the master that has the fewest replicas.</summary>
-    private static IEnumerable<ClusterStep> Replicas(IReadOnlyList<ClusterNodeReport> reports)
+    private static IEnumerable<ClusterStep> GetReplicateSteps(IReadOnlyList<ClusterNodeReport> reports)
     {
         var replicasOf = reports.Select(report => report.Myself!).Where(node => node.Slots.Count > 0).ToDictionary(node => node.Id, _ => 0);
         foreach (var masterId in reports.Select(report => report.Myself!.MasterId).OfType<string>().Where(replicasOf.ContainsKey))
@@ -280,7 +280,7 @@ internal static class ClusterPlan
         {
             var masterId = replicasOf.MinBy(master => master.Value).Key;
             replicasOf[masterId]++;
-            yield return ClusterStep.Of(report.Endpoint, "REPLICATE", masterId);
+            yield return ClusterStep.Create(report.Endpoint, "REPLICATE", masterId);
         }
     }
 }

@@ -18,10 +18,10 @@ internal sealed record ClusterReplicas(ImmutableHashSet<RedisEndpoint> InSync, I
     /// </summary>
     public ClusterReplicas With(IReadOnlyList<DataNodeReport> reports)
     {
-        var silent = reports.Where(report => report.Role is null).Select(report => report.Endpoint).ToHashSet();
+        var unresponsive = reports.Where(report => report.Role is null).Select(report => report.Endpoint).ToHashSet();
         return new(
-            [.. InSync.Where(silent.Contains), .. reports.Where(report => report.IsInSync).Select(report => report.Endpoint)],
-            [.. Stale.Where(silent.Contains), .. reports.Where(report => report.HasStaleCopy).Select(report => report.Endpoint)]);
+            [.. InSync.Where(unresponsive.Contains), .. reports.Where(report => report.IsInSync).Select(report => report.Endpoint)],
+            [.. Stale.Where(unresponsive.Contains), .. reports.Where(report => report.HasStaleCopy).Select(report => report.Endpoint)]);
     }
 
     /// <summary>Returns a copy without the disconnected replicas, which may have restarted without their data.</summary>

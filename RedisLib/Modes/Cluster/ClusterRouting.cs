@@ -24,13 +24,13 @@ internal sealed class ClusterRouting
     public IReadOnlyList<ServingNodes> Shards => _shards;
 
     /// <summary>Gets a value indicating whether every slot has a connected master.</summary>
-    public bool IsSettled => Map.IsComplete && Array.TrueForAll(_shards, shard => shard.Master is { IsConnected: true });
+    public bool HasAllMasters => Map.IsComplete && Array.TrueForAll(_shards, shard => shard.Master is { IsConnected: true });
 
     /// <summary>Creates a routing table for a slot map, opening connections to its nodes as needed.</summary>
     /// <param name="map">The slot map.</param>
     /// <param name="replicas">The replicas that can serve reads.</param>
     /// <param name="nodes">The connection pool.</param>
-    public static ClusterRouting Of(SlotMap map, ClusterReplicas replicas, NodePool nodes) =>
+    public static ClusterRouting Create(SlotMap map, ClusterReplicas replicas, NodePool nodes) =>
         new(map, [.. map.Shards.Select(shard => new ServingNodes(
             nodes.Get(shard.Master),
             [.. shard.Replicas.Where(replicas.InSync.Contains).Select(nodes.Get)],
@@ -44,17 +44,17 @@ internal sealed class ClusterRouting
     /// <summary>
     /// Returns the nodes that serve a slot. For <see cref="CommandKeys.NoSlot"/>, returns any shard that has a connected master.
     /// </summary>
-    public ServingNodes Serving(int slot, int turn)
+    public ServingNodes GetServingNodes(int slot, int start)
     {
         if (slot >= 0)
         {
-            var index = Map.ShardIndexOf(slot);
+            var index = Map.GetShardIndex(slot);
             return index < 0 ? ServingNodes.None : _shards[index];
         }
 
         for (var i = 0; i < _shards.Length; i++)
         {
-            var shard = _shards[(int)((uint)(turn + i) % (uint)_shards.Length)];
+            var shard = _shards[(int)((uint)(start + i) % (uint)_shards.Length)];
             if (shard.Master is { IsConnected: true })
             {
                 return shard;

@@ -5,7 +5,7 @@ namespace RedisLib.Modes.Cluster;
 /// <param name="Arguments">The subcommand and its arguments, such as <c>MEET 127.0.0.1 7001 17001</c>.</param>
 internal sealed record ClusterStep(RedisEndpoint Node, IReadOnlyList<string> Arguments)
 {
-    public static ClusterStep Of(RedisEndpoint node, params string[] arguments) => new(node, arguments);
+    public static ClusterStep Create(RedisEndpoint node, params string[] arguments) => new(node, arguments);
 
     /// <summary>Returns the node's endpoint followed by the command text.</summary>
     public override string ToString() => $"{Node}: CLUSTER {string.Join(' ', Arguments)}";

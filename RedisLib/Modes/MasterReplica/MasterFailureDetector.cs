@@ -17,7 +17,7 @@ internal static class MasterFailureDetector
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The delay between role queries.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Polls the roles of all nodes until a master responds or the replicas' masters are confirmed to have exited.</summary>
     /// <exception cref="RedisAdministrationException">A master is unresponsive but may still be running.</exception>
@@ -27,9 +27,9 @@ internal static class MasterFailureDetector
         while (true)
         {
             var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
-            ReplicationFormation.RefuseRetired(reports);
+            ReplicationFormation.ThrowIfRetired(reports);
             if (Array.Exists(reports, report => report.Role?.Role == NodeRole.Master)
-                || await FindSilentAsync(reports, deadline, cancellationToken).ConfigureAwait(false) is not { } silent)
+                || await FindUnresponsiveAsync(reports, deadline, cancellationToken).ConfigureAwait(false) is not { } unresponsive)
             {
                 return reports;
             }
@@ -37,24 +37,24 @@ internal static class MasterFailureDetector
             if (deadline.HasPassed)
             {
                 throw new RedisAdministrationException(
-                    $"The master {silent} has not responded for {Timeout.TotalSeconds:F0} s but may still be running. "
+                    $"The master {unresponsive} has not responded for {Timeout.TotalSeconds:F0} s but may still be running. "
                     + "It could still accept writes, which would be lost if a replica were promoted. "
                     + "Resume or stop the master, and then retry the failover. Last error: "
-                    + $"{Array.Find(reports, report => report.Endpoint == silent)?.Problem ?? "none"}");
+                    + $"{Array.Find(reports, report => report.Endpoint == unresponsive)?.Error ?? "none"}");
             }
 
-            await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Returns a master that doesn't report its role but whose port isn't confirmed closed, or null if there is none.</summary>
-    private static async Task<RedisEndpoint?> FindSilentAsync(
+    private static async Task<RedisEndpoint?> FindUnresponsiveAsync(
         DataNodeReport[] reports, Deadline deadline, CancellationToken cancellationToken)
     {
         foreach (var master in reports.Select(report => report.Role?.Master).OfType<RedisEndpoint>().Distinct())
         {
-            var hasAnswered = Array.Exists(reports, report => report.Endpoint == master && report.Role is not null);
-            if (!hasAnswered && !await PortProbe.IsClosedAsync(master, deadline, cancellationToken).ConfigureAwait(false))
+            var hasResponded = Array.Exists(reports, report => report.Endpoint == master && report.Role is not null);
+            if (!hasResponded && !await PortProbe.IsClosedAsync(master, deadline, cancellationToken).ConfigureAwait(false))
             {
                 return master;
             }

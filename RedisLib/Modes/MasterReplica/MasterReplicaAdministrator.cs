@@ -16,7 +16,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
 
     public async Task FormAsync(CancellationToken cancellationToken)
     {
-        await nodes.WaitUntilAnsweringAsync(nodes.DataNodes, cancellationToken).ConfigureAwait(false);
+        await nodes.WaitUntilReadyAsync(nodes.DataNodes, cancellationToken).ConfigureAwait(false);
         var master = await _replication.ChooseMasterAsync(_lastMaster, cancellationToken).ConfigureAwait(false);
         await _replication.FollowAsync(master, cancellationToken).ConfigureAwait(false);
         await _replication.WaitUntilSyncedAsync(master, AdministeredNodes.StepTimeout, cancellationToken).ConfigureAwait(false);
@@ -26,25 +26,25 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
 
     public async Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken)
     {
-        var description = ReplicationJudge.Describe(
+        var description = ReplicationHealth.Describe(
             RedisMode.MasterReplica, await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false), _lastMaster);
-        await _replication.ForgetStrayedAsync(description, cancellationToken).ConfigureAwait(false);
+        await _replication.RemoveDivergedNodesAsync(description, cancellationToken).ConfigureAwait(false);
         return description;
     }
 
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)
     {
         var reports = await MasterFailureDetector.ReadRolesAsync(nodes, cancellationToken).ConfigureAwait(false);
-        var master = ReplicationFormation.OnlyMaster(reports);
+        var master = ReplicationFormation.GetSingleMaster(reports);
         var neverPromoted = await nodes.ReadNeverPromotedAsync(cancellationToken).ConfigureAwait(false);
         var target = master is not null
             ? ReplicaSelection.Choose(reports, replica, neverPromoted)
-            : ReplicaSelection.ChooseHeir(reports, replica, neverPromoted);
+            : ReplicaSelection.ChooseAfterFailure(reports, replica, neverPromoted);
         var oldMaster = master?.Endpoint ?? reports.First(report => report.Endpoint == target).Role!.Master!.Value;
         if (master is not null)
         {
-            await AdministeredNodes.UntilAsync(
-                token => BeginProblemAsync(oldMaster, target, token),
+            await AdministeredNodes.PollAsync(
+                token => TryStartFailoverAsync(oldMaster, target, token),
                 AdministeredNodes.FailoverTimeout,
                 $"failover to {target}",
                 cancellationToken)
@@ -53,12 +53,12 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         else
         {
             // The master is down, so its unreplicated writes are lost. Make sure that writes that reached any replica are preserved.
-            await _replication.RefuseToWipeAsync(target, reports, cancellationToken).ConfigureAwait(false);
+            await _replication.ThrowIfDataLossAsync(target, reports, cancellationToken).ConfigureAwait(false);
             await nodes.RunAsync(target, RedisCommand.Create("REPLICAOF", "NO", "ONE"), cancellationToken).ConfigureAwait(false);
         }
 
-        await AdministeredNodes.UntilAsync(
-            token => RoleProblemAsync(oldMaster, target, token),
+        await AdministeredNodes.PollAsync(
+            token => CheckRolesAsync(oldMaster, target, token),
             AdministeredNodes.FailoverTimeout,
             $"failover to {target}",
             cancellationToken)
@@ -78,7 +78,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
     /// Sends FAILOVER to the master and returns the error message if the replica isn't online yet. A replica reports that its link is up
     /// slightly before the master considers it online.
     /// </summary>
-    private async Task<string?> BeginProblemAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
+    private async Task<string?> TryStartFailoverAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
     {
         try
         {
@@ -86,9 +86,9 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
             await nodes.RunAsync(oldMaster, command, cancellationToken).ConfigureAwait(false);
             return null;
         }
-        catch (RedisAdministrationException refusal) when (refusal.Message.Contains("is not online", StringComparison.Ordinal))
+        catch (RedisAdministrationException error) when (error.Message.Contains("is not online", StringComparison.Ordinal))
         {
-            return refusal.Message;
+            return error.Message;
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
     /// Returns the reason that the role switch isn't complete yet, or null if it is. FAILOVER replies immediately, but the master steps
     /// down only after the replica has caught up.
     /// </summary>
-    private async Task<string?> RoleProblemAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
+    private async Task<string?> CheckRolesAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
     {
         var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         return reports.First(report => report.Endpoint == target).Role?.Role != NodeRole.Master ? $"{target} is not a master yet"

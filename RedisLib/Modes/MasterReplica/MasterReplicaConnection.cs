@@ -15,9 +15,9 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
     /// <summary>
     /// How long to wait without a master before reconnecting to all nodes. It is several times longer than a normal role switch.
     /// </summary>
-    private static readonly TimeSpan RedialInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReconnectInterval = TimeSpan.FromMilliseconds(500);
 
-    private Deadline? _redial;
+    private Deadline? _reconnectAt;
 
     public MasterReplicaConnection(RedisOptions options, ILoggerFactory loggerFactory)
         : base(options, loggerFactory)
@@ -29,42 +29,42 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
     public override async ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default)
     {
         var reports = await ReadRolesAsync(cancellationToken).ConfigureAwait(false);
-        return ReplicationJudge.Describe(Mode, reports, MasterEndpoint);
+        return ReplicationHealth.Describe(Mode, reports, MasterEndpoint);
     }
 
     protected override async Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken)
     {
-        ForgetBrokenLinks();
+        ClearBrokenLinks();
         var reports = await ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         var before = Serving.Master;
-        var master = MasterOf(reports, before);
-        Absence = master is null
+        var master = SelectMaster(reports, before);
+        NoMasterReason = master is null
             ? "no node is a master: "
-                + $"{string.Join("; ", reports.Select(report => report.Problem ?? $"{report.Endpoint} is a {report.Role!.Role}"))}"
-            : Absence;
-        Publish(ReplicationView.Of(master, reports, Nodes));
-        LookBehindAddresses(master, reports);
+                + $"{string.Join("; ", reports.Select(report => report.Error ?? $"{report.Endpoint} is a {report.Role!.Role}"))}"
+            : NoMasterReason;
+        Publish(ReplicationView.GetServingNodes(master, reports, Nodes));
+        ReconnectIfOnlyReplicas(master, reports);
         if (master is { } now && now != before?.Endpoint)
         {
-            BeginSettling();
+            MarkUnstable();
             if (before is { } old
                 && !Array.Exists(reports, report => report.Endpoint == old.Endpoint && report.Role?.Role == NodeRole.Replica))
             {
                 // A demoted master rejects pending writes, but a paused one would acknowledge them when it resumes, so retire its
                 // connection.
-                _ = Nodes.RetireAsync(old, $"{now} is now the master", AnswerTimeout);
+                _ = Nodes.RetireAsync(old, $"{now} is now the master", QueryTimeout);
             }
         }
 
-        return HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
+        return IsStable ? RefreshIntervals.Stable : RefreshIntervals.Unstable;
     }
 
     private async Task<DataNodeReport[]> ReadRolesAsync(CancellationToken cancellationToken)
     {
-        var reports = await Roles.ReadAsync(Options.Endpoints.Select(Nodes.Get), AnswerTimeout, cancellationToken).ConfigureAwait(false);
+        var reports = await Roles.ReadAsync(Options.Endpoints.Select(Nodes.Get), QueryTimeout, cancellationToken).ConfigureAwait(false);
 
         // If the only configured node doesn't allow role queries, assume that it is the master.
-        return reports is [{ HidesRole: true } only] ? [only with { Role = RoleReply.LoneMaster, Problem = null }] : reports;
+        return reports is [{ IsRoleDenied: true } only] ? [only with { Role = RoleReply.StandaloneMaster, Error = null }] : reports;
     }
 
     /// <summary>Reconnects to all nodes if every one of them is an in-sync replica and no master has been found.</summary>
@@ -72,25 +72,25 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
     /// An address such as a DNS name, service, or load balancer can be repointed to the new master, but an existing connection stays
     /// attached to the old server.
     /// </remarks>
-    private void LookBehindAddresses(RedisEndpoint? master, DataNodeReport[] reports)
+    private void ReconnectIfOnlyReplicas(RedisEndpoint? master, DataNodeReport[] reports)
     {
         if (master is not null || !Array.TrueForAll(reports, report => report.IsInSync))
         {
-            _redial = null;
+            _reconnectAt = null;
             return;
         }
 
-        if (_redial is { HasPassed: true })
+        if (_reconnectAt is { HasPassed: true })
         {
             foreach (var node in reports.Select(report => Nodes.Get(report.Endpoint)))
             {
                 node.Drop("the node is a replica, and its address may now point to the master");
             }
 
-            _redial = null;
+            _reconnectAt = null;
         }
 
-        _redial ??= new Deadline(Options.TimeProvider, RedialInterval);
+        _reconnectAt ??= new Deadline(Options.TimeProvider, ReconnectInterval);
     }
 
     /// <summary>Selects the master based on the nodes' reports.</summary>
@@ -98,11 +98,11 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
     /// A current master that is connected but slow to respond is kept, because another node that claims to be master may be a restarted
     /// former master. The other node is selected only if it has replicas.
     /// </remarks>
-    private static RedisEndpoint? MasterOf(DataNodeReport[] reports, NodeConnection? believed)
+    private static RedisEndpoint? SelectMaster(DataNodeReport[] reports, NodeConnection? current)
     {
-        var found = ReplicationJudge.FindMaster(reports, believed?.Endpoint);
-        var isSilent = believed is { IsConnected: true }
-            && Array.Exists(reports, report => report.Endpoint == believed.Endpoint && report.Role is null);
-        return isSilent && found is null or { Role.Followers.Count: 0 } ? believed!.Endpoint : found?.Endpoint;
+        var found = ReplicationHealth.FindMaster(reports, current?.Endpoint);
+        var isUnresponsive = current is { IsConnected: true }
+            && Array.Exists(reports, report => report.Endpoint == current.Endpoint && report.Role is null);
+        return isUnresponsive && found is null or { Role.Replicas.Count: 0 } ? current!.Endpoint : found?.Endpoint;
     }
 }

@@ -7,14 +7,14 @@ internal static class LeaderTransfer
     /// Returns the requested follower or, by default, the follower with the highest applied index. The follower must be a reachable voter.
     /// </summary>
     /// <exception cref="RedisAdministrationException">No follower is eligible, or the requested node can't become the leader.</exception>
-    public static RaftNodeReport Choose(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport leader, RedisEndpoint? wanted)
+    public static RaftNodeReport Choose(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport leader, RedisEndpoint? requested)
     {
         var candidates = reports
             .Where(report =>
                 report != leader && report.Info is { State: "up", IsVoting: true } info && info.ClusterId == leader.Info!.ClusterId)
             .OrderByDescending(report => report.Info!.AppliedIndex)
             .ToList();
-        if (wanted is not { } endpoint)
+        if (requested is not { } endpoint)
         {
             return candidates.FirstOrDefault()
                 ?? throw new RedisAdministrationException("Leadership cannot be transferred because no voting follower is reachable.");
@@ -31,13 +31,13 @@ internal static class LeaderTransfer
     /// </summary>
     /// <param name="reports">The reports from the nodes.</param>
     /// <param name="target">The node that should become the leader.</param>
-    public static string? Problem(IReadOnlyList<RaftNodeReport> reports, RedisEndpoint target)
+    public static string? GetPendingReason(IReadOnlyList<RaftNodeReport> reports, RedisEndpoint target)
     {
-        var leader = RaftJudge.FindLeader(reports);
+        var leader = RaftHealthEvaluator.FindLeader(reports);
         return leader is not { IsServing: true } || leader.Endpoint != target
             ? $"{target} is not the leader yet"
             : reports.FirstOrDefault(
-                report => report.Info is { IsMember: true } && report != leader && !RaftJudge.IsFollower(report, leader)) is { } late
+                report => report.Info is { IsMember: true } && report != leader && !RaftHealthEvaluator.IsFollower(report, leader)) is { } late
                 ? $"{late.Endpoint} does not recognize the new leader yet"
                 : null;
     }

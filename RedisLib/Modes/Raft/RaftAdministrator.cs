@@ -13,31 +13,31 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
     /// How long to wait for an unresponsive node once all other nodes are voters. It is several times longer than reconnecting to a
     /// restarted node takes.
     /// </summary>
-    private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan UnresponsiveTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Gets the timeout for forming the group, which must allow for the initial transfer of a large data set.</summary>
     internal TimeSpan Timeout { get; init; } = AdministeredNodes.StepTimeout;
 
     public async Task FormAsync(CancellationToken cancellationToken)
     {
-        string? refusal = null;
-        Deadline? silence = null;
-        await AdministeredNodes.UntilAsync(
+        string? error = null;
+        Deadline? unresponsiveDeadline = null;
+        await AdministeredNodes.PollAsync(
             async token =>
             {
                 var reports = await ReadAsync(token).ConfigureAwait(false);
-                RefuseOthers(reports);
+                ThrowIfIncompatible(reports);
                 if (RaftPlan.Next(reports) is { } step)
                 {
-                    refusal = await TakeAsync(step, token).ConfigureAwait(false);
-                    return refusal ?? "not all nodes have joined the group yet";
+                    error = await TryRunStepAsync(step, token).ConfigureAwait(false);
+                    return error ?? "not all nodes have joined the group yet";
                 }
 
-                var description = RaftJudge.Describe(reports);
-                silence = RaftPlan.IsLeftToTheSilent(reports) ? silence ?? new Deadline(TimeProvider.System, SilenceTimeout) : null;
-                return description.Health == TopologyHealth.Healthy || silence is { HasPassed: true } ? null
-                    : refusal is null ? description.ProblemText
-                    : $"{description.ProblemText}; {refusal}";
+                var description = RaftHealthEvaluator.Describe(reports);
+                unresponsiveDeadline = RaftPlan.AreOnlyUnresponsiveLeft(reports) ? unresponsiveDeadline ?? new Deadline(TimeProvider.System, UnresponsiveTimeout) : null;
+                return description.Health == TopologyHealth.Healthy || unresponsiveDeadline is { HasPassed: true } ? null
+                    : error is null ? description.ProblemText
+                    : $"{description.ProblemText}; {error}";
             },
             Timeout,
             "forming the Raft group",
@@ -47,16 +47,16 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
     }
 
     public async Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        RaftJudge.Describe(await ReadAsync(cancellationToken).ConfigureAwait(false));
+        RaftHealthEvaluator.Describe(await ReadAsync(cancellationToken).ConfigureAwait(false));
 
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)
     {
-        var (leader, reports) = await LeaderAsync(cancellationToken).ConfigureAwait(false);
+        var (leader, reports) = await WaitForLeaderAsync(cancellationToken).ConfigureAwait(false);
         var target = LeaderTransfer.Choose(reports, leader, replica);
         var step = new RaftStep(leader.Endpoint, RedisCommand.Create("RAFT.TRANSFER_LEADER", target.Info!.Id));
         _ = await nodes.RunAsync(step.Node, step.Command, cancellationToken).ConfigureAwait(false);
-        await AdministeredNodes.UntilAsync(
-            async token => LeaderTransfer.Problem(await ReadAsync(token).ConfigureAwait(false), target.Endpoint),
+        await AdministeredNodes.PollAsync(
+            async token => LeaderTransfer.GetPendingReason(await ReadAsync(token).ConfigureAwait(false), target.Endpoint),
             AdministeredNodes.FailoverTimeout,
             $"failover to {target.Endpoint}",
             cancellationToken).ConfigureAwait(false);
@@ -66,12 +66,12 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
 
     public void Expect(IReadOnlyList<RedisEndpoint> servers) => nodes.Replace(servers);
 
-    public Task RemoveAsync(RedisEndpoint member, CancellationToken cancellationToken) => AdministeredNodes.UntilAsync(
+    public Task RemoveAsync(RedisEndpoint member, CancellationToken cancellationToken) => AdministeredNodes.PollAsync(
         async token =>
         {
-            var (leader, reports) = await LeaderAsync(token).ConfigureAwait(false);
-            return MemberRemoval.Next(reports, leader, member) is { } step
-                ? await TakeAsync(step, token).ConfigureAwait(false) ?? $"{member} is still in the group"
+            var (leader, reports) = await WaitForLeaderAsync(token).ConfigureAwait(false);
+            return NodeRemoval.Next(reports, leader, member) is { } step
+                ? await TryRunStepAsync(step, token).ConfigureAwait(false) ?? $"{member} is still in the group"
                 : null;
         },
         AdministeredNodes.FailoverTimeout,
@@ -81,32 +81,32 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
     public ValueTask DisposeAsync() => nodes.DisposeAsync();
 
     private Task<RaftNodeReport[]> ReadAsync(CancellationToken cancellationToken) =>
-        RaftNodeReport.ReadAsync(nodes.DataConnections, nodes.Roles, AdministeredNodes.AnswerTimeout, cancellationToken);
+        RaftNodeReport.ReadAsync(nodes.DataConnections, nodes.Roles, AdministeredNodes.ReplyTimeout, cancellationToken);
 
     /// <summary>
     /// Waits until the group has a leader that is ready, and returns it with the reports from all nodes. An election normally takes less
     /// than a second.
     /// </summary>
-    private async Task<(RaftNodeReport Leader, RaftNodeReport[] Reports)> LeaderAsync(CancellationToken cancellationToken)
+    private async Task<(RaftNodeReport Leader, RaftNodeReport[] Reports)> WaitForLeaderAsync(CancellationToken cancellationToken)
     {
         RaftNodeReport[] reports = [];
-        await AdministeredNodes.UntilAsync(
+        await AdministeredNodes.PollAsync(
             async token =>
             {
                 reports = await ReadAsync(token).ConfigureAwait(false);
-                return RaftJudge.FindLeader(reports) is { IsServing: true } ? null : RaftJudge.Describe(reports).ProblemText;
+                return RaftHealthEvaluator.FindLeader(reports) is { IsServing: true } ? null : RaftHealthEvaluator.Describe(reports).ProblemText;
             },
             AdministeredNodes.FailoverTimeout,
             "finding the leader",
             cancellationToken).ConfigureAwait(false);
-        return (RaftJudge.FindLeader(reports)!, reports);
+        return (RaftHealthEvaluator.FindLeader(reports)!, reports);
     }
 
     /// <summary>
     /// Runs a step and returns its error message, or null on success. Errors can be transient, such as another membership change being in
     /// progress, so the caller plans again and retries.
     /// </summary>
-    private async Task<string?> TakeAsync(RaftStep step, CancellationToken cancellationToken)
+    private async Task<string?> TryRunStepAsync(RaftStep step, CancellationToken cancellationToken)
     {
         try
         {
@@ -122,15 +122,15 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
     /// <summary>
     /// Throws if a server rejects the credentials or doesn't support the Raft commands, because retrying can't fix either error.
     /// </summary>
-    private static void RefuseOthers(RaftNodeReport[] reports)
+    private static void ThrowIfIncompatible(RaftNodeReport[] reports)
     {
-        if (Array.Find(reports, report => report.IsRefusal) is { } refusing)
+        if (Array.Find(reports, report => report.IsAuthFailure) is { } rejecting)
         {
-            throw new RedisAdministrationException(refusing.Problem!);
+            throw new RedisAdministrationException(rejecting.Error!);
         }
 
         if (Array.Find(
-            reports, report => report.Problem?.Contains("unknown command", StringComparison.OrdinalIgnoreCase) == true) is { } other)
+            reports, report => report.Error?.Contains("unknown command", StringComparison.OrdinalIgnoreCase) == true) is { } other)
         {
             throw new RedisAdministrationException(
                 $"{other.Endpoint} does not support Raft. Use a RaftNode server with raft.enabled yes.");

@@ -20,19 +20,19 @@ internal sealed class RaftConnection : SingleMasterConnection
     private static readonly RedisCommand FollowerReads = RedisCommand.Create("RAFT.READS", "FOLLOWER");
 
     private readonly Lock _lock = new();
-    private readonly WriteNumbers _numbers = new(Random.Shared.NextInt64(1, long.MaxValue));
+    private readonly WriteIdAllocator _writeIds = new(Random.Shared.NextInt64(1, long.MaxValue));
 
     /// <summary>
     /// The names of the commands that the servers can't deduplicate, such as server administration commands. These are sent without a
     /// request ID. The set is bounded by the number of such commands.
     /// </summary>
-    private readonly ConcurrentDictionary<string, bool> _plain = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _unwrappedCommands = new(StringComparer.Ordinal);
 
     private RaftView _view;
 
     /// <summary>The most recent known leader.</summary>
     private RedisEndpoint? _lastLeader;
-    private volatile bool _isNumberingUnknown;
+    private volatile bool _isDeduplicationUnsupported;
 
     public RaftConnection(RedisOptions options, ILoggerFactory loggerFactory)
         : base(options, loggerFactory)
@@ -43,7 +43,7 @@ internal sealed class RaftConnection : SingleMasterConnection
     }
 
     public override async ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) =>
-        RaftJudge.Describe(await ReadAsync(cancellationToken).ConfigureAwait(false));
+        RaftHealthEvaluator.Describe(await ReadAsync(cancellationToken).ConfigureAwait(false));
 
     protected override IReadOnlyList<RedisCommand> OptionalSetup => [FollowerReads];
 
@@ -55,23 +55,23 @@ internal sealed class RaftConnection : SingleMasterConnection
     protected override async ValueTask<(RespValue Reply, NodeConnection Node)> WriteAsync(
         RedisCommand command, int slot, Deadline deadline, CancellationToken cancellationToken)
     {
-        if (_isNumberingUnknown || _plain.ContainsKey(command.Name))
+        if (_isDeduplicationUnsupported || _unwrappedCommands.ContainsKey(command.Name))
         {
             return await base.WriteAsync(command, slot, deadline, cancellationToken).ConfigureAwait(false);
         }
 
-        var number = await NumberAsync(command, deadline, cancellationToken).ConfigureAwait(false);
+        var id = await AllocateIdAsync(command, deadline, cancellationToken).ConfigureAwait(false);
         try
         {
-            return await CallAsync(number.Number(command), slot, Access.RepeatableWrite, deadline, cancellationToken).ConfigureAwait(false);
+            return await CallAsync(id.Wrap(command), slot, Access.RepeatableWrite, deadline, cancellationToken).ConfigureAwait(false);
         }
-        catch (RedisServerException refusal) when (MustBePlain(command, refusal))
+        catch (RedisServerException error) when (MustSendUnwrapped(command, error))
         {
             return await base.WriteAsync(command, slot, deadline, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            _numbers.End(number);
+            _writeIds.Complete(id);
         }
     }
 
@@ -79,15 +79,15 @@ internal sealed class RaftConnection : SingleMasterConnection
     /// Handles a redirection. If the current leader redirects to another known node, that node is treated as the new leader without waiting
     /// for a refresh.
     /// </summary>
-    protected override Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection answered, int slot)
+    protected override Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection source, int slot)
     {
-        var redirection = Redirection.Parse(command, reply, answered.Endpoint, slot, out _);
+        var redirection = Redirection.Parse(command, reply, source.Endpoint, slot, out _);
         if (redirection is { Target: var target })
         {
             TriggerRefresh();
             lock (_lock)
             {
-                if (_view.Leader == answered.Endpoint && _view.Known.Contains(target))
+                if (_view.Leader == source.Endpoint && _view.Known.Contains(target))
                 {
                     Publish(_view with { Leader = target, Followers = [.. _view.Followers.Where(follower => follower != target)] });
                 }
@@ -103,8 +103,8 @@ internal sealed class RaftConnection : SingleMasterConnection
         RaftView view;
         lock (_lock)
         {
-            view = RaftView.Of(reports, Options.Endpoints, _view);
-            Absence = view.Leader is null ? RaftJudge.Describe(reports).ProblemText : Absence;
+            view = RaftView.Create(reports, Options.Endpoints, _view);
+            NoMasterReason = view.Leader is null ? RaftHealthEvaluator.Describe(reports).ProblemText : NoMasterReason;
             Publish(view);
         }
 
@@ -118,18 +118,18 @@ internal sealed class RaftConnection : SingleMasterConnection
         }
 
         _lastLeader = view.Leader ?? _lastLeader;
-        Nodes.Keep(view.Leader is { } kept ? view.Known.Append(kept).ToHashSet() : view.Known.ToHashSet());
-        return HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
+        Nodes.CloseAllExcept(view.Leader is { } kept ? view.Known.Append(kept).ToHashSet() : view.Known.ToHashSet());
+        return IsStable ? RefreshIntervals.Stable : RefreshIntervals.Unstable;
     }
 
     private Task<RaftNodeReport[]> ReadAsync(CancellationToken cancellationToken) =>
-        RaftNodeReport.ReadAsync(Volatile.Read(ref _view).Known.Select(Nodes.Get), Roles, AnswerTimeout, cancellationToken);
+        RaftNodeReport.ReadAsync(Volatile.Read(ref _view).Known.Select(Nodes.Get), Roles, QueryTimeout, cancellationToken);
 
     private void Publish(RaftView view)
     {
         if (view.Leader != _view.Leader)
         {
-            BeginSettling();
+            MarkUnstable();
         }
 
         Volatile.Write(ref _view, view);
@@ -137,22 +137,22 @@ internal sealed class RaftConnection : SingleMasterConnection
     }
 
     /// <summary>Allocates a request ID for a write, waiting if too many writes are outstanding.</summary>
-    private async ValueTask<WriteNumber> NumberAsync(RedisCommand command, Deadline deadline, CancellationToken cancellationToken)
+    private async ValueTask<WriteId> AllocateIdAsync(RedisCommand command, Deadline deadline, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var room = _numbers.Room;
-            if (_numbers.TryTake(out var number))
+            var spaceAvailable = _writeIds.SpaceAvailable;
+            if (_writeIds.TryAllocate(out var id))
             {
-                return number;
+                return id;
             }
 
             if (deadline.HasPassed)
             {
-                throw Unavailable(command, mayHaveBeenApplied: false, $"{WriteNumbers.MaxAhead} writes are already waiting for replies");
+                throw Unavailable(command, mayHaveBeenApplied: false, $"{WriteIdAllocator.MaxOutstanding} writes are already waiting for replies");
             }
 
-            await room.WaitAsync(deadline.Remaining, Options.TimeProvider, cancellationToken)
+            await spaceAvailable.WaitAsync(deadline.Remaining, Options.TimeProvider, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -162,20 +162,20 @@ internal sealed class RaftConnection : SingleMasterConnection
     /// Returns whether a write must be resent without a request ID, because the server can't deduplicate the command or doesn't support
     /// RAFT.ONCE. Both errors mention RAFT.ONCE, which distinguishes them from errors of the write itself.
     /// </summary>
-    private bool MustBePlain(RedisCommand command, RedisServerException refusal)
+    private bool MustSendUnwrapped(RedisCommand command, RedisServerException error)
     {
-        if (refusal.ServerMessage.EndsWith($"cannot be executed within '{WriteNumber.Once}'", StringComparison.OrdinalIgnoreCase))
+        if (error.ServerMessage.EndsWith($"cannot be executed within '{WriteId.Once}'", StringComparison.OrdinalIgnoreCase))
         {
-            _plain[command.Name] = true;
+            _unwrappedCommands[command.Name] = true;
             return true;
         }
 
-        if (!IsUnknownCommand(refusal.ServerMessage, WriteNumber.Once))
+        if (!IsUnknownCommand(error.ServerMessage, WriteId.Once))
         {
             return false;
         }
 
-        _isNumberingUnknown = true;
+        _isDeduplicationUnsupported = true;
         return true;
     }
 }

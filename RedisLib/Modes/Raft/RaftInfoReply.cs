@@ -30,7 +30,7 @@ internal sealed record RaftInfoReply(
     public static RedisCommand Command { get; } = RedisCommand.Create("RAFT.INFO");
 
     /// <summary>Gets the reason that the node can't participate in its group, as reported by the node, or null if there is none.</summary>
-    public string? Problem { get; init; }
+    public string? Error { get; init; }
 
     /// <summary>Gets a value indicating whether the node belongs to a Raft group, even if it is still loading its log.</summary>
     public bool IsMember => State is "up" or "loading";
@@ -52,16 +52,16 @@ internal sealed record RaftInfoReply(
         return new RaftInfoReply(
             fields.GetValueOrDefault("raft_state", ""),
             fields.GetValueOrDefault("raft_dbid", ""),
-            fields.Number("raft_node_id"),
+            fields.GetNumber("raft_node_id"),
             fields.GetValueOrDefault("raft_role", "(none)"),
             fields.GetValueOrDefault("raft_is_voting") == "yes",
-            fields.Number("raft_leader_id", absent: -1),
-            fields.Number("raft_current_term"),
-            fields.Number("raft_commit_index"),
-            fields.Number("raft_last_applied_index"),
+            fields.GetNumber("raft_leader_id", defaultValue: -1),
+            fields.GetNumber("raft_current_term"),
+            fields.GetNumber("raft_commit_index"),
+            fields.GetNumber("raft_last_applied_index"),
             [.. fields.Where(field => IsPeer(field.Key)).Select(field => ParsePeer(field.Value))])
         {
-            Problem = fields.GetValueOrDefault("raft_problem"),
+            Error = fields.GetValueOrDefault("raft_problem"),
         };
     }
 
@@ -83,7 +83,7 @@ internal sealed record RaftInfoReply(
             .Where(pair => pair.Length == 2)
             .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
         return new RaftPeer(
-            fields.Number("id"),
+            fields.GetNumber("id"),
             RedisEndpoint.TryParse(fields.GetValueOrDefault("client"), out var client) ? client : null,
             fields.GetValueOrDefault("state") == "connected",
             fields.GetValueOrDefault("voting") == "yes");

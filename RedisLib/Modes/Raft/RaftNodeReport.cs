@@ -8,13 +8,13 @@ namespace RedisLib.Modes.Raft;
 /// <param name="Endpoint">The endpoint that was queried.</param>
 /// <param name="Info">The RAFT.INFO reply, or null if the query failed.</param>
 /// <param name="IsServing">Whether the node is the leader and is ready to execute data commands.</param>
-/// <param name="Problem">The error if the query failed; otherwise, null.</param>
-internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Info, bool IsServing, string? Problem)
+/// <param name="Error">The error if the query failed; otherwise, null.</param>
+internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Info, bool IsServing, string? Error)
 {
-    private static readonly RedisCommand[] Questions = [RaftInfoReply.Command];
+    private static readonly RedisCommand[] Queries = [RaftInfoReply.Command];
 
     /// <summary>Gets a value indicating whether the node rejected the credentials.</summary>
-    public bool IsRefusal { get; init; }
+    public bool IsAuthFailure { get; init; }
 
     /// <summary>Queries the Raft state of the specified nodes in parallel.</summary>
     /// <param name="nodes">The nodes to query.</param>
@@ -26,10 +26,10 @@ internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Inf
             nodes,
             async (node, limit) =>
             {
-                var role = roles.AskAsync(node, timeout, limit);
+                var role = roles.QueryAsync(node, timeout, limit);
                 return Create(
                     node.Endpoint,
-                    await NodeQuery.AskAsync(node, Questions, timeout, limit).ConfigureAwait(false),
+                    await NodeQuery.QueryAsync(node, Queries, timeout, limit).ConfigureAwait(false),
                     await role.ConfigureAwait(false));
             },
             timeout,
@@ -39,9 +39,9 @@ internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Inf
     /// Creates a report from a node's replies. If the node doesn't allow role queries, it is assumed to be ready, which is safe because a
     /// leader that isn't ready rejects commands.
     /// </summary>
-    private static RaftNodeReport Create(RedisEndpoint endpoint, NodeAnswer answer, DataNodeReport role) =>
-        (answer.Problem ?? (role.HidesRole ? null : role.Problem)) is { } problem
-            ? new RaftNodeReport(endpoint, null, IsServing: false, problem) { IsRefusal = answer.IsRefusal }
+    private static RaftNodeReport Create(RedisEndpoint endpoint, NodeResponse response, DataNodeReport role) =>
+        (response.Error ?? (role.IsRoleDenied ? null : role.Error)) is { } problem
+            ? new RaftNodeReport(endpoint, null, IsServing: false, problem) { IsAuthFailure = response.IsAuthFailure }
             : new RaftNodeReport(
-                endpoint, RaftInfoReply.Parse(answer.Replies[0].AsString()), role.HidesRole || role.Role?.Role == NodeRole.Master, null);
+                endpoint, RaftInfoReply.Parse(response.Replies[0].AsString()), role.IsRoleDenied || role.Role?.Role == NodeRole.Master, null);
 }

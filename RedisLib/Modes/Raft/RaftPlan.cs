@@ -11,49 +11,49 @@ internal static class RaftPlan
     /// <exception cref="RedisAdministrationException">The servers belong to different groups.</exception>
     public static RaftStep? Next(IReadOnlyList<RaftNodeReport> reports)
     {
-        RefuseTwoGroups(reports);
+        ThrowIfMultipleGroups(reports);
         if (reports.All(report => report.Info is { IsUninitialized: true }))
         {
             return new RaftStep(reports[0].Endpoint, RedisCommand.Create("RAFT.CLUSTER", "INIT"));
         }
 
         // Add one node at a time. Membership changes apply to a single node, and this limits how many nodes are catching up at once.
-        var newcomer = reports.FirstOrDefault(report => report.Info is { IsUninitialized: true });
-        var leader = RaftJudge.FindLeader(reports);
-        return newcomer is null || leader is not { IsServing: true } || reports.Any(IsUnderway)
+        var newNode = reports.FirstOrDefault(report => report.Info is { IsUninitialized: true });
+        var leader = RaftHealthEvaluator.FindLeader(reports);
+        return newNode is null || leader is not { IsServing: true } || reports.Any(IsJoining)
             ? null
-            : Forget(leader, newcomer) ?? Join(leader, newcomer, reports);
+            : RemoveOldIdentity(leader, newNode) ?? Join(leader, newNode, reports);
     }
 
     /// <summary>
     /// Returns whether the group has a ready leader and all responding nodes are voters, so that only unresponsive nodes are missing.
     /// </summary>
-    public static bool IsLeftToTheSilent(IReadOnlyList<RaftNodeReport> reports) =>
-        RaftJudge.FindLeader(reports) is { IsServing: true } leader
+    public static bool AreOnlyUnresponsiveLeft(IReadOnlyList<RaftNodeReport> reports) =>
+        RaftHealthEvaluator.FindLeader(reports) is { IsServing: true } leader
         && reports.All(report => report.Info is null or { IsMember: true, State: "up", IsVoting: true })
-        && RaftJudge.Followers(reports, leader).Count == reports.Count(report => report.Info is not null) - 1;
+        && RaftHealthEvaluator.GetFollowers(reports, leader).Count == reports.Count(report => report.Info is not null) - 1;
 
-    private static bool IsUnderway(RaftNodeReport report) =>
+    private static bool IsJoining(RaftNodeReport report) =>
         report.Info is { State: "joining" } or { IsMember: true, State: "up", IsVoting: false };
 
     /// <summary>
     /// Returns a step that removes the old identity of a node that lost its log, or null if it has none. The old identity can never return,
     /// so it would otherwise count as a permanently failed voter.
     /// </summary>
-    private static RaftStep? Forget(RaftNodeReport leader, RaftNodeReport newcomer) =>
-        leader.Info!.Peers.FirstOrDefault(peer => peer.Client == newcomer.Endpoint) is { } former
+    private static RaftStep? RemoveOldIdentity(RaftNodeReport leader, RaftNodeReport newNode) =>
+        leader.Info!.Peers.FirstOrDefault(peer => peer.Client == newNode.Endpoint) is { } former
             ? new RaftStep(leader.Endpoint, RedisCommand.Create("RAFT.NODE", "REMOVE", former.Id))
             : null;
 
-    private static RaftStep Join(RaftNodeReport leader, RaftNodeReport newcomer, IReadOnlyList<RaftNodeReport> reports)
+    private static RaftStep Join(RaftNodeReport leader, RaftNodeReport newNode, IReadOnlyList<RaftNodeReport> reports)
     {
         var members = reports.Where(report => report.Info is { IsMember: true }).OrderByDescending(report => report == leader);
         return new RaftStep(
-            newcomer.Endpoint,
+            newNode.Endpoint,
             RedisCommand.Create("RAFT.CLUSTER", ["JOIN", .. members.Select(member => (RedisArgument)member.Endpoint.ToString())]));
     }
 
-    private static void RefuseTwoGroups(IReadOnlyList<RaftNodeReport> reports)
+    private static void ThrowIfMultipleGroups(IReadOnlyList<RaftNodeReport> reports)
     {
         var groups = reports
             .Where(report => report.Info is { ClusterId.Length: > 0 })

@@ -12,13 +12,13 @@ internal sealed record KnownSentinels(IReadOnlySet<RedisEndpoint> All, IReadOnly
     /// Merges the sentinel lists from all reports that agree with the accepted report on the master. A single list can be incomplete if
     /// that sentinel was recently reset.
     /// </summary>
-    public static KnownSentinels Of(SentinelReport believed, IReadOnlyList<SentinelReport> reports)
+    public static KnownSentinels Create(SentinelReport accepted, IReadOnlyList<SentinelReport> reports)
     {
-        var agreeing = reports.Where(report => report.CurrentMaster == believed.CurrentMaster).ToList();
+        var agreeing = reports.Where(report => report.CurrentMaster == accepted.CurrentMaster).ToList();
         var listed = agreeing.SelectMany(report => report.Sentinels).ToList();
 
         // A sentinel doesn't list itself. Add its endpoint only if no other sentinel is available to report its announced address.
-        IEnumerable<RedisEndpoint> itself = agreeing.Count == 1 ? [believed.Endpoint] : [];
+        IEnumerable<RedisEndpoint> itself = agreeing.Count == 1 ? [accepted.Endpoint] : [];
         return new KnownSentinels(
             itself.Concat(listed.Select(sentinel => sentinel.Endpoint)).Distinct().Take(MaxSentinels).ToHashSet(),
             itself.Concat(listed.Where(sentinel => !sentinel.IsDown).Select(sentinel => sentinel.Endpoint))

@@ -10,15 +10,15 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 {
     private readonly ReplicationFormation _replication = new(specification, nodes);
     private readonly SentinelSteps _steps = new(specification, nodes);
-    private readonly RemainingFences _remaining = new();
+    private readonly PendingFences _pendingFences = new();
 
     /// <summary>Gets the timeout for completing a failover and for removing the old master's write fence.</summary>
     internal TimeSpan Timeout { get; init; } = AdministeredNodes.FailoverTimeout;
 
     public async Task FormAsync(CancellationToken cancellationToken)
     {
-        await nodes.WaitUntilAnsweringAsync(nodes.DataNodes.Concat(nodes.Sentinels), cancellationToken).ConfigureAwait(false);
-        var master = await WatchedMasterAsync(cancellationToken).ConfigureAwait(false);
+        await nodes.WaitUntilReadyAsync(nodes.DataNodes.Concat(nodes.Sentinels), cancellationToken).ConfigureAwait(false);
+        var master = await GetMonitoredMasterAsync(cancellationToken).ConfigureAwait(false);
         if (master is null)
         {
             master = await _replication.ChooseMasterAsync(lastMaster: null, cancellationToken).ConfigureAwait(false);
@@ -26,58 +26,58 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             await _replication.WaitUntilSyncedAsync(master.Value, AdministeredNodes.StepTimeout, cancellationToken).ConfigureAwait(false);
         }
 
-        await Task.WhenAll(nodes.Sentinels.Select(sentinel => _steps.WatchAsync(sentinel, master.Value, cancellationToken)))
+        await Task.WhenAll(nodes.Sentinels.Select(sentinel => _steps.MonitorAsync(sentinel, master.Value, cancellationToken)))
             .ConfigureAwait(false);
-        var periods = await ShortenedPeriods.ToFormAsync(nodes, cancellationToken).ConfigureAwait(false);
+        var periods = await ShortenedPeriods.ForFormationAsync(nodes, cancellationToken).ConfigureAwait(false);
         await using (periods.ConfigureAwait(false))
         {
-            await AdministeredNodes.UntilAsync(FormationProblemAsync, AdministeredNodes.StepTimeout, "sentinel setup", cancellationToken)
+            await AdministeredNodes.PollAsync(CheckFormationAsync, AdministeredNodes.StepTimeout, "sentinel setup", cancellationToken)
                 .ConfigureAwait(false);
         }
 
         // Any master that was replaced is a replica by now, so it is safe to remove leftover write fences.
-        await WriteFence.RemoveForgottenAsync(nodes, cancellationToken).ConfigureAwait(false);
+        await WriteFence.RemoveLeftoverAsync(nodes, cancellationToken).ConfigureAwait(false);
         nodes.Logger.Formed(ModeNames.Of(specification.Mode), master.ToString()!);
     }
 
     public async Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken)
     {
-        _remaining.BeginToRemove();
+        _pendingFences.StartRemoval();
         var dataNodes = nodes.ReadRolesAsync(cancellationToken);
         var sentinels = ReadSentinelsAsync(cancellationToken);
-        return SentinelJudge.Describe(await dataNodes.ConfigureAwait(false), await sentinels.ConfigureAwait(false));
+        return SentinelHealthEvaluator.Describe(await dataNodes.ConfigureAwait(false), await sentinels.ConfigureAwait(false));
     }
 
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)
     {
-        using var held = await _remaining.HoldAsync(cancellationToken).ConfigureAwait(false);
+        using var held = await _pendingFences.HoldAsync(cancellationToken).ConfigureAwait(false);
         var sentinels = await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false);
-        var leader = SentinelJudge.Newest(sentinels)
+        var leader = SentinelHealthEvaluator.FindNewest(sentinels)
             ?? throw new RedisAdministrationException(
-                $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Problem}");
+                $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Error}");
         var oldMaster = leader.CurrentMaster!.Value;
         var newMaster = oldMaster;
         var healthBefore = (await DescribeAsync(cancellationToken).ConfigureAwait(false)).Health;
-        var periods = await ShortenedPeriods.ToFailOverAsync(nodes, cancellationToken).ConfigureAwait(false);
+        var periods = await ShortenedPeriods.ForFailoverAsync(nodes, cancellationToken).ConfigureAwait(false);
         await using (periods.ConfigureAwait(false))
         {
-            await AdministeredNodes.UntilAsync(
-                async token => SentinelFailover.PromotionProblem(await ReadSentinelsAsync(token).ConfigureAwait(false)),
+            await AdministeredNodes.PollAsync(
+                async token => SentinelFailover.GetPromotionBlocker(await ReadSentinelsAsync(token).ConfigureAwait(false)),
                 AdministeredNodes.FailoverTimeout,
                 $"failover from {oldMaster}",
                 cancellationToken).ConfigureAwait(false);
             var preference = await _steps.PreferAsync(leader.Endpoint, oldMaster, replica, cancellationToken).ConfigureAwait(false);
             await using var restored = preference.ConfigureAwait(false);
             var fence = await WriteFence.SetAsync(
-                nodes, oldMaster, ReadSentinelsAsync, leader.Endpoint, _remaining, Timeout, cancellationToken).ConfigureAwait(false);
+                nodes, oldMaster, ReadSentinelsAsync, leader.Endpoint, _pendingFences, Timeout, cancellationToken).ConfigureAwait(false);
             await using var removed = fence.ConfigureAwait(false);
             await _steps.PromoteAsync(leader.Endpoint, cancellationToken).ConfigureAwait(false);
-            await AdministeredNodes.UntilAsync(
+            await AdministeredNodes.PollAsync(
                 async token =>
                 {
                     var reports = await ReadSentinelsAsync(token).ConfigureAwait(false);
-                    newMaster = SentinelJudge.Newest(reports)?.CurrentMaster ?? oldMaster;
-                    return SentinelFailover.Problem(
+                    newMaster = SentinelHealthEvaluator.FindNewest(reports)?.CurrentMaster ?? oldMaster;
+                    return SentinelFailover.GetPendingReason(
                         oldMaster, healthBefore, await nodes.ReadRolesAsync(token).ConfigureAwait(false), reports);
                 },
                 Timeout,
@@ -91,18 +91,18 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
     public async ValueTask DisposeAsync()
     {
-        await _remaining.DisposeAsync().ConfigureAwait(false);
+        await _pendingFences.DisposeAsync().ConfigureAwait(false);
         await nodes.DisposeAsync().ConfigureAwait(false);
     }
 
     private Task<SentinelReport[]> ReadSentinelsAsync(CancellationToken cancellationToken) =>
-        SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.AnswerTimeout, cancellationToken);
+        SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken);
 
     /// <summary>Returns the master that the sentinels already monitor, or null if there is none.</summary>
     /// <exception cref="RedisAdministrationException">The sentinels monitor a server that isn't part of this topology.</exception>
-    private async Task<RedisEndpoint?> WatchedMasterAsync(CancellationToken cancellationToken)
+    private async Task<RedisEndpoint?> GetMonitoredMasterAsync(CancellationToken cancellationToken)
     {
-        var newest = SentinelJudge.Newest(await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false));
+        var newest = SentinelHealthEvaluator.FindNewest(await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false));
         return newest is null || nodes.DataNodes.Contains(newest.CurrentMaster!.Value)
             ? newest?.CurrentMaster
             : throw new RedisAdministrationException(
@@ -111,7 +111,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
                 + "Use a different service name, or run SENTINEL REMOVE on the sentinels.");
     }
 
-    private async Task<string?> FormationProblemAsync(CancellationToken cancellationToken)
+    private async Task<string?> CheckFormationAsync(CancellationToken cancellationToken)
     {
         var description = await DescribeAsync(cancellationToken).ConfigureAwait(false);
         return description.Health == TopologyHealth.Healthy ? null : description.ProblemText;

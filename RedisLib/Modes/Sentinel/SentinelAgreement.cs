@@ -5,7 +5,7 @@ internal static class SentinelAgreement
 {
     /// <summary>Returns the report with the highest configuration epoch, or null if no report can be trusted.</summary>
     /// <param name="reports">The reports from the sentinels.</param>
-    /// <param name="named">The currently accepted master, or null.</param>
+    /// <param name="master">The currently accepted master, or null.</param>
     /// <param name="highestEpoch">The highest configuration epoch seen so far.</param>
     /// <param name="isSwitchRecent">Whether the last failover was so recent that some sentinels may not know about it.</param>
     /// <remarks>
@@ -15,16 +15,16 @@ internal static class SentinelAgreement
     /// applies to a different master with the same epoch.
     /// </remarks>
     public static SentinelReport? Choose(
-        IReadOnlyList<SentinelReport> reports, RedisEndpoint? named, long highestEpoch, bool isSwitchRecent)
+        IReadOnlyList<SentinelReport> reports, RedisEndpoint? master, long highestEpoch, bool isSwitchRecent)
     {
-        var newest = SentinelJudge.Newest(reports, preferred: named);
-        if (newest is null || !Contradicts(newest, named, highestEpoch))
+        var newest = SentinelHealthEvaluator.FindNewest(reports, preferred: master);
+        if (newest is null || !Contradicts(newest, master, highestEpoch))
         {
             return newest;
         }
 
         var agreeing = reports.Count(report => report.CurrentMaster == newest.CurrentMaster);
-        return isSwitchRecent || agreeing <= Sentinels(reports) / 2 ? null : newest;
+        return isSwitchRecent || agreeing <= CountSentinels(reports) / 2 ? null : newest;
     }
 
     /// <summary>Returns the replica that is being promoted, or null if there isn't exactly one.</summary>
@@ -34,7 +34,7 @@ internal static class SentinelAgreement
     /// </remarks>
     /// <param name="reports">The reports from the sentinels.</param>
     /// <param name="highestEpoch">The highest configuration epoch seen so far. Reports with a lower epoch are ignored.</param>
-    public static RedisEndpoint? Candidate(IReadOnlyList<SentinelReport> reports, long highestEpoch)
+    public static RedisEndpoint? FindCandidate(IReadOnlyList<SentinelReport> reports, long highestEpoch)
     {
         var candidates = reports
             .Where(report => report.Promoting is not null && report.Master!.ConfigEpoch >= highestEpoch)
@@ -44,14 +44,14 @@ internal static class SentinelAgreement
         return candidates is [var only] ? only : null;
     }
 
-    private static bool Contradicts(SentinelReport report, RedisEndpoint? named, long highestEpoch) =>
+    private static bool Contradicts(SentinelReport report, RedisEndpoint? master, long highestEpoch) =>
         report.Master!.ConfigEpoch < highestEpoch
-        || (report.Master.ConfigEpoch == highestEpoch && named is not null && report.CurrentMaster != named);
+        || (report.Master.ConfigEpoch == highestEpoch && master is not null && report.CurrentMaster != master);
 
     /// <summary>
     /// Estimates the total number of sentinels as the highest count that any sentinel reports (including itself) or the number that
     /// responded, whichever is greater.
     /// </summary>
-    private static int Sentinels(IReadOnlyList<SentinelReport> reports) =>
+    private static int CountSentinels(IReadOnlyList<SentinelReport> reports) =>
         Math.Max(reports.Max(report => report.Sentinels.Count) + 1, reports.Count(report => report.IsUp));
 }

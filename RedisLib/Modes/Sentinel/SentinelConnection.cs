@@ -16,7 +16,7 @@ namespace RedisLib.Modes.Sentinel;
 internal sealed class SentinelConnection : SingleMasterConnection
 {
     private readonly SentinelPool _sentinels;
-    private RedisEndpoint? _named;
+    private RedisEndpoint? _reportedMaster;
 
     /// <summary>
     /// The data nodes that the sentinels report, with the master first. The list is replaced atomically because callers read it
@@ -29,15 +29,15 @@ internal sealed class SentinelConnection : SingleMasterConnection
         : base(options, loggerFactory)
     {
         _sentinels = new SentinelPool(options, SentinelOptions, TriggerRefresh, loggerFactory.CreateLogger<NodeConnection>());
-        Absence = "no sentinel has responded yet";
+        NoMasterReason = "no sentinel has responded yet";
         StartRefresh();
     }
 
     public override async ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default)
     {
-        var sentinels = _sentinels.AskAsync(cancellationToken);
-        var dataNodes = Roles.ReadAsync(Volatile.Read(ref _dataNodes).Select(Nodes.Get), AnswerTimeout, cancellationToken);
-        return SentinelJudge.Describe(await dataNodes.ConfigureAwait(false), await sentinels.ConfigureAwait(false));
+        var sentinels = _sentinels.QueryAsync(cancellationToken);
+        var dataNodes = Roles.ReadAsync(Volatile.Read(ref _dataNodes).Select(Nodes.Get), QueryTimeout, cancellationToken);
+        return SentinelHealthEvaluator.Describe(await dataNodes.ConfigureAwait(false), await sentinels.ConfigureAwait(false));
     }
 
     public override async ValueTask DisposeAsync()
@@ -48,79 +48,79 @@ internal sealed class SentinelConnection : SingleMasterConnection
 
     protected override async Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken)
     {
-        var reports = await _sentinels.AskAsync(cancellationToken).ConfigureAwait(false);
-        var newest = SentinelAgreement.Choose(reports, _named, _highestEpoch, isSwitchRecent: !HasSettled);
-        _sentinels.Follow(newest, reports);
+        var reports = await _sentinels.QueryAsync(cancellationToken).ConfigureAwait(false);
+        var newest = SentinelAgreement.Choose(reports, _reportedMaster, _highestEpoch, isSwitchRecent: !IsStable);
+        _sentinels.Update(newest, reports);
         if (newest is not null)
         {
-            Believe(newest);
-            await FollowAsync(newest.CurrentMaster!.Value, cancellationToken).ConfigureAwait(false);
+            ApplyReport(newest);
+            await TrySwitchToAsync(newest.CurrentMaster!.Value, cancellationToken).ConfigureAwait(false);
         }
 
-        if (SentinelAgreement.Candidate(reports, _highestEpoch) is { } candidate)
+        if (SentinelAgreement.FindCandidate(reports, _highestEpoch) is { } candidate)
         {
-            await FollowAsync(candidate, cancellationToken).ConfigureAwait(false);
+            await TrySwitchToAsync(candidate, cancellationToken).ConfigureAwait(false);
         }
 
-        ForgetBrokenLinks();
-        var roles = await Roles.ReadAsync(_dataNodes.Select(Nodes.Get), AnswerTimeout, cancellationToken).ConfigureAwait(false);
-        var master = ConfirmedMaster(roles);
-        Absence = master is not null ? Absence
-            : _named is { } named
-                ? $"the sentinels report {named} as the master, but "
-                    + $"{Array.Find(roles, role => role.Endpoint == named)?.Problem ?? "it is not a master"}"
-            : $"no sentinel reports the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Problem))}";
-        Publish(ReplicationView.Of(master, roles, Nodes));
-        Nodes.Keep(_dataNodes.ToHashSet());
-        return newest is not null && HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
+        ClearBrokenLinks();
+        var roles = await Roles.ReadAsync(_dataNodes.Select(Nodes.Get), QueryTimeout, cancellationToken).ConfigureAwait(false);
+        var master = GetConfirmedMaster(roles);
+        NoMasterReason = master is not null ? NoMasterReason
+            : _reportedMaster is { } reportedMaster
+                ? $"the sentinels report {reportedMaster} as the master, but "
+                    + $"{Array.Find(roles, role => role.Endpoint == reportedMaster)?.Error ?? "it is not a master"}"
+            : $"no sentinel reports the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Error))}";
+        Publish(ReplicationView.GetServingNodes(master, roles, Nodes));
+        Nodes.CloseAllExcept(_dataNodes.ToHashSet());
+        return newest is not null && IsStable ? RefreshIntervals.Stable : RefreshIntervals.Unstable;
     }
 
     /// <summary>Updates the known master, data nodes, and configuration epoch from a sentinel's report.</summary>
-    private void Believe(SentinelReport report)
+    private void ApplyReport(SentinelReport report)
     {
         _highestEpoch = report.Master!.ConfigEpoch;
-        var named = report.CurrentMaster!.Value;
+        var reportedMaster = report.CurrentMaster!.Value;
         Volatile.Write(
             ref _dataNodes,
-            [.. report.Replicas.Select(replica => replica.Endpoint).Prepend(report.Master.Endpoint).Prepend(named).Distinct()]);
-        Take(named);
+            [.. report.Replicas.Select(replica => replica.Endpoint).Prepend(report.Master.Endpoint).Prepend(reportedMaster).Distinct()]);
+        SetMaster(reportedMaster);
     }
 
     /// <summary>Records the specified node as the master and immediately retires the connection to the previous master.</summary>
-    private void Take(RedisEndpoint named)
+    private void SetMaster(RedisEndpoint reportedMaster)
     {
-        if (named == _named)
+        if (reportedMaster == _reportedMaster)
         {
             return;
         }
 
-        BeginSettling();
-        _named = named;
-        Volatile.Write(ref _dataNodes, [named, .. _dataNodes.Where(node => node != named)]);
+        MarkUnstable();
+        _reportedMaster = reportedMaster;
+        Volatile.Write(ref _dataNodes, [reportedMaster, .. _dataNodes.Where(node => node != reportedMaster)]);
         if (Serving.Master is { } old)
         {
             Serving = Serving with { Master = null };
-            _ = Nodes.RetireAsync(old, $"the sentinels promoted {named} to master", AnswerTimeout);
+            _ = Nodes.RetireAsync(old, $"the sentinels promoted {reportedMaster} to master", QueryTimeout);
         }
     }
 
     /// <summary>Routes writes to a new master as soon as it confirms its role, without waiting for the other nodes to be queried.</summary>
-    private async Task FollowAsync(RedisEndpoint named, CancellationToken cancellationToken)
+    private async Task TrySwitchToAsync(RedisEndpoint reportedMaster, CancellationToken cancellationToken)
     {
-        if (Serving.Master?.Endpoint == named)
+        if (Serving.Master?.Endpoint == reportedMaster)
         {
             return;
         }
 
-        var node = Nodes.Get(named);
-        var roles = await Roles.ReadAsync([node], AnswerTimeout, cancellationToken).ConfigureAwait(false);
+        var node = Nodes.Get(reportedMaster);
+        var roles = await Roles.ReadAsync([node], QueryTimeout, cancellationToken).ConfigureAwait(false);
         if (roles[0].Role?.Role == NodeRole.Master)
         {
-            Take(named);
+            SetMaster(reportedMaster);
             Publish(new ServingNodes(
                 node,
-                [.. Serving.Replicas.Where(replica => replica.Endpoint != named)],
-                [.. Serving.StaleReplicas.Where(replica => replica.Endpoint != named)]));
+                [.. Serving.Replicas.Where(replica => replica.Endpoint != reportedMaster)],
+                [.. Serving.StaleReplicas.Where(replica => replica.Endpoint != reportedMaster)]));
         }
     }
 
@@ -128,10 +128,10 @@ internal sealed class SentinelConnection : SingleMasterConnection
     /// Returns the master that the sentinels name if it confirms its role; otherwise, null. A previously confirmed master that doesn't
     /// respond is kept until a sentinel names another.
     /// </summary>
-    private RedisEndpoint? ConfirmedMaster(DataNodeReport[] roles) => Array.Find(roles, report => report.Endpoint == _named) switch
+    private RedisEndpoint? GetConfirmedMaster(DataNodeReport[] roles) => Array.Find(roles, report => report.Endpoint == _reportedMaster) switch
     {
-        { Role.Role: NodeRole.Master } => _named,
-        { Role: null } when Serving.Master?.Endpoint == _named => _named,
+        { Role.Role: NodeRole.Master } => _reportedMaster,
+        { Role: null } when Serving.Master?.Endpoint == _reportedMaster => _reportedMaster,
         _ => null,
     };
 
@@ -140,7 +140,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
         // Sentinels have their own ACL users. Fall back to the data node user, which sentinels also accept in deployments
         // that share the connection string with StackExchange.Redis.
         User = Options.SentinelUser,
-        SecondUser = Options is { SentinelUser: null, SentinelPassword: null } ? Options.User : null,
+        FallbackUser = Options is { SentinelUser: null, SentinelPassword: null } ? Options.User : null,
         Password = Options.SentinelPassword switch { null => Options.Password, "" => null, var password => password },
     };
 }

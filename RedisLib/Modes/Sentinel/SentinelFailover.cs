@@ -13,7 +13,7 @@ internal static class SentinelFailover
     /// After an earlier failover, a sentinel may still have a replica recorded as reporting the master role. If that replica is promoted,
     /// the sentinel mistakes it for a former master and demotes it, which loses the writes it accepted.
     /// </remarks>
-    public static string? PromotionProblem(IReadOnlyList<SentinelReport> sentinels) => sentinels
+    public static string? GetPromotionBlocker(IReadOnlyList<SentinelReport> sentinels) => sentinels
         .SelectMany(report => report.Replicas
             .Where(replica => !replica.IsDown && replica.Fields.GetValueOrDefault("role-reported") == "master")
             .Select(replica => $"{report.Endpoint} has not yet detected that {replica.Endpoint} is a replica"))
@@ -24,10 +24,10 @@ internal static class SentinelFailover
     /// A failover is complete when all reachable nodes and sentinels use the new master and the topology is at least as healthy as before.
     /// The old master must confirm its demotion, because an unresponsive node may still be a master.
     /// </remarks>
-    public static string? Problem(
+    public static string? GetPendingReason(
         RedisEndpoint oldMaster, TopologyHealth healthBefore, IReadOnlyList<DataNodeReport> roles, IReadOnlyList<SentinelReport> sentinels)
     {
-        var newMaster = SentinelJudge.Newest(sentinels)?.CurrentMaster;
+        var newMaster = SentinelHealthEvaluator.FindNewest(sentinels)?.CurrentMaster;
         if (newMaster is null || newMaster == oldMaster)
         {
             return $"the sentinels still report {oldMaster} as the master";
@@ -50,7 +50,7 @@ internal static class SentinelFailover
             return $"{wrong.Endpoint} has not switched to its new role yet";
         }
 
-        var description = SentinelJudge.Describe(roles, sentinels);
+        var description = SentinelHealthEvaluator.Describe(roles, sentinels);
         return description.Health > healthBefore ? description.ProblemText : null;
     }
 
@@ -62,19 +62,19 @@ internal static class SentinelFailover
     /// <param name="role">The role that the master reports, or null if it didn't respond.</param>
     /// <param name="sentinels">The reports from the sentinels.</param>
     /// <param name="leader">The sentinel that was asked to perform the failover. Only its report shows the failover's progress.</param>
-    /// <param name="hasLeaderEnded">
+    /// <param name="hasLeaderExited">
     /// Whether that sentinel had exited before the others were queried, which aborts its failover. If all other sentinels keep the old
     /// master, they demote any replica that it promoted.
     /// </param>
-    public static bool MayTakeWritesAgain(
-        RedisEndpoint master, RoleReply? role, IReadOnlyList<SentinelReport> sentinels, RedisEndpoint leader, bool hasLeaderEnded = false)
+    public static bool CanRemoveFence(
+        RedisEndpoint master, RoleReply? role, IReadOnlyList<SentinelReport> sentinels, RedisEndpoint leader, bool hasLeaderExited = false)
     {
         var watching = sentinels.Where(report => report.Master is not null).ToList();
         var others = sentinels.Where(report => report.Endpoint != leader).ToList();
         return role is { Role: NodeRole.Replica }
             || (role is not null
                 && (watching.Exists(report => report.Endpoint == leader)
-                    || (hasLeaderEnded && others.Count > 0 && others.TrueForAll(watching.Contains)))
+                    || (hasLeaderExited && others.Count > 0 && others.TrueForAll(watching.Contains)))
                 && watching.TrueForAll(report => report.CurrentMaster == master && !report.IsFailingOver));
     }
 }

@@ -26,14 +26,14 @@ internal sealed record SentinelInstance(RedisEndpoint Endpoint, IReadOnlyList<st
     public long Quorum => Number("quorum");
 
     /// <summary>Returns the value of a numeric field, or 0 if the field is missing.</summary>
-    public long Number(string field) => Fields.Number(field);
+    public long Number(string field) => Fields.GetNumber(field);
 
     /// <summary>Parses an instance from a RESP3 map or a RESP2 array of alternating field names and values.</summary>
     public static SentinelInstance Parse(RespValue reply)
     {
         var fields = reply.AsMap().ToDictionary(field => field.Key, field => field.Value.AsString(), StringComparer.Ordinal);
         var port = int.Parse(fields["port"], CultureInfo.InvariantCulture);
-        return new SentinelInstance(RedisEndpoint.Announced(fields["ip"], port), fields["flags"].Split(','), fields);
+        return new SentinelInstance(RedisEndpoint.FromAnnounced(fields["ip"], port), fields["flags"].Split(','), fields);
     }
 
     public static IReadOnlyList<SentinelInstance> ParseList(RespValue reply) => [.. reply.AsArray().Select(Parse)];

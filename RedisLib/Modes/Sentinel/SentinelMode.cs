@@ -16,10 +16,10 @@ internal sealed class SentinelMode : TopologyMode
 
     public override int DefaultTlsPort => DefaultPort;
 
-    public override string MissingEndpoints =>
+    public override string MissingEndpointsError =>
         "no sentinel is specified. Specify at least one, such as localhost:26379,serviceName=mymaster.";
 
-    public override string MigrationObstacle => MigrationChecks.OfSentinels;
+    public override string MigrationError => MigrationChecks.SentinelNotSupported;
 
     public override void Validate(RedisOptions options) => ThrowUnless(
         !string.IsNullOrWhiteSpace(options.ServiceName),

@@ -19,9 +19,9 @@ internal sealed class SentinelPool : IAsyncDisposable
         "+reset-master");
 
     private readonly string _serviceName;
-    private readonly TimeSpan _answerTimeout;
+    private readonly TimeSpan _queryTimeout;
     private readonly IReadOnlyList<RedisEndpoint> _configured;
-    private readonly NodePool _questions;
+    private readonly NodePool _queries;
     private readonly NodePool _events;
 
     /// <summary>Initializes the pool and starts connecting to the configured sentinels.</summary>
@@ -33,50 +33,50 @@ internal sealed class SentinelPool : IAsyncDisposable
         RedisOptions options, Func<RedisEndpoint, NodeConnectionOptions> nodeOptions, Action onEvent, ILogger<NodeConnection> logger)
     {
         _serviceName = options.ServiceName!;
-        _answerTimeout = RefreshIntervals.AnswerTimeout(options);
+        _queryTimeout = RefreshIntervals.GetQueryTimeout(options);
         _configured = options.Endpoints;
-        _questions = new NodePool(endpoint => new NodeConnection(nodeOptions(endpoint), logger));
+        _queries = new NodePool(endpoint => new NodeConnection(nodeOptions(endpoint), logger));
         _events = new NodePool(endpoint => new NodeConnection(
             nodeOptions(endpoint) with { SetupCommands = [Subscribe], PushHandler = _ => onEvent() }, logger));
         Connect(_configured);
     }
 
     /// <summary>Queries all sentinels for the current master.</summary>
-    public Task<SentinelReport[]> AskAsync(CancellationToken cancellationToken) =>
-        SentinelReport.ReadAsync(_questions.Nodes, _serviceName, _answerTimeout, cancellationToken);
+    public Task<SentinelReport[]> QueryAsync(CancellationToken cancellationToken) =>
+        SentinelReport.ReadAsync(_queries.Nodes, _serviceName, _queryTimeout, cancellationToken);
 
     /// <summary>
     /// Connects to newly discovered sentinels and disconnects from removed ones. The configured addresses are used for discovery, and again
     /// whenever a majority of the discovered sentinels doesn't respond.
     /// </summary>
-    /// <param name="believed">The accepted report, or null if no report was accepted.</param>
+    /// <param name="accepted">The accepted report, or null if no report was accepted.</param>
     /// <param name="reports">The reports from all sentinels.</param>
-    public void Follow(SentinelReport? believed, IReadOnlyList<SentinelReport> reports)
+    public void Update(SentinelReport? accepted, IReadOnlyList<SentinelReport> reports)
     {
-        if (believed is null)
+        if (accepted is null)
         {
             Connect(_configured);
             return;
         }
 
-        var known = KnownSentinels.Of(believed, reports);
+        var known = KnownSentinels.Create(accepted, reports);
         IReadOnlyList<RedisEndpoint> configured = known.HasMajority(reports) ? [] : _configured;
         Connect(known.Reachable.Concat(configured));
         var kept = known.All.Concat(configured).ToHashSet();
-        _questions.Keep(kept);
-        _events.Keep(kept);
+        _queries.CloseAllExcept(kept);
+        _events.CloseAllExcept(kept);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _questions.DisposeAsync().ConfigureAwait(false);
+        await _queries.DisposeAsync().ConfigureAwait(false);
         await _events.DisposeAsync().ConfigureAwait(false);
     }
 
     private void Connect(IEnumerable<RedisEndpoint> sentinels)
     {
         var endpoints = sentinels.ToList();
-        _questions.Connect(endpoints);
+        _queries.Connect(endpoints);
         _events.Connect(endpoints);
     }
 }

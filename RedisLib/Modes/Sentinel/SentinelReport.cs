@@ -11,17 +11,17 @@ namespace RedisLib.Modes.Sentinel;
 /// </param>
 /// <param name="Replicas">The replicas that the sentinel knows about.</param>
 /// <param name="Sentinels">The other sentinels that the sentinel knows about.</param>
-/// <param name="Problem">The error if the query failed; otherwise, null.</param>
+/// <param name="Error">The error if the query failed; otherwise, null.</param>
 internal sealed record SentinelReport(
     RedisEndpoint Endpoint,
     SentinelInstance? Master,
     RedisEndpoint? CurrentMaster,
     IReadOnlyList<SentinelInstance> Replicas,
     IReadOnlyList<SentinelInstance> Sentinels,
-    string? Problem)
+    string? Error)
 {
     /// <summary>Gets a value indicating whether the sentinel responded, even if it doesn't monitor the requested master.</summary>
-    public bool IsUp { get; init; } = Problem is null;
+    public bool IsUp { get; init; } = Error is null;
 
     /// <summary>Gets a value indicating whether this sentinel is performing a failover.</summary>
     public bool IsFailingOver => Master is not null && Master.Flags.Contains("failover_in_progress");
@@ -43,30 +43,30 @@ internal sealed record SentinelReport(
         IEnumerable<NodeConnection> sentinels, string serviceName, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Send the commands as one batch so that the epoch and the master address are consistent with each other.
-        RedisCommand[] questions =
+        RedisCommand[] queries =
         [
             RedisCommand.Create("SENTINEL", "MASTER", serviceName),
             RedisCommand.Create("SENTINEL", "GET-MASTER-ADDR-BY-NAME", serviceName),
             RedisCommand.Create("SENTINEL", "REPLICAS", serviceName),
             RedisCommand.Create("SENTINEL", "SENTINELS", serviceName),
         ];
-        return NodeQuery.RunAsync(sentinels, questions, Create, timeout, cancellationToken);
+        return NodeQuery.RunAsync(sentinels, queries, Create, timeout, cancellationToken);
     }
 
-    private static SentinelReport Create(RedisEndpoint endpoint, NodeAnswer answer)
+    private static SentinelReport Create(RedisEndpoint endpoint, NodeResponse response)
     {
-        if (answer.Problem is { } problem)
+        if (response.Error is { } problem)
         {
-            return new SentinelReport(endpoint, null, null, [], [], problem) { IsUp = answer.Replies.Count > 0 };
+            return new SentinelReport(endpoint, null, null, [], [], problem) { IsUp = response.Replies.Count > 0 };
         }
 
-        var address = answer.Replies[1].AsArray();
+        var address = response.Replies[1].AsArray();
         return new SentinelReport(
             endpoint,
-            SentinelInstance.Parse(answer.Replies[0]),
-            address.Count == 2 ? RedisEndpoint.Announced(address[0].AsString(), (int)address[1].AsInt64()) : null,
-            SentinelInstance.ParseList(answer.Replies[2]),
-            SentinelInstance.ParseList(answer.Replies[3]),
+            SentinelInstance.Parse(response.Replies[0]),
+            address.Count == 2 ? RedisEndpoint.FromAnnounced(address[0].AsString(), (int)address[1].AsInt64()) : null,
+            SentinelInstance.ParseList(response.Replies[2]),
+            SentinelInstance.ParseList(response.Replies[3]),
             null);
     }
 }

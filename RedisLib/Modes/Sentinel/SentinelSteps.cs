@@ -12,7 +12,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     private const int PreferredPriority = 1;
 
     /// <summary>Configures a sentinel to monitor the master with the settings from the topology specification.</summary>
-    public async Task WatchAsync(RedisEndpoint sentinel, RedisEndpoint master, CancellationToken cancellationToken)
+    public async Task MonitorAsync(RedisEndpoint sentinel, RedisEndpoint master, CancellationToken cancellationToken)
     {
         var known = await nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", "MASTER", specification.ServiceName), cancellationToken)
             .ConfigureAwait(false);
@@ -33,7 +33,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
 
         if (current is not null)
         {
-            await ForgetStrangersAsync(sentinel, cancellationToken).ConfigureAwait(false);
+            await ResetIfStaleAsync(sentinel, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -42,9 +42,9 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     /// specified.
     /// </summary>
     public async Task<IAsyncDisposable> PreferAsync(
-        RedisEndpoint sentinel, RedisEndpoint master, RedisEndpoint? wanted, CancellationToken cancellationToken)
+        RedisEndpoint sentinel, RedisEndpoint master, RedisEndpoint? requested, CancellationToken cancellationToken)
     {
-        if (wanted is not { } replica)
+        if (requested is not { } replica)
         {
             return new Preference(nodes, null, "");
         }
@@ -58,8 +58,8 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
         {
             await nodes.RunAsync(replica, RedisCommand.Create("CONFIG", "SET", "replica-priority", PreferredPriority), cancellationToken)
                 .ConfigureAwait(false);
-            await AdministeredNodes.UntilAsync(
-                token => PriorityProblemAsync(sentinel, replica, token),
+            await AdministeredNodes.PollAsync(
+                token => CheckPriorityAsync(sentinel, replica, token),
                 AdministeredNodes.FailoverTimeout,
                 $"failover from {master} to {replica}",
                 cancellationToken).ConfigureAwait(false);
@@ -81,7 +81,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     public Task PromoteAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
     {
         var command = RedisCommand.Create("SENTINEL", "FAILOVER", specification.ServiceName);
-        return AdministeredNodes.UntilAsync(
+        return AdministeredNodes.PollAsync(
             async token =>
             {
                 try
@@ -89,9 +89,9 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
                     _ = await nodes.RunAsync(sentinel, command, token).ConfigureAwait(false);
                     return null;
                 }
-                catch (RedisAdministrationException refusal) when (refusal.InnerException is RedisServerException { Code: "NOGOODSLAVE" })
+                catch (RedisAdministrationException error) when (error.InnerException is RedisServerException { Code: "NOGOODSLAVE" })
                 {
-                    return refusal.Message;
+                    return error.Message;
                 }
             },
             AdministeredNodes.FailoverTimeout,
@@ -124,20 +124,20 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     /// Runs SENTINEL RESET if the sentinel remembers failed sentinels or replicas that are no longer in the topology. Stale sentinels would
     /// otherwise count toward the majority. Live instances are rediscovered within seconds.
     /// </summary>
-    private async Task ForgetStrangersAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
+    private async Task ResetIfStaleAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
     {
         var reports = await SentinelReport.ReadAsync(
-            [nodes[sentinel]], specification.ServiceName, AdministeredNodes.AnswerTimeout, cancellationToken).ConfigureAwait(false);
-        var strangers = reports[0].Sentinels.Where(other => other.IsDown && !nodes.Sentinels.Contains(other.Endpoint))
+            [nodes[sentinel]], specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken).ConfigureAwait(false);
+        var stale = reports[0].Sentinels.Where(other => other.IsDown && !nodes.Sentinels.Contains(other.Endpoint))
             .Concat(reports[0].Replicas.Where(replica => replica.IsDown && !nodes.DataNodes.Contains(replica.Endpoint)));
-        if (strangers.Any())
+        if (stale.Any())
         {
             await nodes.RunAsync(sentinel, RedisCommand.Create("SENTINEL", "RESET", specification.ServiceName), cancellationToken)
                 .ConfigureAwait(false);
         }
     }
 
-    private async Task<string?> PriorityProblemAsync(RedisEndpoint sentinel, RedisEndpoint replica, CancellationToken cancellationToken)
+    private async Task<string?> CheckPriorityAsync(RedisEndpoint sentinel, RedisEndpoint replica, CancellationToken cancellationToken)
     {
         var reply = await nodes[sentinel].SendAsync(
             RedisCommand.Create("SENTINEL", "REPLICAS", specification.ServiceName), cancellationToken)

@@ -29,13 +29,13 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
     /// <summary>
     /// Shortens the intervals so that sentinels discover each other faster. Disposing the result restores the original intervals.
     /// </summary>
-    public static Task<ShortenedPeriods> ToFormAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
+    public static Task<ShortenedPeriods> ForFormationAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
         BeginAsync(nodes, WhileForming, cancellationToken);
 
     /// <summary>
     /// Shortens the intervals so that sentinels detect role changes faster. Disposing the result restores the original intervals.
     /// </summary>
-    public static Task<ShortenedPeriods> ToFailOverAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
+    public static Task<ShortenedPeriods> ForFailoverAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
         BeginAsync(nodes, WhileFailingOver, cancellationToken);
 
     public async ValueTask DisposeAsync()

@@ -22,7 +22,7 @@ internal sealed class WriteFence : IAsyncDisposable
     /// <summary>
     /// How long to wait after a sentinel exits for its last messages to reach the other sentinels. Delivery normally takes milliseconds.
     /// </summary>
-    private static readonly TimeSpan LeaderSettlingTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LeaderExitDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The min-replicas-max-lag value to use when the configured value is 0, which would disable the fence. This is the server default.
@@ -32,18 +32,18 @@ internal sealed class WriteFence : IAsyncDisposable
     private readonly AdministeredNodes _nodes;
     private readonly Func<CancellationToken, Task<SentinelReport[]>> _readSentinels;
     private readonly RedisEndpoint _leader;
-    private readonly RemainingFences _remaining;
+    private readonly PendingFences _pendingFences;
     private readonly TimeSpan _timeout;
     private readonly string _before;
     private readonly string _lagBefore;
-    private Deadline? _leaderSettling;
+    private Deadline? _leaderExitDeadline;
 
     private WriteFence(
         AdministeredNodes nodes,
         RedisEndpoint master,
         Func<CancellationToken, Task<SentinelReport[]>> readSentinels,
         RedisEndpoint leader,
-        RemainingFences remaining,
+        PendingFences pendingFences,
         TimeSpan timeout,
         string before,
         string lagBefore)
@@ -52,9 +52,9 @@ internal sealed class WriteFence : IAsyncDisposable
         Master = master;
         _readSentinels = readSentinels;
         _leader = leader;
-        _remaining = remaining;
+        _pendingFences = pendingFences;
         _timeout = timeout;
-        _before = IsForgotten(before) ? "0" : before;
+        _before = IsFenceValue(before) ? "0" : before;
         _lagBefore = lagBefore;
     }
 
@@ -69,7 +69,7 @@ internal sealed class WriteFence : IAsyncDisposable
     /// <param name="master">The master to fence.</param>
     /// <param name="readSentinels">Queries the sentinels for the current master.</param>
     /// <param name="leader">The sentinel that will perform the failover.</param>
-    /// <param name="remaining">The collection that takes over the fence if it can't be removed in time.</param>
+    /// <param name="pendingFences">The collection that takes over the fence if it can't be removed in time.</param>
     /// <param name="timeout">How long disposal waits for the fence to become safe to remove.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="RedisAdministrationException">The master rejected the setting, or the replicas didn't catch up in time.</exception>
@@ -78,13 +78,13 @@ internal sealed class WriteFence : IAsyncDisposable
         RedisEndpoint master,
         Func<CancellationToken, Task<SentinelReport[]>> readSentinels,
         RedisEndpoint leader,
-        RemainingFences remaining,
+        PendingFences pendingFences,
         TimeSpan timeout,
         CancellationToken cancellationToken)
     {
         var before = await ReadAsync(nodes, master, Setting, cancellationToken).ConfigureAwait(false);
         var lagBefore = await ReadAsync(nodes, master, LagSetting, cancellationToken).ConfigureAwait(false);
-        var fence = new WriteFence(nodes, master, readSentinels, leader, remaining, timeout, before, lagBefore);
+        var fence = new WriteFence(nodes, master, readSentinels, leader, pendingFences, timeout, before, lagBefore);
         try
         {
             if (lagBefore == "0")
@@ -95,8 +95,8 @@ internal sealed class WriteFence : IAsyncDisposable
 
             await nodes.RunAsync(master, RedisCommand.Create("CONFIG", "SET", Setting, ImpossibleReplicas), cancellationToken)
                 .ConfigureAwait(false);
-            await AdministeredNodes.UntilAsync(
-                token => fence.CatchUpProblemAsync(token), AdministeredNodes.FailoverTimeout, $"failover from {master}", cancellationToken)
+            await AdministeredNodes.PollAsync(
+                token => fence.CheckCatchUpAsync(token), AdministeredNodes.FailoverTimeout, $"failover from {master}", cancellationToken)
                 .ConfigureAwait(false);
             return fence;
         }
@@ -112,11 +112,11 @@ internal sealed class WriteFence : IAsyncDisposable
     /// file, which would make that server reject all writes when it next becomes the master.
     /// </summary>
     /// <exception cref="RedisAdministrationException">A node didn't respond.</exception>
-    public static async Task RemoveForgottenAsync(AdministeredNodes nodes, CancellationToken cancellationToken)
+    public static async Task RemoveLeftoverAsync(AdministeredNodes nodes, CancellationToken cancellationToken)
     {
         foreach (var node in nodes.DataNodes)
         {
-            if (IsForgotten(await ReadAsync(nodes, node, Setting, cancellationToken).ConfigureAwait(false)))
+            if (IsFenceValue(await ReadAsync(nodes, node, Setting, cancellationToken).ConfigureAwait(false)))
             {
                 await nodes.RunAsync(node, RedisCommand.Create("CONFIG", "SET", Setting, 0), cancellationToken).ConfigureAwait(false);
                 await nodes.SaveConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
@@ -129,14 +129,14 @@ internal sealed class WriteFence : IAsyncDisposable
         try
         {
             // Don't allow cancellation here, because the sentinels continue the failover even if the caller cancels.
-            await AdministeredNodes.UntilAsync(RemovalProblemAsync, _timeout, $"unblocking writes on {Master}", CancellationToken.None)
+            await AdministeredNodes.PollAsync(CheckRemovalAsync, _timeout, $"unblocking writes on {Master}", CancellationToken.None)
                 .ConfigureAwait(false);
             await RemoveAsync(CancellationToken.None).ConfigureAwait(false);
         }
         catch (RedisAdministrationException failure)
         {
             _nodes.Logger.WritesStayRefused(Master, failure.Message);
-            _remaining.Add(this);
+            _pendingFences.Add(this);
         }
     }
 
@@ -146,7 +146,7 @@ internal sealed class WriteFence : IAsyncDisposable
     {
         try
         {
-            if (await RemovalProblemAsync(cancellationToken).ConfigureAwait(false) is not null)
+            if (await CheckRemovalAsync(cancellationToken).ConfigureAwait(false) is not null)
             {
                 return false;
             }
@@ -175,32 +175,32 @@ internal sealed class WriteFence : IAsyncDisposable
         await _nodes.SaveConfigurationAsync(Master, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<string?> RemovalProblemAsync(CancellationToken cancellationToken)
+    private async Task<string?> CheckRemovalAsync(CancellationToken cancellationToken)
     {
         // Check the failover leader first. The other sentinels' reports are conclusive only if they were taken after it exited.
-        var hasLeaderEnded = await HasLeaderEndedAsync(cancellationToken).ConfigureAwait(false);
+        var hasLeaderExited = await HasLeaderExitedAsync(cancellationToken).ConfigureAwait(false);
         var sentinels = await _readSentinels(cancellationToken).ConfigureAwait(false);
         var roles = await _nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         var role = Array.Find(roles, report => report.Endpoint == Master)?.Role;
-        return SentinelFailover.MayTakeWritesAgain(Master, role, sentinels, _leader, hasLeaderEnded)
+        return SentinelFailover.CanRemoveFence(Master, role, sentinels, _leader, hasLeaderExited)
             ? null
             : "the master may have been replaced and has not reported that it is a replica";
     }
 
-    private async Task<bool> HasLeaderEndedAsync(CancellationToken cancellationToken)
+    private async Task<bool> HasLeaderExitedAsync(CancellationToken cancellationToken)
     {
-        var limit = new Deadline(TimeProvider.System, AdministeredNodes.AnswerTimeout);
+        var limit = new Deadline(TimeProvider.System, AdministeredNodes.ReplyTimeout);
         if (!await PortProbe.IsClosedAsync(_leader, limit, cancellationToken).ConfigureAwait(false))
         {
-            _leaderSettling = null;
+            _leaderExitDeadline = null;
             return false;
         }
 
-        _leaderSettling ??= new Deadline(TimeProvider.System, LeaderSettlingTime);
-        return _leaderSettling.Value.HasPassed;
+        _leaderExitDeadline ??= new Deadline(TimeProvider.System, LeaderExitDelay);
+        return _leaderExitDeadline.Value.HasPassed;
     }
 
-    private static bool IsForgotten(string value) => value == ImpossibleReplicas.ToString(CultureInfo.InvariantCulture);
+    private static bool IsFenceValue(string value) => value == ImpossibleReplicas.ToString(CultureInfo.InvariantCulture);
 
     private static async Task<string> ReadAsync(
         AdministeredNodes nodes, RedisEndpoint node, string setting, CancellationToken cancellationToken)
@@ -211,15 +211,15 @@ internal sealed class WriteFence : IAsyncDisposable
             : throw new RedisAdministrationException($"{node} does not support {setting}. Use Redis 5 or later, or Valkey.");
     }
 
-    private async Task<string?> CatchUpProblemAsync(CancellationToken cancellationToken)
+    private async Task<string?> CheckCatchUpAsync(CancellationToken cancellationToken)
     {
         var roles = await _nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
-        var taken = Array.Find(roles, report => report.Endpoint == Master)?.Role?.Offset;
+        var masterOffset = Array.Find(roles, report => report.Endpoint == Master)?.Role?.Offset;
         var followers =
             roles.Where(report => report.Role is { Role: NodeRole.Replica, IsLinkUp: true } role && role.Master == Master).ToList();
-        return taken is null ? $"{Master} is not responding"
+        return masterOffset is null ? $"{Master} is not responding"
             : followers.Count == 0 ? $"no replica is in sync with {Master}"
-            : followers.Find(report => report.Role!.Offset < taken) is { } late ? $"{late.Endpoint} has not caught up with {Master}"
+            : followers.Find(report => report.Role!.Offset < masterOffset) is { } late ? $"{late.Endpoint} has not caught up with {Master}"
             : null;
     }
 }

@@ -10,7 +10,7 @@ internal sealed class EtcdGroup : IAsyncDisposable
 {
     private const int Members = 3;
 
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     private readonly List<Process> _processes = [];
     private readonly List<TemporaryDirectory> _folders = [];
@@ -37,7 +37,7 @@ internal sealed class EtcdGroup : IAsyncDisposable
                 group.Start(i, clients[i], peers[i], cluster);
             }
 
-            await Eventually.Is(group.FindLeaderAsync, StartPatience);
+            await Eventually.Is(group.FindLeaderAsync, StartTimeout);
             return group;
         }
         catch (System.ComponentModel.Win32Exception)

@@ -8,11 +8,11 @@ internal static class EtcdLoad
     /// <summary>
     /// The number of callers per connection, which is enough to benefit from batching without making the connection a bottleneck.
     /// </summary>
-    private const int CallersOfConnection = 16;
+    private const int CallersPerConnection = 16;
 
     public static async Task<(double RequestsPerSecond, double P50Milliseconds, double P99Milliseconds)> RunAsync(int port, bool writes, int callers, int requests)
     {
-        var clients = Enumerable.Range(0, ((callers - 1) / CallersOfConnection) + 1).Select(_ => new EtcdClient(port)).ToArray();
+        var clients = Enumerable.Range(0, ((callers - 1) / CallersPerConnection) + 1).Select(_ => new EtcdClient(port)).ToArray();
         var value = new byte[] { 1, 2, 3 };
         var latencies = new double[callers][];
         await clients[0].PutAsync("key", value);

@@ -46,8 +46,8 @@ internal static class FailingFollower
     /// <param name="name">The name of the fault.</param>
     /// <param name="group">The Raft group.</param>
     /// <param name="rounds">The number of times to inject the fault into each follower.</param>
-    /// <param name="hit">Injects the fault and returns a function that repairs it.</param>
-    private static async Task MeasureAsync(string name, RaftGroupServers group, int rounds, Func<RaftNodeProcess, Task<Func<Task>>> hit)
+    /// <param name="injectFault">Injects the fault and returns a function that repairs it.</param>
+    private static async Task MeasureAsync(string name, RaftGroupServers group, int rounds, Func<RaftNodeProcess, Task<Func<Task>>> injectFault)
     {
         List<double> before = [];
         List<double> after = [];
@@ -58,7 +58,7 @@ internal static class FailingFollower
             {
                 await using var client = await ConnectAsync(leader.Endpoint);
                 before.AddRange(await WriteAsync(client));
-                var healing = hit(follower);
+                var healing = injectFault(follower);
                 after.AddRange(await WriteAsync(client));
                 await (await healing)();
                 await Eventually.Is(async () => await RaftGroupServers.InfoAsync(follower, "raft_state") == "up");
@@ -114,5 +114,5 @@ internal static class FailingFollower
     }
 
     private static string Text(List<double> times) => string.Create(
-        CultureInfo.InvariantCulture, $"{Figures.Percentile(times, 0.5),12:F2}{Figures.Percentile(times, 0.99),8:F2}{times.Max(),8:F1}");
+        CultureInfo.InvariantCulture, $"{Stats.Percentile(times, 0.5),12:F2}{Stats.Percentile(times, 0.99),8:F2}{times.Max(),8:F1}");
 }

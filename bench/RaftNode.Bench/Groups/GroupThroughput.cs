@@ -20,12 +20,12 @@ internal static class GroupThroughput
     private static readonly Load[] Loads =
     [
         new(Set, 1, 1, 3_000) { EtcdRequests = 1_500 },
-        new(Set, 50, 1, 60_000) { Bar = 0.8, EtcdRequests = 12_000, EtcdBar = 5 },
+        new(Set, 50, 1, 60_000) { Target = 0.8, EtcdRequests = 12_000, EtcdTarget = 5 },
         new(Set, 200, 1, 80_000) { EtcdRequests = 12_000 },
         new(Set, 50, 16, 300_000),
-        new(Set, 200, 16, 400_000) { Bar = 0.6 },
-        new(Get, 50, 1, 80_000) { Bar = 0.9, EtcdRequests = 12_000, EtcdBar = 8 },
-        new(Get, 50, 16, 500_000) { Bar = 0.6 },
+        new(Set, 200, 16, 400_000) { Target = 0.6 },
+        new(Get, 50, 1, 80_000) { Target = 0.9, EtcdRequests = 12_000, EtcdTarget = 8 },
+        new(Get, 50, 16, 500_000) { Target = 0.6 },
     ];
 
     public static async Task RunAsync(BenchSettings settings)
@@ -33,7 +33,7 @@ internal static class GroupThroughput
         await using var group = await RaftGroupServers.FormAsync(settings.Members, Settings);
         var leader = await group.LeaderAsync();
         await using var other = settings.Against is { } build ? await FormAsync(build) : null;
-        await using var redis = other is null ? await ServerUnderTest.StartPeerAsync("appendonly yes", "appendfsync always") : null;
+        await using var redis = other is null ? await ServerUnderTest.StartRedisAsync("appendonly yes", "appendfsync always") : null;
         var peer = other is null ? redis!.Endpoint : (await other.LeaderAsync()).Endpoint;
         var etcd = other is null ? await EtcdGroup.StartAsync() : null;
         Console.WriteLine($"{settings.Rounds} rounds, {Environment.ProcessorCount} processors, {settings.Members} nodes on one disk; "
@@ -81,9 +81,9 @@ internal static class GroupThroughput
         var microsecondsOfOther = (ProcessorTime(other) - beforeOther).TotalMicroseconds / requestsInAll;
         var ratios = ours.Zip(redis, (our, their) => our.RequestsPerSecond / their.RequestsPerSecond).Order().ToList();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{load.Test,-4}{load.Clients,4}{load.Pipeline,5}{Text(ours)} | {Text(redis)}{Figures.Median(ratios),7:F2}{ratios[0],6:F2}{ratios[^1],6:F2}{Bar(load.Bar),6}"
-            + $"{Figures.Median(ours.Zip(redis, (our, their) => our.P50Milliseconds / their.P50Milliseconds)),11:F2} |"
-            + $"{(theirs.Count == 0 ? "" : Text(theirs) + $"{Figures.Median(ours.Zip(theirs, (our, other) => our.RequestsPerSecond / other.RequestsPerSecond)),7:F1}{Bar(load.EtcdBar),6}")}"
+            $"{load.Test,-4}{load.Clients,4}{load.Pipeline,5}{Text(ours)} | {Text(redis)}{Stats.Median(ratios),7:F2}{ratios[0],6:F2}{ratios[^1],6:F2}{Target(load.Target),6}"
+            + $"{Stats.Median(ours.Zip(redis, (our, their) => our.P50Milliseconds / their.P50Milliseconds)),11:F2} |"
+            + $"{(theirs.Count == 0 ? "" : Text(theirs) + $"{Stats.Median(ours.Zip(theirs, (our, other) => our.RequestsPerSecond / other.RequestsPerSecond)),7:F1}{Target(load.EtcdTarget),6}")}"
             + $"   {microseconds:F1} µs CPU per request, all nodes"
             + $"{(other is null ? "" : $"; {microsecondsOfOther:F1} µs for the baseline")}"));
     }
@@ -117,9 +117,9 @@ internal static class GroupThroughput
     private static Measured Of(BenchmarkResult result) => new(result.RequestsPerSecond, result.P50Milliseconds, result.P99Milliseconds);
 
     private static string Text(IReadOnlyList<Measured> measured) => string.Create(CultureInfo.InvariantCulture,
-        $"{Figures.Median(measured.Select(one => one.RequestsPerSecond)),9:F0}{Figures.Median(measured.Select(one => one.P50Milliseconds)),7:F2}{Figures.Median(measured.Select(one => one.P99Milliseconds)),7:F2}");
+        $"{Stats.Median(measured.Select(one => one.RequestsPerSecond)),9:F0}{Stats.Median(measured.Select(one => one.P50Milliseconds)),7:F2}{Stats.Median(measured.Select(one => one.P99Milliseconds)),7:F2}");
 
-    private static string Bar(double? bar) => bar?.ToString("F1", CultureInfo.InvariantCulture) ?? "";
+    private static string Target(double? target) => target?.ToString("F1", CultureInfo.InvariantCulture) ?? "";
 
     private sealed record Measured(double RequestsPerSecond, double P50Milliseconds, double P99Milliseconds);
 
@@ -131,7 +131,7 @@ internal static class GroupThroughput
     private sealed record Load(string Test, int Clients, int Pipeline, int Requests)
     {
         /// <summary>Gets the target throughput ratio relative to redis-server.</summary>
-        public double? Bar { get; init; }
+        public double? Target { get; init; }
 
         /// <summary>
         /// Gets the number of requests to send to etcd. The value is 0 for pipelined workloads, which etcd doesn't support.
@@ -139,6 +139,6 @@ internal static class GroupThroughput
         public int EtcdRequests { get; init; }
 
         /// <summary>Gets the target throughput ratio relative to etcd.</summary>
-        public double? EtcdBar { get; init; }
+        public double? EtcdTarget { get; init; }
     }
 }

@@ -44,14 +44,14 @@ internal static class LiveMigration
         Report(fault, "back", await trial.MoveAsync(new() { Source = group, Target = redis }));
     }
 
-    private static void Report(string fault, string way, TrialResult result)
+    private static void Report(string fault, string direction, TrialResult result)
     {
         var writes = result.Writes;
         Console.WriteLine(
-            $"{fault,-5}  {way,-4}  {result.Rate,8:F0}  {result.CaughtUp.TotalSeconds,7:F1} s  {result.WrongKeys,10}  {writes.Lost,4}  "
-            + $"{writes.Twice,5}  {writes.OutOfOrder,12}  {writes.Failed,6}  {result.ServersPause.TotalMilliseconds,11:F0} ms  "
+            $"{fault,-5}  {direction,-4}  {result.Rate,8:F0}  {result.CaughtUp.TotalSeconds,7:F1} s  {result.WrongKeys,10}  {writes.Lost,4}  "
+            + $"{writes.Duplicated,5}  {writes.OutOfOrder,12}  {writes.Failed,6}  {result.ServersPause.TotalMilliseconds,11:F0} ms  "
             + $"{result.WritersPause.TotalMilliseconds,4:F0} ms  {result.Slowest.TotalMilliseconds,4:F0} ms");
-        if (result.WrongKeys + writes.Lost + writes.Twice > 0)
+        if (result.WrongKeys + writes.Lost + writes.Duplicated > 0)
         {
             throw new InvalidOperationException("The migration lost, duplicated or changed data.");
         }

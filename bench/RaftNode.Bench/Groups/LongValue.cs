@@ -17,12 +17,12 @@ internal static class LongValue
     /// <summary>The maximum size of a Redis string, in bytes.</summary>
     private const int Bytes = 512 << 20;
 
-    private const int PieceBytes = 1 << 20;
+    private const int ChunkBytes = 1 << 20;
 
     public static async Task RunAsync(BenchSettings settings)
     {
         await using var group = await RaftGroupServers.FormAsync(3);
-        await using var peer = await ServerUnderTest.StartPeerAsync("appendonly yes", "appendfsync always");
+        await using var peer = await ServerUnderTest.StartRedisAsync("appendonly yes", "appendfsync always");
         Console.WriteLine("SET and GET of a 512 MB string while another client sends small GETs; latency in ms, memory in MB");
         Console.WriteLine("server        round  request  seconds   others     p50     p99     max  elections  peak memory");
         for (var round = 1; round <= settings.Rounds; round++)
@@ -32,8 +32,8 @@ internal static class LongValue
                 Console.WriteLine($"redis-server  {round,5}{request,9}{await MeasureAsync(peer.Endpoint, run)}           {Memory(peer.ProcessId)}");
                 var leader = await group.LeaderAsync();
                 var term = await TermAsync(leader);
-                var figures = await MeasureAsync(leader.Endpoint, run);
-                Console.WriteLine($"group         {round,5}{request,9}{figures}{await TermAsync(leader) - term,11}{string.Concat(group.Servers.Select(server => Memory(server.ProcessId)))}");
+                var results = await MeasureAsync(leader.Endpoint, run);
+                Console.WriteLine($"group         {round,5}{request,9}{results}{await TermAsync(leader) - term,11}{string.Concat(group.Servers.Select(server => Memory(server.ProcessId)))}");
             }
         }
     }
@@ -51,7 +51,7 @@ internal static class LongValue
         await using var other = new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, CommandTimeout = TimeSpan.FromMinutes(2) });
         await other.WaitUntilConnectedAsync();
         using var done = new CancellationTokenSource();
-        var others = Task.Run(() => AskAsync(other, done.Token));
+        var others = Task.Run(() => ProbeAsync(other, done.Token));
         var start = Stopwatch.GetTimestamp();
         await run(client.GetStream());
         var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
@@ -59,17 +59,17 @@ internal static class LongValue
         var times = await others;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{seconds,9:F1}{times.Count,9}{Figures.Percentile(times, 0.5),8:F2}{Figures.Percentile(times, 0.99),8:F2}{times.Max(),8:F1}");
+            $"{seconds,9:F1}{times.Count,9}{Stats.Percentile(times, 0.5),8:F2}{Stats.Percentile(times, 0.99),8:F2}{times.Max(),8:F1}");
     }
 
     private static async Task SetAsync(NetworkStream stream)
     {
-        var piece = new byte[PieceBytes];
-        Random.Shared.NextBytes(piece);
+        var chunk = new byte[ChunkBytes];
+        Random.Shared.NextBytes(chunk);
         await stream.WriteAsync(Encoding.ASCII.GetBytes($"*3\r\n$3\r\nSET\r\n$4\r\nlong\r\n${Bytes}\r\n"));
-        for (var sent = 0; sent < Bytes; sent += piece.Length)
+        for (var sent = 0; sent < Bytes; sent += chunk.Length)
         {
-            await stream.WriteAsync(piece);
+            await stream.WriteAsync(chunk);
         }
 
         await stream.WriteAsync("\r\n"u8.ToArray());
@@ -84,20 +84,20 @@ internal static class LongValue
 
     private static async Task ReadAsync(NetworkStream stream, int bytes)
     {
-        var piece = new byte[PieceBytes];
+        var chunk = new byte[ChunkBytes];
         for (var left = bytes; left > 0;)
         {
-            var count = await stream.ReadAsync(piece.AsMemory(0, Math.Min(left, piece.Length)));
-            if (count == 0 || (left == bytes && piece[0] == '-'))
+            var count = await stream.ReadAsync(chunk.AsMemory(0, Math.Min(left, chunk.Length)));
+            if (count == 0 || (left == bytes && chunk[0] == '-'))
             {
-                throw new InvalidOperationException($"The request for the large string failed: {Encoding.UTF8.GetString(piece, 0, count)}");
+                throw new InvalidOperationException($"The request for the large string failed: {Encoding.UTF8.GetString(chunk, 0, count)}");
             }
 
             left -= count;
         }
     }
 
-    private static async Task<List<double>> AskAsync(NodeConnection connection, CancellationToken done)
+    private static async Task<List<double>> ProbeAsync(NodeConnection connection, CancellationToken done)
     {
         var times = new List<double>();
         while (!done.IsCancellationRequested)

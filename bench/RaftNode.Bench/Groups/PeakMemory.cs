@@ -154,7 +154,7 @@ internal static class PeakMemory
         public static async Task<INodes> StartAsync(BenchSettings settings)
         {
             string[] lines = [$"maxmemory {settings.Megabytes}mb", "maxmemory-policy allkeys-random", "repl-diskless-sync-delay 0"];
-            var nodes = new RedisNodes(await ServerUnderTest.StartPeerAsync(lines), lines);
+            var nodes = new RedisNodes(await ServerUnderTest.StartRedisAsync(lines), lines);
             await nodes.RestartFollowerAsync();
             await nodes.CatchUpAsync();
             return nodes;
@@ -170,7 +170,7 @@ internal static class PeakMemory
         public Task KillFollowerAsync() => _replica!.DisposeAsync().AsTask();
 
         public async Task RestartFollowerAsync() =>
-            _replica = await ServerUnderTest.StartPeerAsync([.. lines, $"replicaof {Primary.Host} {Primary.Port}"]);
+            _replica = await ServerUnderTest.StartRedisAsync([.. lines, $"replicaof {Primary.Host} {Primary.Port}"]);
 
         public Task CatchUpAsync() => UntilAsync(() => HasInfoAsync(_replica!, "master_link_status:up"));
 

@@ -54,7 +54,7 @@ internal static class Soak
         await stop.CancelAsync();
         await load;
         Console.WriteLine($"peak MiB: {Megabytes(group, "VmHWM:")}");
-        Console.WriteLine((await RaftGroupServers.AskAsync(await group.LeaderAsync(), "INFO", "backup")).AsString());
+        Console.WriteLine((await RaftGroupServers.SendAsync(await group.LeaderAsync(), "INFO", "backup")).AsString());
     }
 
     private static async Task ReportAsync(RaftGroupServers group, BenchSettings settings, Counts counts, Task load)
@@ -96,7 +96,7 @@ internal static class Soak
 
     private static async Task ExpectAsync(RaftNodeProcess server, params string[] words)
     {
-        if (await RaftGroupServers.AskAsync(server, words) is { IsError: true } reply)
+        if (await RaftGroupServers.SendAsync(server, words) is { IsError: true } reply)
         {
             throw new InvalidOperationException($"{string.Join(' ', words)} failed: {reply.AsString()}");
         }

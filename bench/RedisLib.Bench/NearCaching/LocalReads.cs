@@ -41,8 +41,8 @@ internal static class LocalReads
         foreach (var reader in results.Skip(readers.Length).GroupBy(result => result.Name, result => result.Threads))
         {
             var all = reader.SelectMany(threads => threads).ToList();
-            Console.WriteLine($"{reader.Key,-24}p50 {Figures.Median(all.Select(thread => thread.Nanoseconds)),6:F0} ns, "
-                + $"{Figures.Median(reader.Select(threads => threads.Sum(thread => thread.PerSecond))) / 1e6,6:F1} million reads/s, "
+            Console.WriteLine($"{reader.Key,-24}p50 {Stats.Median(all.Select(thread => thread.Nanoseconds)),6:F0} ns, "
+                + $"{Stats.Median(reader.Select(threads => threads.Sum(thread => thread.PerSecond))) / 1e6,6:F1} million reads/s, "
                 + $"{all.Average(thread => thread.BytesEach):F2} bytes allocated per read, {all.Sum(thread => thread.Misses)} misses");
         }
     }
@@ -70,7 +70,7 @@ internal static class LocalReads
 
         var reads = (double)passes.Count * Keys.Length;
         var bytesEach = (GC.GetAllocatedBytesForCurrentThread() - allocated) / reads;
-        return new Tally(reads / Stopwatch.GetElapsedTime(start).TotalSeconds, Figures.Median(passes), bytesEach, misses);
+        return new Tally(reads / Stopwatch.GetElapsedTime(start).TotalSeconds, Stats.Median(passes), bytesEach, misses);
     }
 
     private sealed record Tally(double PerSecond, double Nanoseconds, double BytesEach, long Misses);

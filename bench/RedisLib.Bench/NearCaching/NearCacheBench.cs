@@ -7,8 +7,8 @@ namespace RedisLib.Bench.NearCaching;
 /// <summary>Measures the benefits and costs of a near cache with a three-node Raft group.</summary>
 internal static class NearCacheBench
 {
-    private const int PairsOfRound = 400;
-    private const int EntriesOfRound = 20_000;
+    private const int PairsPerRound = 400;
+    private const int EntriesPerRound = 20_000;
 
     public static byte[] Value { get; } = new byte[ClientLoad.ValueBytes];
 
@@ -21,8 +21,8 @@ internal static class NearCacheBench
         await using (var caching = Connect(endpoints, new()))
         {
             await LocalReads.RunAsync(caching, rounds);
-            await RoundTripsAsync(plain, caching, rounds * PairsOfRound);
-            await MemoryAsync(plain, caching, Math.Min(rounds, 5) * EntriesOfRound);
+            await RoundTripsAsync(plain, caching, rounds * PairsPerRound);
+            await MemoryAsync(plain, caching, Math.Min(rounds, 5) * EntriesPerRound);
         }
 
         await StoppedClient.RunAsync(plain, endpoints, rounds);
@@ -56,24 +56,24 @@ internal static class NearCacheBench
 
         foreach (var (name, times) in new[] { ("read over the network", reads), ("write, uncached", uncached), ("write, cached", cached) })
         {
-            Console.WriteLine($"{name,-24}p50 {Figures.Median(times),6:F0} µs, p99 {Figures.Percentile(times, 0.99),6:F0} µs");
+            Console.WriteLine($"{name,-24}p50 {Stats.Median(times),6:F0} µs, p99 {Stats.Percentile(times, 0.99),6:F0} µs");
         }
 
-        var added = Figures.Median(cached) - Figures.Median(uncached);
-        Console.WriteLine($"a near cache adds {added / Figures.Median(reads):F2} network round trips to a write (target: at most 1)");
+        var added = Stats.Median(cached) - Stats.Median(uncached);
+        Console.WriteLine($"a near cache adds {added / Stats.Median(reads):F2} network round trips to a write (target: at most 1)");
     }
 
     private static async Task MemoryAsync(IRedisConnection plain, IRedisConnection caching, int entries)
     {
         var atOnce = new ParallelOptions { MaxDegreeOfParallelism = 200 };
-        await Parallel.ForAsync(0, entries, atOnce, async (number, token) => await plain.WriteAsync(KeyOf(number), Value, token));
+        await Parallel.ForAsync(0, entries, atOnce, async (number, token) => await plain.WriteAsync(GetKey(number), Value, token));
         var (heap, before) = (GC.GetTotalMemory(forceFullCollection: true), caching.NearCacheStatistics!);
-        await Parallel.ForAsync(0, entries, atOnce, async (number, token) => await caching.ReadAsync(KeyOf(number), token));
+        await Parallel.ForAsync(0, entries, atOnce, async (number, token) => await caching.ReadAsync(GetKey(number), token));
         var (grown, after) = (GC.GetTotalMemory(forceFullCollection: true) - heap, caching.NearCacheStatistics!);
         var stored = after.Entries - before.Entries;
-        Console.WriteLine($"{stored} entries with keys of {KeyOf(0).Length} characters: {grown / stored} heap bytes each, "
+        Console.WriteLine($"{stored} entries with keys of {GetKey(0).Length} characters: {grown / stored} heap bytes each, "
             + $"counted as {(after.Bytes - before.Bytes) / stored}");
 
-        static string KeyOf(int number) => $"entry:{number:D10}";
+        static string GetKey(int number) => $"entry:{number:D10}";
     }
 }

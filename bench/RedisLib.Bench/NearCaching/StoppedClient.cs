@@ -10,7 +10,7 @@ internal static class StoppedClient
     /// <summary>The command-line argument that makes this executable run as the caching client.</summary>
     public const string Argument = "caching-client";
 
-    private const int StopsOfRound = 4;
+    private const int StopsPerRound = 4;
 
     public static async Task RunAsync(IRedisConnection writer, string endpoints, int rounds)
     {
@@ -23,7 +23,7 @@ internal static class StoppedClient
         List<double> first = [], second = [];
         try
         {
-            for (var stop = 0; stop < rounds * StopsOfRound; stop++)
+            for (var stop = 0; stop < rounds * StopsPerRound; stop++)
             {
                 await client.StandardInput.WriteLineAsync("first second");
                 _ = await client.StandardOutput.ReadLineAsync() ?? throw new IOException("The caching client exited unexpectedly.");
@@ -41,7 +41,7 @@ internal static class StoppedClient
             client.Kill();
         }
 
-        Console.WriteLine($"write blocked by a suspended client: median {Figures.Median(first):F0} ms, max {first.Max():F0} ms "
+        Console.WriteLine($"write blocked by a suspended client: median {Stats.Median(first):F0} ms, max {first.Max():F0} ms "
             + $"(target: below 500); next write to another cached key: max {second.Max():F0} ms");
     }
 

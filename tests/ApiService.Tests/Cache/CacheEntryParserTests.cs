@@ -44,14 +44,14 @@ public sealed class CacheEntryParserTests
     [InlineData("{\"key\":\"k\",\n\"value\":v}", "body: The body is not valid JSON (line 2, byte 9).")]
     [InlineData("""{"key":"k","value":"v"}x""", "body: The body is not valid JSON (line 1, byte 24).")]
     [InlineData("""{"key":"k","value":"v" """, "body: The body is not valid JSON (line 1, byte 24).")]
-    public void Anything_else_is_refused_by_the_name_of_the_field(string json, string expected)
+    public void An_invalid_entry_is_rejected_with_the_field_name(string json, string expected)
     {
         Assert.Null(Parse(json, out var problems));
         Assert.Equal(expected, string.Join(' ', problems.Select(problem => $"{problem.Field}: {problem.Text}")));
     }
 
     [Fact]
-    public void Bytes_that_are_not_UTF_8_are_refused_by_the_name_of_the_field()
+    public void Invalid_UTF_8_is_rejected_with_the_field_name()
     {
         byte[] body = [.. """{"key":"k","value":"a"""u8, 0xff, .. "\"}"u8];
 
@@ -74,12 +74,12 @@ public sealed class CacheEntryParserTests
     [InlineData(CacheLimits.MaxKeyBytes, null)]
     [InlineData(CacheLimits.MaxKeyBytes + 1, "The key is longer than 1024 bytes of UTF-8.")]
     public void A_key_has_at_most_1024_bytes(int length, string? problem) =>
-        Assert.Equal(problem, CacheLimits.KeyProblem(new string('k', length)));
+        Assert.Equal(problem, CacheLimits.ValidateKey(new string('k', length)));
 
     [Fact]
     public void The_length_of_a_key_is_counted_in_bytes() =>
-        Assert.NotNull(CacheLimits.KeyProblem(new string('é', (CacheLimits.MaxKeyBytes / 2) + 1)));
+        Assert.NotNull(CacheLimits.ValidateKey(new string('é', (CacheLimits.MaxKeyBytes / 2) + 1)));
 
-    private static CacheEntry? Parse(string json, out IReadOnlyList<FieldProblem> problems) =>
+    private static CacheEntry? Parse(string json, out IReadOnlyList<FieldError> problems) =>
         CacheEntryParser.Parse(Encoding.UTF8.GetBytes(json), out problems);
 }

@@ -11,7 +11,7 @@ public sealed class CacheResultTests
     private static readonly RedisEndpoint Master = new("127.0.0.1", 6379);
 
     [Fact]
-    public async Task An_answer_is_one_object_with_its_endpoints_as_text() => Assert.Equal(
+    public async Task A_response_is_one_JSON_object_with_endpoints_as_strings() => Assert.Equal(
         """{"mode":"sentinel","key":"k\"é","value":"v\né","servedBy":"[::1]:6380","master":"127.0.0.1:6379","replica":null,"client":"RedisLib"}""",
         await WriteAsync(new CacheAnswer("sentinel", "k\"é", "v\né"u8.ToArray(), new RedisEndpoint("::1", 6380), Master, null, "RedisLib")));
 
@@ -19,7 +19,7 @@ public sealed class CacheResultTests
     [InlineData(0)]
     [InlineData(10)]
     [InlineData(200_000)]
-    public async Task A_value_of_any_length_comes_through_whole(int repetitions)
+    public async Task A_value_of_any_length_is_written_completely(int repetitions)
     {
         // The leading "a" offsets the two-byte characters so that some of them span the chunk boundaries of a long value.
         var text = "a" + string.Concat(Enumerable.Repeat("é\"\n", repetitions));

@@ -11,52 +11,52 @@ namespace ApiService.Tests.Cache;
 [Collection(Support.Topologies.Collection)]
 public abstract class CacheTests(Support.Topologies topologies, string client)
 {
-    private readonly RunningApi _api = topologies.ApiOver(client);
+    private readonly RunningApi _api = topologies.GetApi(client);
 
     [Theory]
     [InlineData("master-replica")]
     [InlineData("sentinel")]
     [InlineData("cluster")]
-    public async Task What_is_written_is_read_from_a_replica(string mode)
+    public async Task A_written_value_is_read_from_a_replica(string mode)
     {
         var key = NewKey();
 
         // A new connection hasn't discovered any replicas yet.
         await Eventually.Is(async () => Text(await _api.WriteAsync($"/{mode}/cache", key, "v"), "replica") is not null);
         var write = await _api.WriteAsync($"/{mode}/cache", key, "v");
-        AssertAnswer(write, mode, key, "v");
+        AssertResponse(write, mode, key, "v");
         Assert.Equal(Text(write, "master"), Text(write, "servedBy"));
 
         // Reads go to the master until a replica is known to have the write.
         JsonElement read = default;
         await Eventually.Is(async () => Text(read = await _api.GetAsync($"/{mode}/cache?key={key}"), "servedBy") != Text(write, "servedBy"));
-        AssertAnswer(read, mode, key, "v");
+        AssertResponse(read, mode, key, "v");
         Assert.NotEqual(Text(read, "master"), Text(read, "servedBy"));
     }
 
     [Fact]
-    public async Task What_is_written_to_a_Raft_group_is_there_at_once()
+    public async Task A_write_to_a_Raft_group_is_immediately_readable()
     {
         for (var i = 0; i < 20; i++)
         {
             var key = NewKey();
 
             var write = await _api.WriteAsync("/raft/cache", key, "v");
-            AssertAnswer(write, "raft", key, "v");
+            AssertResponse(write, "raft", key, "v");
             Assert.Equal(Text(write, "master"), Text(write, "servedBy"));
-            AssertAnswer(await _api.GetAsync($"/raft/cache?key={key}"), "raft", key, "v");
-            AssertAnswer(await _api.GetAsync($"/raft/cache/random?key={key}"), "raft", key, "v");
+            AssertResponse(await _api.GetAsync($"/raft/cache?key={key}"), "raft", key, "v");
+            AssertResponse(await _api.GetAsync($"/raft/cache/random?key={key}"), "raft", key, "v");
         }
     }
 
     [Fact]
-    public async Task Routes_without_a_mode_use_the_one_of_the_settings()
+    public async Task Routes_without_a_mode_use_the_configured_default()
     {
         var key = NewKey();
 
-        AssertAnswer(await _api.WriteAsync("/cache", key, "v"), "master-replica", key, "v");
-        AssertAnswer(await ReadAsync($"/cache?key={key}"), "master-replica", key, "v");
-        AssertAnswer(await ReadAsync($"/cache/random?key={key}"), "master-replica", key, "v");
+        AssertResponse(await _api.WriteAsync("/cache", key, "v"), "master-replica", key, "v");
+        AssertResponse(await ReadAsync($"/cache?key={key}"), "master-replica", key, "v");
+        AssertResponse(await ReadAsync($"/cache/random?key={key}"), "master-replica", key, "v");
     }
 
     [Theory]
@@ -80,17 +80,17 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [Theory]
     [InlineData("é😀\n\"\\<&>")]
     [InlineData("")]
-    public async Task Any_text_comes_back_as_it_was_sent(string value)
+    public async Task Any_text_round_trips_unchanged(string value)
     {
         var key = NewKey() + "é 😀&=+/";
 
         await _api.WriteAsync("/cache", key, value);
 
-        AssertAnswer(await ReadAsync($"/cache?key={Uri.EscapeDataString(key)}"), "master-replica", key, value);
+        AssertResponse(await ReadAsync($"/cache?key={Uri.EscapeDataString(key)}"), "master-replica", key, value);
     }
 
     [Fact]
-    public async Task A_value_of_many_megabytes_comes_back_as_it_was_sent()
+    public async Task A_large_value_round_trips_unchanged()
     {
         var value = string.Concat(Enumerable.Repeat("0123456789abcdé\n", 1024 * 1024));
         var key = NewKey();
@@ -104,7 +104,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [InlineData("/cache")]
     [InlineData("/cluster/cache")]
     [InlineData("/sentinel/cache/random")]
-    public async Task An_unknown_key_is_not_found_and_the_answer_tells_by_whom(string path)
+    public async Task An_unknown_key_returns_404_with_the_node_that_served_it(string path)
     {
         var problem = await _api.GetAsync($"{path}?key=nobody-wrote-this", HttpStatusCode.NotFound);
 
@@ -122,15 +122,15 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [InlineData("/raffle/cache?key=k", "mode")]
     [InlineData("/raffle/cache/random?key=k", "mode")]
     public async Task A_read_with_bad_input_names_the_field(string path, string field) =>
-        AssertNames(field, await _api.GetAsync(path, HttpStatusCode.BadRequest));
+        AssertInvalidField(field, await _api.GetAsync(path, HttpStatusCode.BadRequest));
 
     [Fact]
-    public async Task A_key_that_is_too_long_is_refused_by_reads_and_writes()
+    public async Task A_key_that_is_too_long_is_rejected_by_reads_and_writes()
     {
         var key = new string('k', CacheLimits.MaxKeyBytes + 1);
 
-        AssertNames("key", await _api.GetAsync($"/cache?key={key}", HttpStatusCode.BadRequest));
-        AssertNames("key", await _api.PostAsync("/cache", JsonSerializer.Serialize(new { key, value = "v" }), HttpStatusCode.BadRequest));
+        AssertInvalidField("key", await _api.GetAsync($"/cache?key={key}", HttpStatusCode.BadRequest));
+        AssertInvalidField("key", await _api.PostAsync("/cache", JsonSerializer.Serialize(new { key, value = "v" }), HttpStatusCode.BadRequest));
     }
 
     [Theory]
@@ -142,10 +142,10 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [InlineData("/cluster/cache", """{"key":"k","value":1}""", "value")]
     [InlineData("/raffle/cache", """{"key":"k","value":"v"}""", "mode")]
     public async Task A_write_with_bad_input_names_the_field(string path, string body, string field) =>
-        AssertNames(field, await _api.PostAsync(path, body, HttpStatusCode.BadRequest));
+        AssertInvalidField(field, await _api.PostAsync(path, body, HttpStatusCode.BadRequest));
 
     [Fact]
-    public async Task An_unknown_mode_is_answered_with_the_known_ones()
+    public async Task The_error_for_an_unknown_mode_lists_the_valid_modes()
     {
         var problem = await _api.GetAsync("/raffle/cache?key=k", HttpStatusCode.BadRequest);
 
@@ -153,7 +153,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     }
 
     [Fact]
-    public async Task A_key_of_another_type_is_a_conflict_in_the_words_of_the_server()
+    public async Task A_key_of_the_wrong_type_returns_409_with_the_server_error()
     {
         var key = NewKey();
         var redis = _api.Services.GetRequiredKeyedService<IRedisConnection>("sentinel");
@@ -167,7 +167,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [InlineData("GET", "/nowhere", HttpStatusCode.NotFound)]
     [InlineData("DELETE", "/cache?key=k", HttpStatusCode.MethodNotAllowed)]
     [InlineData("POST", "/cache", HttpStatusCode.UnsupportedMediaType)]
-    public async Task What_routing_refuses_is_a_problem_too(string method, string path, HttpStatusCode status)
+    public async Task Routing_errors_are_returned_as_problem_details(string method, string path, HttpStatusCode status)
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), path) { Content = new StringContent("key=k") };
         using var response = await _api.Client.SendAsync(request);
@@ -179,7 +179,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [Theory]
     [InlineData("text/plain")]
     [InlineData("application/x-www-form-urlencoded")]
-    public async Task A_body_of_another_media_type_is_refused_with_the_one_that_is_needed(string mediaType)
+    public async Task An_unsupported_media_type_is_rejected_with_the_required_type(string mediaType)
     {
         using var content = new StringContent("""{"key":"k","value":"v"}""", new System.Net.Http.Headers.MediaTypeHeaderValue(mediaType));
         using var response = await _api.Client.PostAsync(new Uri("/cache", UriKind.Relative), content);
@@ -193,7 +193,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [InlineData("utf-16", "é😀")]
     [InlineData("\"UTF-8\"", "é😀")]
     [InlineData("iso-8859-1", "é")]
-    public async Task A_body_is_read_in_the_encoding_that_it_names(string charset, string value)
+    public async Task A_body_is_decoded_with_its_declared_charset(string charset, string value)
     {
         var key = NewKey();
         using var response = await PostAsync(charset, System.Text.Encoding.GetEncoding(charset.Trim('"')).GetBytes(JsonSerializer.Serialize(new { key, value })));
@@ -205,7 +205,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [Theory]
     [InlineData("klingon", HttpStatusCode.UnsupportedMediaType)]
     [InlineData("utf-16", HttpStatusCode.BadRequest)]
-    public async Task A_body_that_cannot_be_read_in_its_encoding_is_refused(string charset, HttpStatusCode status)
+    public async Task A_body_that_cannot_be_decoded_is_rejected(string charset, HttpStatusCode status)
     {
         using var response = await PostAsync(charset, [0x7b, 0x00, 0x00, 0xd8, 0x7d, 0x00]);
 
@@ -225,19 +225,19 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     /// </summary>
     private async Task<JsonElement> ReadAsync(string path)
     {
-        JsonElement answer = default;
-        await Eventually.Is(async () => (answer = await _api.GetAsync(path)).ValueKind == JsonValueKind.Object);
-        return answer;
+        JsonElement response = default;
+        await Eventually.Is(async () => (response = await _api.GetAsync(path)).ValueKind == JsonValueKind.Object);
+        return response;
     }
 
-    private void AssertAnswer(JsonElement answer, string mode, string key, string value)
+    private void AssertResponse(JsonElement response, string mode, string key, string value)
     {
-        Assert.Equal(["mode", "key", "value", "servedBy", "master", "replica", "client"], answer.EnumerateObject().Select(property => property.Name));
-        Assert.Equal((mode, key, value, client), (Text(answer, "mode"), Text(answer, "key"), Text(answer, "value"), Text(answer, "client")));
-        Assert.All(["servedBy", "master", "replica"], property => Assert.True(RedisEndpoint.TryParse(Text(answer, property), out _)));
+        Assert.Equal(["mode", "key", "value", "servedBy", "master", "replica", "client"], response.EnumerateObject().Select(property => property.Name));
+        Assert.Equal((mode, key, value, client), (Text(response, "mode"), Text(response, "key"), Text(response, "value"), Text(response, "client")));
+        Assert.All(["servedBy", "master", "replica"], property => Assert.True(RedisEndpoint.TryParse(Text(response, property), out _)));
     }
 
-    private static void AssertNames(string field, JsonElement problem) =>
+    private static void AssertInvalidField(string field, JsonElement problem) =>
         Assert.Equal(field, Assert.Single(problem.GetProperty("errors").EnumerateObject()).Name);
 
     private static string? Text(JsonElement json, string property) => json.GetProperty(property).GetString();

@@ -6,12 +6,12 @@ namespace ApiService.Tests.Cluster;
 [Collection(Support.Topologies.Collection)]
 public abstract class ClusterTests(Support.Topologies topologies, string client)
 {
-    private readonly RunningApi _api = topologies.ApiOver(client);
+    private readonly RunningApi _api = topologies.GetApi(client);
 
     [Theory]
     [InlineData("GET")]
     [InlineData("POST")]
-    public async Task A_fill_tells_how_many_keys_went_to_each_master_and_its_slots(string method)
+    public async Task A_fill_reports_the_key_count_and_slots_of_each_master(string method)
     {
         var fill = method == "GET" ? await _api.GetAsync("/fillcluster?count=3000") : await _api.PostAsync("/fillcluster?count=3000", "");
 
@@ -30,7 +30,7 @@ public abstract class ClusterTests(Support.Topologies topologies, string client)
     [InlineData("-5")]
     [InlineData("10000001")]
     [InlineData("many")]
-    public async Task A_count_out_of_bounds_is_refused(string count)
+    public async Task An_out_of_range_count_is_rejected(string count)
     {
         var problem = await _api.GetAsync($"/fillcluster?count={count}", HttpStatusCode.BadRequest);
 
@@ -38,7 +38,7 @@ public abstract class ClusterTests(Support.Topologies topologies, string client)
     }
 
     [Fact]
-    public async Task Cluster_info_has_the_fields_of_Redis()
+    public async Task Cluster_info_returns_the_Redis_fields()
     {
         var info = await _api.GetAsync("/cluster/info");
 

@@ -15,6 +15,6 @@ public sealed class FillCountTests
     [InlineData("1.5", null)]
     [InlineData("many", null)]
     [InlineData("", null)]
-    public void A_count_is_a_whole_number_within_its_bounds(string? text, int? count) =>
+    public void A_count_must_be_an_integer_in_the_allowed_range(string? text, int? count) =>
         Assert.Equal(count, FillEndpoints.ParseCount(text));
 }

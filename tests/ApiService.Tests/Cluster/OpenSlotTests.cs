@@ -10,7 +10,7 @@ public sealed class OpenSlotTests
     [Theory]
     [InlineData("RedisLib")]
     [InlineData("StackExchange")]
-    public async Task What_was_written_is_found_while_its_slot_moves(string client)
+    public async Task A_written_key_is_readable_while_its_slot_is_migrating(string client)
     {
         const string Key = "moving";
         await using var servers = await ClusterServers.StartAsync();

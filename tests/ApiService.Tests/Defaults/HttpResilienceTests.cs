@@ -28,9 +28,9 @@ public sealed class HttpResilienceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_read_that_fails_in_passing_is_tried_again()
+    public async Task A_read_is_retried_after_a_transient_failure()
     {
-        _server.Answers(HttpStatusCode.ServiceUnavailable, HttpStatusCode.BadGateway, HttpStatusCode.OK);
+        _server.RespondWith(HttpStatusCode.ServiceUnavailable, HttpStatusCode.BadGateway, HttpStatusCode.OK);
 
         using var response = await _client.GetAsync(new Uri("http://one.test/"));
 
@@ -41,9 +41,9 @@ public sealed class HttpResilienceTests : IDisposable
     [Theory]
     [InlineData("PUT")]
     [InlineData("DELETE")]
-    public async Task A_write_that_is_idempotent_is_tried_again(string method)
+    public async Task An_idempotent_write_is_retried(string method)
     {
-        _server.Answers(HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK);
+        _server.RespondWith(HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK);
         using var request = new HttpRequestMessage(new HttpMethod(method), "http://one.test/") { Content = JsonContent.Create("value") };
 
         using var response = await _client.SendAsync(request);
@@ -58,7 +58,7 @@ public sealed class HttpResilienceTests : IDisposable
     [InlineData("CONNECT")]
     public async Task A_request_that_is_not_idempotent_is_sent_once(string method)
     {
-        _server.Answers(HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK);
+        _server.RespondWith(HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK);
         using var request = new HttpRequestMessage(new HttpMethod(method), "http://one.test/");
 
         using var response = await _client.SendAsync(request);
@@ -68,9 +68,9 @@ public sealed class HttpResilienceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_body_that_can_be_read_once_is_sent_once()
+    public async Task A_request_with_a_stream_body_is_not_retried()
     {
-        _server.Answers(HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK);
+        _server.RespondWith(HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK);
         using var content = new StreamContent(new MemoryStream([1]));
 
         using var response = await _client.PutAsync(new Uri("http://one.test/"), content);
@@ -79,9 +79,9 @@ public sealed class HttpResilienceTests : IDisposable
     }
 
     [Fact]
-    public async Task What_the_caller_got_wrong_is_not_tried_again()
+    public async Task A_client_error_is_not_retried()
     {
-        _server.Answers(HttpStatusCode.NotFound, HttpStatusCode.OK);
+        _server.RespondWith(HttpStatusCode.NotFound, HttpStatusCode.OK);
 
         using var response = await _client.GetAsync(new Uri("http://one.test/"));
 
@@ -89,9 +89,9 @@ public sealed class HttpResilienceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_keeps_failing_is_left_alone_and_others_are_not()
+    public async Task The_circuit_breaker_opens_only_for_the_failing_host()
     {
-        _server.Answers(HttpStatusCode.InternalServerError);
+        _server.RespondWith(HttpStatusCode.InternalServerError);
         for (var request = 0; request < HttpResilience.BreakerMinimumRequests; request++)
         {
             using var response = await _client.PostAsync(new Uri("http://broken.test/"), null);
@@ -99,7 +99,7 @@ public sealed class HttpResilienceTests : IDisposable
 
         await Assert.ThrowsAsync<BrokenCircuitException>(() => _client.PostAsync(new Uri("http://broken.test/"), null));
 
-        _server.Answers(HttpStatusCode.OK);
+        _server.RespondWith(HttpStatusCode.OK);
         using var other = await _client.PostAsync(new Uri("http://other.test/"), null);
         Assert.Equal(HttpStatusCode.OK, other.StatusCode);
     }
@@ -107,31 +107,31 @@ public sealed class HttpResilienceTests : IDisposable
     [Theory]
     [InlineData(1, 1)]
     [InlineData(3600, 5)]
-    public void Retry_After_is_followed_up_to_a_limit(int asked, int followed)
+    public void Retry_After_is_honored_up_to_a_limit(int requested, int expected)
     {
         using var response = new HttpResponseMessage(HttpStatusCode.ServiceUnavailable);
-        response.Headers.RetryAfter = new(TimeSpan.FromSeconds(asked));
+        response.Headers.RetryAfter = new(TimeSpan.FromSeconds(requested));
 
-        Assert.Equal(TimeSpan.FromSeconds(followed), HttpResilience.RetryAfter(response));
+        Assert.Equal(TimeSpan.FromSeconds(expected), HttpResilience.RetryAfter(response));
     }
 
     /// <summary>An HTTP handler that returns a scripted sequence of status codes and then repeats the last one.</summary>
     private sealed class ScriptedServer : HttpMessageHandler
     {
-        private readonly Queue<HttpStatusCode> _answers = [];
+        private readonly Queue<HttpStatusCode> _statuses = [];
 
         public int Requests { get; private set; }
 
-        public void Answers(params HttpStatusCode[] answers)
+        public void RespondWith(params HttpStatusCode[] statuses)
         {
-            _answers.Clear();
-            Array.ForEach(answers, _answers.Enqueue);
+            _statuses.Clear();
+            Array.ForEach(statuses, _statuses.Enqueue);
         }
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             Requests++;
-            return Task.FromResult(new HttpResponseMessage(_answers.Count > 1 ? _answers.Dequeue() : _answers.Peek()));
+            return Task.FromResult(new HttpResponseMessage(_statuses.Count > 1 ? _statuses.Dequeue() : _statuses.Peek()));
         }
     }
 }

@@ -40,7 +40,7 @@ public sealed class OpenApiTests : IAsyncLifetime, IDisposable
     [InlineData("/{mode}/cache", "post", "200 400 415 503")]
     [InlineData("/fillcluster", "post", "200 400 503")]
     [InlineData("/health", "get", "200 503")]
-    public void A_route_lists_its_answers(string path, string method, string statuses)
+    public void A_route_documents_its_status_codes(string path, string method, string statuses)
     {
         var responses = Operation(path, method).GetProperty("responses").EnumerateObject().Select(response => response.Name);
 
@@ -59,7 +59,7 @@ public sealed class OpenApiTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task The_page_to_try_it_needs_nothing_from_elsewhere()
+    public async Task Swagger_UI_needs_no_external_resources()
     {
         using var page = await _api.Client.GetAsync(new Uri("/", UriKind.Relative));
         Assert.Equal(HttpStatusCode.OK, page.StatusCode);

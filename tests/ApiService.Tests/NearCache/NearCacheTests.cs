@@ -12,9 +12,9 @@ public sealed class NearCacheTests(Support.Topologies topologies)
     [InlineData("cluster", "RedisLib")]
     [InlineData("raft", "RedisLib")]
     [InlineData("sentinel", "StackExchange")]
-    public async Task A_key_is_read_at_a_server_first_and_each_of_its_values_from_memory_then(string mode, string client)
+    public async Task The_first_read_is_remote_and_later_reads_are_served_from_the_near_cache(string mode, string client)
     {
-        var api = topologies.ApiOver(client);
+        var api = topologies.GetApi(client);
         var path = $"/{mode}/near-cache?key=near-{client}";
 
         var first = await api.GetAsync(path);
@@ -32,7 +32,7 @@ public sealed class NearCacheTests(Support.Topologies topologies)
     [Theory]
     [InlineData("/raft/near-cache", "key")]
     [InlineData("/other/near-cache?key=k", "mode")]
-    public async Task An_invalid_request_is_told_its_field(string path, string field) =>
+    public async Task The_error_for_an_invalid_request_names_the_field(string path, string field) =>
         Assert.True((await topologies.Api.GetAsync(path, HttpStatusCode.BadRequest)).GetProperty("errors").TryGetProperty(field, out _));
 
     [Fact]

@@ -37,7 +37,7 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
     [Theory]
     [InlineData("kill")]
     [InlineData("pause")]
-    public async Task Every_call_is_answered_or_told_to_come_again_and_what_was_acknowledged_is_read(string fault)
+    public async Task Every_call_succeeds_or_returns_Retry_After_and_acknowledged_writes_are_readable(string fault)
     {
         await Eventually.Is(async () => (await WriteAsync(0)).StatusCode == HttpStatusCode.OK);
         var old = await _servers!.LeaderAsync();
@@ -52,7 +52,7 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
 
         const int Writes = 50;
         var acknowledged = 0;
-        var refused = new List<(HttpStatusCode Status, bool SaysWhen)>();
+        var rejected = new List<(HttpStatusCode Status, bool SaysWhen)>();
         await Eventually.Is(async () =>
         {
             // Return early only if a write is rejected. Waiting one polling interval after every write would use a third of the timeout.
@@ -61,21 +61,21 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
                 using var response = await WriteAsync(acknowledged);
                 if (response.StatusCode != HttpStatusCode.OK)
                 {
-                    refused.Add((response.StatusCode, response.Headers.Contains("Retry-After")));
+                    rejected.Add((response.StatusCode, response.Headers.Contains("Retry-After")));
                     return false;
                 }
             }
 
             return true;
         }).WaitAsync(Eventually.DefaultDeadline);
-        Assert.All(refused, answer => Assert.Equal((HttpStatusCode.ServiceUnavailable, true), answer));
+        Assert.All(rejected, result => Assert.Equal((HttpStatusCode.ServiceUnavailable, true), result));
 
         await Eventually.Is(async () => (await Api.GetAsync("/topologies"))[0].GetProperty("health").GetString() == "Degraded");
         foreach (var number in Enumerable.Range(0, Writes))
         {
-            var answer = await Api.GetAsync($"/cache?key=k{number}");
-            Assert.Equal($"{number}", answer.GetProperty("value").GetString());
-            Assert.NotEqual($"{old.Endpoint}", answer.GetProperty("servedBy").GetString());
+            var result = await Api.GetAsync($"/cache?key=k{number}");
+            Assert.Equal($"{number}", result.GetProperty("value").GetString());
+            Assert.NotEqual($"{old.Endpoint}", result.GetProperty("servedBy").GetString());
         }
     }
 

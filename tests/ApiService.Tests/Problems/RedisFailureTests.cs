@@ -13,7 +13,7 @@ public sealed class RedisFailureTests
     [InlineData("MISCONF", 503, 1)]
     [InlineData("NOPERM", 502, null)]
     [InlineData("ERR", 502, null)]
-    public void What_a_server_refuses_tells_whether_to_try_again(string code, int status, int? retryAfterSeconds)
+    public void A_server_error_maps_to_a_status_code_and_retry_hint(string code, int status, int? retryAfterSeconds)
     {
         var failure = RedisFailure.From(new RedisServerException(code, $"{code} because", Node))!;
 
@@ -38,11 +38,11 @@ public sealed class RedisFailureTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Whether_a_write_may_stand_is_told(bool mayHaveBeenApplied) =>
+    public void A_failure_reports_whether_the_write_may_have_been_applied(bool mayHaveBeenApplied) =>
         Assert.Equal(mayHaveBeenApplied, RedisFailure.From(new RedisUnavailableException("x", default, mayHaveBeenApplied))!.MayHaveBeenApplied);
 
     [Fact]
-    public void The_last_node_that_was_tried_is_named()
+    public void A_failure_reports_the_last_node_that_was_tried()
     {
         var cause = new RedisConnectionException("x", Node, mayHaveBeenApplied: false);
 
@@ -51,6 +51,6 @@ public sealed class RedisFailureTests
     }
 
     [Fact]
-    public void An_exception_that_is_not_of_Redis_has_no_meaning_here() =>
+    public void An_exception_that_is_unrelated_to_Redis_is_not_mapped() =>
         Assert.Null(RedisFailure.From(new InvalidOperationException("a bug")));
 }

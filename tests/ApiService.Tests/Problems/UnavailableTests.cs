@@ -15,7 +15,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     /// <summary>
     /// The maximum acceptable response time. The operation timeout is 1 second, and the rest is a margin for a busy machine.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxResponseTime = TimeSpan.FromSeconds(3);
 
     private readonly RecordedLogs _logs = new();
     private MasterReplicaServers? _servers;
@@ -44,9 +44,9 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     [Theory]
     [InlineData("kill")]
     [InlineData("pause")]
-    public async Task Nobody_to_serve_a_call_is_503_with_Retry_After_within_the_deadline(string fault)
+    public async Task An_unavailable_server_causes_503_with_Retry_After_within_the_timeout(string fault)
     {
-        await BreakAsync(fault);
+        await InjectFaultAsync(fault);
 
         foreach (var call in new Func<Task<HttpResponseMessage>>[] { ReadAsync, WriteAsync })
         {
@@ -54,7 +54,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
             using var response = await call();
 
             Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
-            Assert.InRange(Stopwatch.GetElapsedTime(start), TimeSpan.Zero, Patience);
+            Assert.InRange(Stopwatch.GetElapsedTime(start), TimeSpan.Zero, MaxResponseTime);
             Assert.InRange(int.Parse(response.Headers.GetValues("Retry-After").Single(), CultureInfo.InvariantCulture), 1, 60);
             var problem = await ProblemAsync(response);
             Assert.Equal("master-replica", problem.GetProperty("mode").GetString());
@@ -66,7 +66,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     [Fact]
     public async Task Only_a_write_says_whether_it_may_have_been_applied()
     {
-        await BreakAsync("kill");
+        await InjectFaultAsync("kill");
         using var read = await ReadAsync();
         using var write = await WriteAsync();
 
@@ -75,7 +75,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_write_that_a_paused_server_may_have_taken_is_told()
+    public async Task A_write_to_a_paused_server_is_reported_as_possibly_applied()
     {
         Server.Pause();
         using var first = await WriteAsync();
@@ -86,7 +86,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_write_to_a_server_that_stays_silent_is_503_until_none_is_sent_any_more()
+    public async Task Writes_to_an_unresponsive_server_return_503_and_eventually_stop_being_sent()
     {
         Server.Pause();
         var statuses = new List<HttpStatusCode>();
@@ -100,7 +100,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_write_that_never_left_is_told_not_to_stand()
+    public async Task A_write_that_was_never_sent_is_reported_as_not_applied()
     {
         await Server.KillAsync();
         using var lost = await WriteAsync();
@@ -113,7 +113,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     [Fact]
     public async Task A_failed_call_is_logged_once_as_a_warning_with_topology_and_reason()
     {
-        await BreakAsync("kill");
+        await InjectFaultAsync("kill");
         using var response = await ReadAsync();
 
         var entry = Assert.Single(_logs.Entries, entry => entry.Category.StartsWith("ApiService", StringComparison.Ordinal));
@@ -125,9 +125,9 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_service_lives_but_is_not_ready_until_its_topology_is_back()
+    public async Task The_service_is_live_but_not_ready_until_its_topology_recovers()
     {
-        await BreakAsync("kill");
+        await InjectFaultAsync("kill");
 
         await Eventually.Is(async () => await StatusAsync("/health") == HttpStatusCode.ServiceUnavailable);
         var health = await Api.GetAsync("/health", HttpStatusCode.ServiceUnavailable);
@@ -144,7 +144,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Another_mode_that_is_not_configured_is_told_by_the_setting_that_would()
+    public async Task The_error_for_an_unconfigured_mode_names_the_required_setting()
     {
         foreach (var path in new[] { "/sentinel/cache?key=k", "/cluster/cache?key=k", "/raft/cache?key=k", "/fillcluster", "/cluster/info", "/cluster/nodes" })
         {
@@ -153,7 +153,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
         }
     }
 
-    private async Task BreakAsync(string fault)
+    private async Task InjectFaultAsync(string fault)
     {
         if (fault == "pause")
         {

@@ -8,7 +8,7 @@ namespace ApiService.Tests.Startup;
 public sealed class PausedMasterTests
 {
     [Fact]
-    public async Task A_service_that_starts_while_the_master_is_paused_serves_when_it_goes_on()
+    public async Task A_service_that_starts_while_the_master_is_paused_recovers_when_it_resumes()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 0);
         await Support.Topologies.FormAsync(servers);

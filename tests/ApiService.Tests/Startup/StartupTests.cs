@@ -17,7 +17,7 @@ public sealed partial class StartupTests
     [InlineData("Redis:Client: 'Jedis' is not a supported client. Use RedisLib or StackExchange.", "Redis:Client", "Jedis", "ConnectionStrings:master-replica", "127.0.0.1:1")]
     [InlineData("Redis:SentinelPassword", "Redis:Client", "StackExchange", "Redis:SentinelPassword", "s", "ConnectionStrings:master-replica", "127.0.0.1:1")]
     [InlineData("Redis:OperationTimeout", "Redis:OperationTimeout", "soon", "ConnectionStrings:master-replica", "127.0.0.1:1")]
-    public async Task A_wrong_setting_ends_the_start_with_one_line_that_names_it(string named, params string[] settings)
+    public async Task An_invalid_setting_fails_startup_with_one_line_that_names_the_setting(string named, params string[] settings)
     {
         using var api = ApiProcess.Start([.. settings.Chunk(2).Select(pair => (pair[0], pair[1]))]);
 
@@ -27,7 +27,7 @@ public sealed partial class StartupTests
     }
 
     [Fact]
-    public async Task A_busy_port_ends_the_start_with_one_line_that_names_it()
+    public async Task A_port_conflict_fails_startup_with_one_line_that_names_the_address()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
@@ -44,7 +44,7 @@ public sealed partial class StartupTests
     [InlineData("RedisSentinel", "sentinel")]
     [InlineData("RedisCluster", "cluster")]
     [InlineData("RedisRaft", "raft")]
-    public async Task An_environment_chooses_the_mode(string environment, string mode)
+    public async Task The_environment_name_selects_the_mode(string environment, string mode)
     {
         using var api = ApiProcess.Start([("urls", "http://127.0.0.1:0")], environment);
         var address = await api.AddressAsync();
@@ -58,7 +58,7 @@ public sealed partial class StartupTests
     }
 
     [Fact]
-    public void The_launch_profile_leaves_the_environment_alone()
+    public void The_launch_profile_sets_no_environment_variables()
     {
         var folder = Path.GetDirectoryName(typeof(StartupTests).Assembly.Location)!;
         while (!File.Exists(Path.Combine(folder, "aspire.sln")))

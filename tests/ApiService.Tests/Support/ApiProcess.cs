@@ -11,7 +11,7 @@ internal sealed class ApiProcess : IDisposable
     /// <summary>
     /// The timeout for waits on the process. Startup takes about a second, but can take longer while other tests are running.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private readonly Process _process;
     private readonly Task<string> _output;
@@ -45,15 +45,15 @@ internal sealed class ApiProcess : IDisposable
 
     public async Task<int> ExitCodeAsync()
     {
-        await _process.WaitForExitAsync().WaitAsync(Patience);
+        await _process.WaitForExitAsync().WaitAsync(WaitTimeout);
         return _process.ExitCode;
     }
 
-    public Task<string> OutputAsync() => _output.WaitAsync(Patience);
+    public Task<string> OutputAsync() => _output.WaitAsync(WaitTimeout);
 
-    public Task<string> ErrorsAsync() => _errors.WaitAsync(Patience);
+    public Task<string> ErrorsAsync() => _errors.WaitAsync(WaitTimeout);
 
-    public Task<Uri> AddressAsync() => _address.Task.WaitAsync(Patience);
+    public Task<Uri> AddressAsync() => _address.Task.WaitAsync(WaitTimeout);
 
     public void Dispose()
     {

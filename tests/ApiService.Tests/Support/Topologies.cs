@@ -19,7 +19,7 @@ public sealed class Topologies : IAsyncLifetime
     internal RunningApi Api => _apis["RedisLib"];
 
     /// <summary>Returns the API service that uses the specified client library.</summary>
-    internal RunningApi ApiOver(string client) => _apis[client];
+    internal RunningApi GetApi(string client) => _apis[client];
 
     public async Task InitializeAsync()
     {
@@ -67,9 +67,9 @@ public sealed class Topologies : IAsyncLifetime
 
     private static async Task FormAsync(TopologySpecification specification)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var administrator = TopologyAdministrator.Create(specification);
-        await administrator.FormAsync(patience.Token);
+        await administrator.FormAsync(timeout.Token);
     }
 
     /// <summary>

@@ -17,14 +17,14 @@ internal sealed class RecordedMetrics : BaseExporter<Metric>
     {
         foreach (var metric in batch)
         {
-            BoundsByName[metric.Name] = metric.MetricType == MetricType.Histogram ? BoundsOf(metric) : [];
-            NoteRoutes(metric);
+            BoundsByName[metric.Name] = metric.MetricType == MetricType.Histogram ? GetBounds(metric) : [];
+            RecordRoutes(metric);
         }
 
         return ExportResult.Success;
     }
 
-    private void NoteRoutes(Metric metric)
+    private void RecordRoutes(Metric metric)
     {
         foreach (var point in metric.GetMetricPoints())
         {
@@ -38,7 +38,7 @@ internal sealed class RecordedMetrics : BaseExporter<Metric>
         }
     }
 
-    private static double[] BoundsOf(Metric metric)
+    private static double[] GetBounds(Metric metric)
     {
         foreach (var point in metric.GetMetricPoints())
         {

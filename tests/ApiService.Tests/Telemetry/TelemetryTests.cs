@@ -46,7 +46,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_read_is_a_request_span_with_the_Redis_command_and_its_node_below_it()
+    public async Task A_read_creates_a_request_span_with_a_child_span_for_the_Redis_command()
     {
         var trace = await InTraceAsync(() => Api.GetAsync("/master-replica/cache?key=k"));
 
@@ -66,7 +66,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_the_caller_got_wrong_is_no_error_of_the_span()
+    public async Task A_client_error_does_not_mark_the_span_as_failed()
     {
         var trace = await InTraceAsync(() => Api.GetAsync("/cache/random", HttpStatusCode.BadRequest));
 
@@ -77,7 +77,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_call_that_cannot_be_served_is_an_error_of_its_span_with_the_route()
+    public async Task An_unavailable_server_marks_the_request_span_as_failed()
     {
         await _servers!.DataNodes[0].KillAsync();
         var trace = await InTraceAsync(() => Api.GetAsync("/cache?key=k", HttpStatusCode.ServiceUnavailable));
@@ -92,7 +92,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     [Theory]
     [InlineData("/health")]
     [InlineData("/alive")]
-    public async Task Health_probes_leave_no_spans(string path)
+    public async Task Health_probes_create_no_spans(string path)
     {
         var probe = await InTraceAsync(() => Api.GetAsync(path));
 
@@ -103,7 +103,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Health_probes_are_not_counted_among_the_requests()
+    public async Task Health_probes_are_excluded_from_request_metrics()
     {
         await Api.GetAsync("/health");
         await Api.GetAsync("/alive");
@@ -119,11 +119,11 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_a_connection_asks_on_its_own_leaves_no_spans()
+    public async Task Background_connection_commands_create_no_spans()
     {
         var redis = Api.Services.GetRequiredKeyedService<IRedisConnection>("master-replica");
-        var asked = await RolesAskedAsync(redis);
-        await Eventually.Is(async () => await RolesAskedAsync(redis) > asked);
+        var before = await CountRoleCallsAsync(redis);
+        await Eventually.Is(async () => await CountRoleCallsAsync(redis) > before);
 
         // The listener also receives spans from other tests in this process, so filter by this test's server port.
         var port = _servers!.DataNodes[0].Endpoint.Port;
@@ -131,7 +131,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Latencies_of_requests_and_commands_are_histograms_that_resolve_a_fraction_of_a_millisecond()
+    public async Task Request_and_command_latency_histograms_have_submillisecond_buckets()
     {
         string[] names = ["http.server.request.duration", "db.client.operation.duration"];
 
@@ -145,7 +145,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
         Assert.All(names, name => Assert.Contains(0.00025, _metrics.BoundsByName[name]));
     }
 
-    private static async Task<int> RolesAskedAsync(IRedisConnection redis)
+    private static async Task<int> CountRoleCallsAsync(IRedisConnection redis)
     {
         var statistics = (await redis.ExecuteAsync(RedisCommand.Create("INFO", "commandstats"))).AsString();
         const string Calls = "cmdstat_role:calls=";
@@ -156,10 +156,10 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
     private Task<Activity> RequestSpanAsync(ActivityTraceId trace) => SpanAsync(span => span.Kind == ActivityKind.Server && span.TraceId == trace);
 
     /// <summary>Waits for a span that matches a predicate. A span ends shortly after the response is received.</summary>
-    private async Task<Activity> SpanAsync(Func<Activity, bool> which)
+    private async Task<Activity> SpanAsync(Func<Activity, bool> predicate)
     {
-        await Eventually.Is(() => _spans.All.Any(which));
-        return _spans.All.First(which);
+        await Eventually.Is(() => _spans.All.Any(predicate));
+        return _spans.All.First(predicate);
     }
 
     /// <summary>

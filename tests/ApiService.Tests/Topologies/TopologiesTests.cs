@@ -9,7 +9,7 @@ namespace ApiService.Tests.Topologies;
 [Collection(Support.Topologies.Collection)]
 public abstract class TopologiesTests(Support.Topologies topologies, string client)
 {
-    private readonly RunningApi _api = topologies.ApiOver(client);
+    private readonly RunningApi _api = topologies.GetApi(client);
 
     [Theory]
     [InlineData("master-replica", 1, 2, 3)]
@@ -32,7 +32,7 @@ public abstract class TopologiesTests(Support.Topologies topologies, string clie
     }
 
     [Fact]
-    public async Task The_members_of_a_Raft_group_say_their_terms_and_how_far_they_are()
+    public async Task Raft_nodes_report_their_term_and_lag()
     {
         var all = await _api.GetAsync("/topologies");
 
@@ -46,7 +46,7 @@ public abstract class TopologiesTests(Support.Topologies topologies, string clie
     }
 
     [Fact]
-    public async Task The_service_is_ready_and_says_so_of_each_topology()
+    public async Task The_health_endpoint_reports_a_check_for_each_topology()
     {
         var health = await _api.GetAsync("/health");
 
@@ -57,7 +57,7 @@ public abstract class TopologiesTests(Support.Topologies topologies, string clie
     }
 
     [Fact]
-    public void Nothing_is_collected_when_nobody_says_where_to_send_it()
+    public void Telemetry_is_disabled_when_no_endpoint_is_configured()
     {
         Assert.Null(_api.Services.GetService<TracerProvider>());
         Assert.Null(_api.Services.GetService<MeterProvider>());

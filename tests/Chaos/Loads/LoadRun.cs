@@ -8,7 +8,7 @@ namespace Chaos.Loads;
 /// <summary>Runs a Raft group under maximum write load, either without faults or with a single kind of fault.</summary>
 internal sealed class LoadRun(int nodes, TimeSpan duration)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
     // Keep the log small so that a node that was down needs a snapshot to catch up.
     private static readonly string[] SmallLog = ["--raft.log-max-file-size", "32mb", "--raft.log-max-cache-size", "16mb"];
@@ -25,14 +25,14 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
     private async Task<string> SteadyAsync()
     {
         await using var group = await RaftGroupServers.FormAsync(nodes);
-        var term = await TermAsync(group);
+        var term = await GetTermAsync(group);
         await using var writers = new Writers(group);
         await Task.Delay(duration, TimeProvider.System);
         var count = writers.Count;
-        var lastTerm = await TermAsync(group);
+        var lastTerm = await GetTermAsync(group);
         ViolationException.Require(lastTerm == term, "J20", $"unexpected election: the term changed from {term} to {lastTerm}");
         ViolationException.Require(writers.Failed == 0, "J6", writers.Errors);
-        await writers.JudgeAsync();
+        await writers.VerifyAsync();
         return $"{count / duration.TotalSeconds:F0} writes/s of 1,000 bytes, no election, {writers.Errors}, "
             + $"max latency {writers.Slowest.TotalMilliseconds:F0} ms";
     }
@@ -48,23 +48,23 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         var follower = group.Servers.First(server => server != leader);
         await using var writers = new Writers(group);
         await Task.Delay(duration / 4, TimeProvider.System);
-        var before = MegabytesOf(leader);
+        var before = GetWorkingSetMegabytes(leader);
         await follower.KillAsync();
         var highest = 0L;
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < duration / 2;)
         {
             await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
-            highest = Math.Max(highest, MegabytesOf(leader));
+            highest = Math.Max(highest, GetWorkingSetMegabytes(leader));
         }
 
         var written = writers.Count;
         await group.RestartAsync(follower);
         var startedAt = Stopwatch.GetTimestamp();
-        await Eventually.Is(async () => await CommitAsync(leader) - await CommitAsync(follower) < 100, Patience);
+        await Eventually.Is(async () => await GetCommitIndexAsync(leader) - await GetCommitIndexAsync(follower) < 100, CatchUpTimeout);
         var caughtUpAfter = Stopwatch.GetElapsedTime(startedAt);
         await Task.Delay(duration / 4, TimeProvider.System);
-        await writers.JudgeAsync();
-        await AgreeAsync(group);
+        await writers.VerifyAsync();
+        await WaitForEqualDataAsync(group);
         return $"leader memory: {before} MB with all nodes up, peak {highest} MB with one down; {written * 1000L / 1_000_000} MB written; "
             + $"the follower caught up {caughtUpAfter.TotalSeconds:F1} s after restarting; {writers.Errors}";
     }
@@ -82,30 +82,30 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
                 await server.StopAsync();
                 await group.RestartAsync(server);
                 var leader = await group.LeaderAsync();
-                await Eventually.Is(async () => await CommitAsync(leader) - await CommitAsync(server) < 100, Patience);
+                await Eventually.Is(async () => await GetCommitIndexAsync(leader) - await GetCommitIndexAsync(server) < 100, CatchUpTimeout);
             }
         }
 
         var count = writers.Count;
-        await writers.JudgeAsync();
-        await AgreeAsync(group);
+        await writers.VerifyAsync();
+        await WaitForEqualDataAsync(group);
         ViolationException.Require(writers.Failed == 0, "B20", writers.Errors);
         return $"{rounds} restarts of all {nodes} nodes, {count} writes, {writers.Errors}, "
             + $"max latency {writers.Slowest.TotalMilliseconds:F0} ms";
     }
 
     /// <summary>Waits until all nodes have the same data (invariant I5).</summary>
-    private static Task AgreeAsync(RaftGroupServers group) => Eventually.Is(
-        async () => (await Task.WhenAll(group.Servers.Select(async server => (await RaftGroupServers.AskAsync(server, "DEBUG", "DIGEST")).AsString()))).Distinct().Count() == 1,
-        Patience);
+    private static Task WaitForEqualDataAsync(RaftGroupServers group) => Eventually.Is(
+        async () => (await Task.WhenAll(group.Servers.Select(async server => (await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString()))).Distinct().Count() == 1,
+        CatchUpTimeout);
 
-    private static async Task<string> TermAsync(RaftGroupServers group) =>
+    private static async Task<string> GetTermAsync(RaftGroupServers group) =>
         string.Join(' ', (await Task.WhenAll(group.Servers.Select(server => RaftGroupServers.InfoAsync(server, "raft_current_term")))).Distinct());
 
-    private static async Task<long> CommitAsync(RaftNodeProcess server) =>
+    private static async Task<long> GetCommitIndexAsync(RaftNodeProcess server) =>
         long.Parse(await RaftGroupServers.InfoAsync(server, "raft_commit_index") ?? "0", CultureInfo.InvariantCulture);
 
-    private static long MegabytesOf(RaftNodeProcess server)
+    private static long GetWorkingSetMegabytes(RaftNodeProcess server)
     {
         using var process = Process.GetProcessById(server.ProcessId);
         return process.WorkingSet64 >> 20;

@@ -17,17 +17,17 @@ internal sealed class Writers : IAsyncDisposable
     /// The number of concurrent callers needed to saturate a Raft group. Together, their keys make up a data set of about 50 MB.
     /// </summary>
     private const int Callers = 200;
-    private const int KeysOfCaller = 250;
+    private const int KeysPerCaller = 250;
     private const int ValueBytes = 1000;
 
     /// <summary>
     /// The time after which a call counts as failed. The client's default timeout is longer than a failover and would hide a stalled group.
     /// </summary>
-    private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
     private readonly IRedisConnection _connection;
-    private readonly CancellationTokenSource _ending = new();
-    private readonly long[][] _acknowledged = [.. Enumerable.Range(0, Callers).Select(_ => new long[KeysOfCaller])];
+    private readonly CancellationTokenSource _stop = new();
+    private readonly long[][] _acknowledged = [.. Enumerable.Range(0, Callers).Select(_ => new long[KeysPerCaller])];
     private readonly ConcurrentDictionary<string, int> _errors = new();
     private readonly Task[] _running;
     private long _count;
@@ -39,7 +39,7 @@ internal sealed class Writers : IAsyncDisposable
         {
             Mode = RedisMode.Raft,
             Endpoints = [.. group.Servers.Select(server => server.Endpoint)],
-            OperationTimeout = LongestCall,
+            OperationTimeout = CallTimeout,
         });
         _running = [.. Enumerable.Range(0, Callers).Select(RunAsync)];
     }
@@ -58,17 +58,17 @@ internal sealed class Writers : IAsyncDisposable
 
     /// <summary>Stops the load and verifies that all acknowledged writes are present.</summary>
     /// <exception cref="ViolationException">An acknowledged write was lost (invariant I1).</exception>
-    public async Task JudgeAsync()
+    public async Task VerifyAsync()
     {
-        await _ending.CancelAsync();
+        await _stop.CancelAsync();
         await Task.WhenAll(_running);
         for (var caller = 0; caller < Callers; caller++)
         {
-            for (var key = 0; key < KeysOfCaller; key++)
+            for (var key = 0; key < KeysPerCaller; key++)
             {
                 if (_acknowledged[caller][key] is > 0 and var acknowledged)
                 {
-                    var name = NameOf(caller, key);
+                    var name = GetKey(caller, key);
                     var text = (await _connection.ReadAsync(name)).Text;
                     var found = text is null ? 0 : long.Parse(text.AsSpan().TrimEnd('.'), CultureInfo.InvariantCulture);
                     ViolationException.Require(found >= acknowledged, "I1", $"{name} is {found}, but {acknowledged} was acknowledged");
@@ -79,38 +79,38 @@ internal sealed class Writers : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync();
+        await _stop.CancelAsync();
         await Task.WhenAll(_running);
         await _connection.DisposeAsync();
-        _ending.Dispose();
+        _stop.Dispose();
     }
 
-    private static string NameOf(int caller, int key) => $"writer:{caller}:{key}";
+    private static string GetKey(int caller, int key) => $"writer:{caller}:{key}";
 
     private async Task RunAsync(int caller)
     {
         await Task.Yield();
-        for (var number = 1L; !_ending.IsCancellationRequested; number++)
+        for (var number = 1L; !_stop.IsCancellationRequested; number++)
         {
-            var key = (int)(number % KeysOfCaller);
+            var key = (int)(number % KeysPerCaller);
             var value = System.Text.Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture).PadRight(ValueBytes, '.'));
             var start = Stopwatch.GetTimestamp();
             try
             {
-                await _connection.WriteAsync(NameOf(caller, key), value);
+                await _connection.WriteAsync(GetKey(caller, key), value);
                 _acknowledged[caller][key] = number;
                 Interlocked.Increment(ref _count);
             }
-            catch (RedisException problem)
+            catch (RedisException exception)
             {
-                _errors.AddOrUpdate(problem is RedisUnavailableException { MayHaveBeenApplied: true } ? "unknown outcome" : problem.GetType().Name, 1, (_, count) => count + 1);
+                _errors.AddOrUpdate(exception is RedisUnavailableException { MayHaveBeenApplied: true } ? "unknown outcome" : exception.GetType().Name, 1, (_, count) => count + 1);
             }
 
-            Note(Stopwatch.GetElapsedTime(start).Ticks);
+            RecordLatency(Stopwatch.GetElapsedTime(start).Ticks);
         }
     }
 
-    private void Note(long ticks)
+    private void RecordLatency(long ticks)
     {
         for (var slowest = Interlocked.Read(ref _slowest); ticks > slowest; slowest = Interlocked.Read(ref _slowest))
         {

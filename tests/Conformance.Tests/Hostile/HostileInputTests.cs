@@ -47,41 +47,41 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
 
     [Theory]
     [MemberData(nameof(Malformed))]
-    public async Task A_malformed_frame_is_answered_as_by_redis(string bytes) =>
-        Assert.Equal(await AnswerAsync(servers.Redis, Notation.Parse(bytes)), await AnswerAsync(servers.RaftNode, Notation.Parse(bytes)));
+    public async Task A_malformed_frame_gets_the_same_reply_as_in_Redis(string bytes) =>
+        Assert.Equal(await GetResponseAsync(servers.Redis, Notation.Parse(bytes)), await GetResponseAsync(servers.RaftNode, Notation.Parse(bytes)));
 
     [Fact]
-    public async Task A_line_without_an_end_is_refused_once_it_is_too_long()
+    public async Task An_unterminated_line_is_rejected_when_it_exceeds_the_limit()
     {
         var bytes = Enumerable.Repeat((byte)'a', 70_000).ToArray();
         await using var redis = await RawConnection.OpenAsync(servers.Redis, RespVersion.Resp2);
         await using var raftNode = await RawConnection.OpenAsync(servers.RaftNode, RespVersion.Resp2);
 
-        Assert.Equal(Notation.Format(await redis.AskAsync(bytes)), Notation.Format(await raftNode.AskAsync(bytes)));
+        Assert.Equal(Notation.Format(await redis.ExecuteAsync(bytes)), Notation.Format(await raftNode.ExecuteAsync(bytes)));
     }
 
     [Fact]
-    public async Task Every_command_refuses_too_few_arguments_as_redis_does()
+    public async Task Every_command_rejects_too_few_arguments_like_Redis()
     {
         await using var redis = await RawConnection.OpenAsync(servers.Redis, RespVersion.Resp2);
         await using var raftNode = await RawConnection.OpenAsync(servers.RaftNode, RespVersion.Resp2);
         foreach (var server in (RawConnection[])[redis, raftNode])
         {
             // Remove keys left by other tests so that both servers return the same DBSIZE.
-            await server.AskAsync("FLUSHALL\r\n"u8.ToArray());
+            await server.ExecuteAsync("FLUSHALL\r\n"u8.ToArray());
         }
 
-        var names = Notation.Format(await raftNode.AskAsync("COMMAND LIST\r\n"u8.ToArray())).Split('|').Where(line => line.Length > 0 && line[0] is not ('*' or '$')).ToList();
+        var names = Notation.Format(await raftNode.ExecuteAsync("COMMAND LIST\r\n"u8.ToArray())).Split('|').Where(line => line.Length > 0 && line[0] is not ('*' or '$')).ToList();
         Assert.True(names.Count > 150, $"COMMAND LIST returned only {names.Count} commands.");
         var known = (await CommandDefinition.ReadAsync(servers.Redis)).Keys.Select(name => name.Split('|')[0]);
         var differences = new List<string>();
         foreach (var name in names.Intersect(known).Except(WithoutArguments))
         {
             var request = Encoding.ASCII.GetBytes($"{name}\r\n");
-            var (expected, answered) = (Notation.Format(await redis.AskAsync(request)), Notation.Format(await raftNode.AskAsync(request)));
-            if (expected != answered)
+            var (expected, actual) = (Notation.Format(await redis.ExecuteAsync(request)), Notation.Format(await raftNode.ExecuteAsync(request)));
+            if (expected != actual)
             {
-                differences.Add($"{name}: expected {expected}, actual {answered}");
+                differences.Add($"{name}: expected {expected}, actual {actual}");
             }
         }
 
@@ -89,7 +89,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     }
 
     [Fact]
-    public async Task Lengths_that_are_only_announced_take_no_memory()
+    public async Task Declared_lengths_do_not_allocate_memory_before_the_data_arrives()
     {
         var before = ResidentBytes();
         var clients = new List<TcpClient>();
@@ -111,7 +111,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public async Task Noise_ends_no_server(int seed)
+    public async Task Corrupted_requests_do_not_crash_the_server(int seed)
     {
         var random = new System.Random(seed);
         var valid = new Random.RandomCommands(seed);
@@ -133,7 +133,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_request_that_comes_byte_by_byte_is_served()
+    public async Task A_request_sent_one_byte_at_a_time_is_served()
     {
         var clients = new List<RawConnection>();
         for (var i = 0; i < 50; i++)
@@ -151,13 +151,13 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
 
         foreach (var client in clients)
         {
-            Assert.Equal("$5|hello|", Notation.Format(await client.AskAsync("\n"u8.ToArray())));
+            Assert.Equal("$5|hello|", Notation.Format(await client.ExecuteAsync("\n"u8.ToArray())));
             await client.DisposeAsync();
         }
     }
 
     [Fact]
-    public async Task Who_has_said_all_and_listens_still_gets_the_replies()
+    public async Task A_half_closed_connection_still_receives_its_replies()
     {
         using var client = new TcpClient();
         await client.ConnectAsync(servers.RaftNode.Host, servers.RaftNode.Port);
@@ -172,62 +172,62 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_thousand_clients_lose_no_increment()
+    public async Task No_increment_is_lost_with_a_thousand_clients()
     {
         const int Clients = 1000;
         const int Increments = 20;
         await using var reader = await RawConnection.OpenAsync(servers.RaftNode, RespVersion.Resp2);
-        await reader.AskAsync("DEL counter\r\n"u8.ToArray());
+        await reader.ExecuteAsync("DEL counter\r\n"u8.ToArray());
         await Task.WhenAll(Enumerable.Range(0, Clients).Select(async _ =>
         {
             await using var client = await RawConnection.OpenAsync(servers.RaftNode, RespVersion.Resp2);
             for (var i = 0; i < Increments; i++)
             {
-                await client.AskAsync("INCR counter\r\n"u8.ToArray());
+                await client.ExecuteAsync("INCR counter\r\n"u8.ToArray());
             }
         }));
 
-        Assert.Equal("$5|20000|", Notation.Format(await reader.AskAsync("GET counter\r\n"u8.ToArray())));
+        Assert.Equal("$5|20000|", Notation.Format(await reader.ExecuteAsync("GET counter\r\n"u8.ToArray())));
     }
 
     /// <summary>
     /// Sends bytes followed by an <c>ECHO</c>, and returns everything the server replies until it closes the connection or waits for more
     /// input.
     /// </summary>
-    private static async Task<string> AnswerAsync(RedisEndpoint endpoint, byte[] bytes)
+    private static async Task<string> GetResponseAsync(RedisEndpoint endpoint, byte[] bytes)
     {
         using var client = new TcpClient { NoDelay = true };
         await client.ConnectAsync(endpoint.Host, endpoint.Port);
         await client.GetStream().WriteAsync((byte[])[.. bytes, .. "\r\nECHO the-end\r\n"u8]);
-        await PassRoundsAsync(endpoint);
+        await WaitForEventLoopAsync(endpoint);
 
         // All replies have arrived by now. If there is nothing left to read, the server is waiting for more input.
-        var answer = new List<byte>();
+        var response = new List<byte>();
         var buffer = new byte[4096];
         while (client.Client.Poll(TimeSpan.Zero, SelectMode.SelectRead))
         {
             var count = Read(client.Client, buffer);
             if (count == 0)
             {
-                return Notation.Format([.. answer]) + " (connection closed)";
+                return Notation.Format([.. response]) + " (connection closed)";
             }
 
-            answer.AddRange(buffer.AsSpan(0, count));
+            response.AddRange(buffer.AsSpan(0, count));
         }
 
-        var text = Notation.Format([.. answer]);
+        var text = Notation.Format([.. response]);
         return text.Contains("the-end|", StringComparison.Ordinal) ? text : text + " (waiting for more input)";
     }
 
     /// <summary>
     /// Waits for two event loop iterations, which guarantees that the server has read and replied to all earlier requests.
     /// </summary>
-    private static async Task PassRoundsAsync(RedisEndpoint endpoint)
+    private static async Task WaitForEventLoopAsync(RedisEndpoint endpoint)
     {
         await using var other = await RawConnection.OpenAsync(endpoint, RespVersion.Resp2);
         for (var i = 0; i < 2; i++)
         {
-            await other.AskAsync("PING\r\n"u8.ToArray());
+            await other.ExecuteAsync("PING\r\n"u8.ToArray());
         }
     }
 
@@ -261,7 +261,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     private async Task AssertServesAsync()
     {
         await using var client = await RawConnection.OpenAsync(servers.RaftNode, RespVersion.Resp2);
-        Assert.Equal("+PONG|", Notation.Format(await client.AskAsync("PING\r\n"u8.ToArray())));
+        Assert.Equal("+PONG|", Notation.Format(await client.ExecuteAsync("PING\r\n"u8.ToArray())));
     }
 
     private long ResidentBytes()

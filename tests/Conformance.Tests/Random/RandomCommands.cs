@@ -57,8 +57,8 @@ internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates 
     private static readonly string[] Values = ["", "0", "7", "-42", "3.5", "10000000000", "9223372036854775807", "a", "abcdefghijklmnopqrstuvwxyz", "\0\xff"];
     private static readonly string[] Fractions = ["0.1", "-2.5", "3", "1e3", "0.333333333333", "1e-5"];
     private static readonly string[] Scores = ["0", "1", "-1", "2.5", "1e10", "-3.75", "inf", "-inf", "100", "0.1"];
-    private static readonly string[] ScoreBorders = ["-inf", "+inf", "0", "(1", "2.5", "(-1", "100"];
-    private static readonly string[] MemberBorders = ["-", "+", "[member:05", "(member:10", "[m", "(member:20"];
+    private static readonly string[] ScoreBounds = ["-inf", "+inf", "0", "(1", "2.5", "(-1", "100"];
+    private static readonly string[] LexBounds = ["-", "+", "[member:05", "(member:10", "[m", "(member:20"];
 
     private static readonly string[] Distances = ["0", "0.5", "10", "100", "1500", "25000", "400000", "30000000"];
     private static readonly string[] Units = ["m", "km", "ft", "mi"];
@@ -72,33 +72,33 @@ internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates 
     /// <summary>Generates the next random command.</summary>
     public RandomCommand Next()
     {
-        var words = _templates[_random.Next(_templates.Count)].Split(' ').Select(Draw).ToList();
+        var words = _templates[_random.Next(_templates.Count)].Split(' ').Select(Expand).ToList();
         return new RandomCommand(words, Unordered.Contains(words[0]));
     }
 
-    private string Draw(string word) => word switch
+    private string Expand(string word) => word switch
     {
         "{k}" => $"key:{_random.Next(Keys)}",
         "{l}" => "lex",
         "{x}" => _random.Next(6) == 0 ? $"key:{_random.Next(Keys)}" : "stream",
         "{g}" => $"group:{_random.Next(2)}",
         _ when word.StartsWith("{i}", StringComparison.Ordinal) => Number(_random.Next(1, 60)) + word[3..],
-        "{v}" => _random.Next(8) == 0 ? new string((char)('a' + _random.Next(26)), _random.Next(300)) : One(Values),
+        "{v}" => _random.Next(8) == 0 ? new string((char)('a' + _random.Next(26)), _random.Next(300)) : Pick(Values),
         "{m}" => $"member:{_random.Next(Members):D2}",
         "{n}" => Number(_random.Next(-6, 12)),
         "{c}" => Number(_random.Next(12)),
-        "{f}" => One(Fractions),
-        "{s}" => One(Scores),
-        "{S}" => One(ScoreBorders),
-        "{L}" => One(MemberBorders),
+        "{f}" => Pick(Fractions),
+        "{s}" => Pick(Scores),
+        "{S}" => Pick(ScoreBounds),
+        "{L}" => Pick(LexBounds),
         "{bit}" => Number(_random.Next(2)),
         "{offset}" => Number(_random.Next(_random.Next(8) == 0 ? 3000 : 100)),
         "{type}" => _random.Next(2) == 0 ? $"i{_random.Next(1, 65)}" : $"u{_random.Next(1, 64)}",
         "{element}" => Number(_random.Next(100_000)),
         "{longitude}" => Near(180),
         "{latitude}" => Near(85.05),
-        "{distance}" => One(Distances),
-        "{unit}" => One(Units),
+        "{distance}" => Pick(Distances),
+        "{unit}" => Pick(Units),
         "{t}" => Number(4_000_000_000_000 + _random.Next(1000)),
         _ => word,
     };
@@ -108,7 +108,7 @@ internal sealed class RandomCommands(int seed, IReadOnlyList<string>? templates 
     /// </summary>
     private string Near(double max) => (_random.Next(3) == 0 ? ((_random.NextDouble() * 2) - 1) * max : 40 + _random.NextDouble()).ToString("F8", CultureInfo.InvariantCulture);
 
-    private string One(string[] choices) => choices[_random.Next(choices.Length)];
+    private string Pick(string[] choices) => choices[_random.Next(choices.Length)];
 
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

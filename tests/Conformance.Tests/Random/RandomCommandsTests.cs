@@ -30,32 +30,32 @@ public sealed partial class RandomCommandsTests
     [InlineData(6)]
     [InlineData(7)]
     [InlineData(8)]
-    public Task Random_commands_leave_equal_data(int seed) => CompareAsync(seed);
+    public Task Random_commands_match_Redis(int seed) => CompareAsync(seed);
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Random_commands_of_bits_leave_equal_data(int seed) => CompareAsync(seed, RandomTemplates.Bitmaps);
+    public Task Random_bitmap_commands_match_Redis(int seed) => CompareAsync(seed, RandomTemplates.Bitmaps);
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Random_HyperLogLogs_are_equal_byte_by_byte(int seed) => CompareAsync(seed, RandomTemplates.HyperLogLogs);
+    public Task Random_HyperLogLogs_match_Redis_byte_for_byte(int seed) => CompareAsync(seed, RandomTemplates.HyperLogLogs);
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Damaged_HyperLogLogs_are_refused_alike(int seed) => CompareAsync(seed, [.. RandomTemplates.HyperLogLogs, .. RandomTemplates.Damages]);
+    public Task Corrupted_HyperLogLogs_are_rejected_as_in_Redis(int seed) => CompareAsync(seed, [.. RandomTemplates.HyperLogLogs, .. RandomTemplates.Corruptions]);
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public Task Random_places_are_found_in_the_same_order(int seed) => CompareAsync(seed, RandomTemplates.Geo);
+    public Task Random_geo_commands_match_Redis(int seed) => CompareAsync(seed, RandomTemplates.Geo);
 
     private static async Task CompareAsync(int seed, IReadOnlyList<string>? templates = null)
     {
@@ -75,11 +75,11 @@ public sealed partial class RandomCommandsTests
             foreach (var command in commands)
             {
                 history.Add(command);
-                var (expected, answered) = (await ReplyAsync(theirs, command), await ReplyAsync(ours, command));
-                if (expected != answered)
+                var (expected, actual) = (await ReplyAsync(theirs, command), await ReplyAsync(ours, command));
+                if (expected != actual)
                 {
                     // Build the message only on failure, because it scans the whole history.
-                    Assert.Fail($"seed {seed}, command {history.Count}: {command}\nexpected {expected}\nactual   {answered}\n"
+                    Assert.Fail($"seed {seed}, command {history.Count}: {command}\nexpected {expected}\nactual   {actual}\n"
                         + $"before:\n{Before(history)}");
                 }
             }
@@ -94,7 +94,7 @@ public sealed partial class RandomCommandsTests
     /// </summary>
     private static async Task<IReadOnlyList<string>> CountsAsync(RawConnection connection)
     {
-        var text = Encoding.ASCII.GetString(await connection.AskAsync("INFO everything\r\n"u8.ToArray()));
+        var text = Encoding.ASCII.GetString(await connection.ExecuteAsync("INFO everything\r\n"u8.ToArray()));
         return
         [
             .. text.Split("\r\n")
@@ -109,7 +109,7 @@ public sealed partial class RandomCommandsTests
 
     private static async Task<string> ReplyAsync(RawConnection connection, RandomCommand command)
     {
-        var reply = Notation.Format(await connection.AskAsync(Array.Empty<byte>()));
+        var reply = Notation.Format(await connection.ExecuteAsync(Array.Empty<byte>()));
         return command.IsUnordered && reply[0] != '-' ? Elements.Sorted(reply) : reply;
     }
 
@@ -126,28 +126,28 @@ public sealed partial class RandomCommandsTests
         var data = new StringBuilder();
         foreach (var database in (int[])[0, 1])
         {
-            await connection.AskAsync(Encoding.ASCII.GetBytes($"SELECT {database}\r\n"));
+            await connection.ExecuteAsync(Encoding.ASCII.GetBytes($"SELECT {database}\r\n"));
             foreach (var key in RandomCommands.AllKeys)
             {
-                var type = await AskAsync($"TYPE {key}");
+                var type = await QueryAsync($"TYPE {key}");
                 var content = type switch
                 {
                     "+none|" => "",
-                    "+string|" => await AskAsync($"GET {key}"),
-                    "+list|" => await AskAsync($"LRANGE {key} 0 -1"),
-                    "+hash|" => Elements.Sorted(await AskAsync($"HGETALL {key}")),
-                    "+set|" => Elements.Sorted(await AskAsync($"SMEMBERS {key}")),
-                    "+stream|" => await AskAsync($"XRANGE {key} - +") + await AskAsync($"XINFO GROUPS {key}"),
-                    "+zset|" => await AskAsync($"ZRANGE {key} 0 -1 WITHSCORES"),
+                    "+string|" => await QueryAsync($"GET {key}"),
+                    "+list|" => await QueryAsync($"LRANGE {key} 0 -1"),
+                    "+hash|" => Elements.Sorted(await QueryAsync($"HGETALL {key}")),
+                    "+set|" => Elements.Sorted(await QueryAsync($"SMEMBERS {key}")),
+                    "+stream|" => await QueryAsync($"XRANGE {key} - +") + await QueryAsync($"XINFO GROUPS {key}"),
+                    "+zset|" => await QueryAsync($"ZRANGE {key} 0 -1 WITHSCORES"),
                     _ => throw new InvalidOperationException($"{key} is of type {type}"),
                 };
-                data.Append(key).Append(' ').Append(type).Append(await AskAsync($"OBJECT ENCODING {key}")).Append(await AskAsync($"PEXPIRETIME {key}")).Append(content).Append('\n');
+                data.Append(key).Append(' ').Append(type).Append(await QueryAsync($"OBJECT ENCODING {key}")).Append(await QueryAsync($"PEXPIRETIME {key}")).Append(content).Append('\n');
             }
         }
 
-        data.Append(await AskAsync("DEBUG DIGEST"));
+        data.Append(await QueryAsync("DEBUG DIGEST"));
         return data.ToString();
 
-        async Task<string> AskAsync(string request) => Notation.Format(await connection.AskAsync(Encoding.ASCII.GetBytes(request + "\r\n")));
+        async Task<string> QueryAsync(string request) => Notation.Format(await connection.ExecuteAsync(Encoding.ASCII.GetBytes(request + "\r\n")));
     }
 }

@@ -32,7 +32,7 @@ internal static class RandomTemplates
     ];
 
     /// <summary>Gets the templates for commands that corrupt or overwrite a HyperLogLog.</summary>
-    public static string[] Damages { get; } =
+    public static string[] Corruptions { get; } =
         ["SETRANGE {k} {offset} {v}", "APPEND {k} {v}", "SET {k} {v}", "SETRANGE {k} {c} {v}", "SETBIT {k} {offset} {bit}", "DEL {k}", "PFDEBUG TODENSE {k}"];
 
     /// <summary>Gets the templates for geospatial commands, using both scattered and clustered locations.</summary>

@@ -18,7 +18,7 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
     [Theory]
     [InlineData("language.txt")]
     [InlineData("redis.txt")]
-    public async Task Scripts_answer_what_they_answer_on_redis(string file)
+    public async Task Scripts_return_the_same_replies_as_in_Redis(string file)
     {
         var scripts = (await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Scripts", file))).TrimEnd('\n').Split("\n--==\n");
 
@@ -30,7 +30,7 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public async Task Random_scripts_answer_what_they_answer_on_redis(int seed)
+    public async Task Random_scripts_return_the_same_replies_as_in_Redis(int seed)
     {
         var random = new RandomScripts(seed);
 
@@ -44,11 +44,11 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
         var differences = new StringBuilder();
         foreach (var script in scripts)
         {
-            var request = RequestOf("EVAL", Prelude + script, "2", "k1", "k2", "a1", "22", "3.5");
-            var (expected, answered) = (Comparable(await theirs.AskAsync(request)), Comparable(await ours.AskAsync(request)));
-            if (expected != answered)
+            var request = EncodeRequest("EVAL", Prelude + script, "2", "k1", "k2", "a1", "22", "3.5");
+            var (expected, actual) = (Comparable(await theirs.ExecuteAsync(request)), Comparable(await ours.ExecuteAsync(request)));
+            if (expected != actual)
             {
-                differences.Append("\n\n").Append(script).Append("\nexpected ").Append(expected).Append("\nactual   ").Append(answered);
+                differences.Append("\n\n").Append(script).Append("\nexpected ").Append(expected).Append("\nactual   ").Append(actual);
             }
         }
 
@@ -61,7 +61,7 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
     [GeneratedRegex("0x7[0-9a-f]+", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Address();
 
-    private static byte[] RequestOf(params string[] words)
+    private static byte[] EncodeRequest(params string[] words)
     {
         var writer = new RespWriter();
         writer.WriteArrayHeader(words.Length);

@@ -7,7 +7,7 @@ namespace Conformance.Tests.Tools;
 internal sealed class Terminal : IDisposable
 {
     /// <summary>The time to wait for expected output, with a generous margin for busy machines.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The terminal width. Without an explicit size, a program would query the cursor position, which this terminal doesn't support.
@@ -42,7 +42,7 @@ internal sealed class Terminal : IDisposable
     /// </summary>
     public async Task ExpectAsync(string text)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(OutputTimeout);
         int found;
         while ((found = Output.IndexOf(text, _seen, StringComparison.Ordinal)) < 0)
         {
@@ -51,9 +51,9 @@ internal sealed class Terminal : IDisposable
             {
                 count = await _process.StandardOutput.BaseStream.ReadAsync(_buffer, limit.Token);
             }
-            catch (OperationCanceledException late)
+            catch (OperationCanceledException exception)
             {
-                throw new TimeoutException($"Timed out waiting for '{text}' after offset {_seen} in:\n{Output}", late);
+                throw new TimeoutException($"Timed out waiting for '{text}' after offset {_seen} in:\n{Output}", exception);
             }
 
             _output.Append(count > 0

@@ -10,7 +10,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     private string Port => servers.RaftNode.Port.ToString(CultureInfo.InvariantCulture);
 
     [Fact]
-    public async Task Every_test_of_redis_benchmark_runs()
+    public async Task Every_redis_benchmark_test_runs()
     {
         var output = await Tool.RunAsync("redis-benchmark", ["-p", Port, "-n", "2000", "-P", "4", "--csv"]);
 
@@ -20,7 +20,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     }
 
     [Fact]
-    public async Task The_answers_of_redis_cli_are_those_that_it_gives_of_redis()
+    public async Task Redis_cli_prints_the_same_output_as_with_Redis()
     {
         string[][] requests =
         [
@@ -40,20 +40,20 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     {
         using var terminal = Terminal.Start($"redis-cli -p {Port}");
         await terminal.ExpectAsync($"127.0.0.1:{Port}> ");
-        foreach (var (line, answer, prompt) in ((string, string, string)[])
+        foreach (var (line, reply, prompt) in ((string, string, string)[])
         [
             ("SET terminal 1", "OK", $"127.0.0.1:{Port}> "), ("INCR terminal", "(integer) 2", "> "), ("HELP GET", "Get the value of a key", "> "),
             ("SELECT 3", "OK", $"127.0.0.1:{Port}[3]> "), ("MULTI", "OK", "(TX)> "), ("GET nothing", "QUEUED", "(TX)> "), ("EXEC", "1) (nil)", "[3]> "),
         ])
         {
             await terminal.TypeAsync(line);
-            await terminal.ExpectAsync(answer);
+            await terminal.ExpectAsync(reply);
             await terminal.ExpectAsync(prompt);
         }
     }
 
     [Fact]
-    public async Task Redis_cli_fills_and_scans()
+    public async Task Redis_cli_pipe_and_scan_modes_work()
     {
         var requests = string.Concat(Enumerable.Range(0, 1000).Select(number => $"SET piped:{number} {number}\r\n"));
 
@@ -65,7 +65,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     }
 
     [Fact]
-    public async Task Redis_cli_finds_the_biggest_keys_by_their_elements_and_by_their_memory()
+    public async Task Redis_cli_finds_the_biggest_keys_by_length_and_by_memory()
     {
         await Tool.RunAsync("redis-cli", ["-p", Port, "-n", "9", "--pipe"], input: string.Concat(
             "SET small 1\r\n", $"SET big {new string('x', 5000)}\r\n", "RPUSH list a b c\r\n", "HSET hash a 1 b 2\r\n", "SADD set a b c d\r\n", "ZADD zset 1 a\r\n"));
@@ -84,12 +84,12 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     public async Task Redis_cli_measures_latency()
     {
         Assert.Matches(@"^\d+ \d+ [\d.]+ \d+\s*$", await Tool.RunAsync("redis-cli", ["-p", Port, "--latency", "--raw"]));
-        Assert.Contains("seconds range", await ShownAsync("--latency-history -i 1", "seconds range"), StringComparison.Ordinal);
-        Assert.Contains(".01", await ShownAsync("--latency-dist -i 1", ".01"), StringComparison.Ordinal);
+        Assert.Contains("seconds range", await ReadOutputUntilAsync("--latency-history -i 1", "seconds range"), StringComparison.Ordinal);
+        Assert.Contains(".01", await ReadOutputUntilAsync("--latency-dist -i 1", ".01"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Redis_cli_monitors()
+    public async Task Redis_cli_monitor_shows_commands()
     {
         using var terminal = Terminal.Start($"redis-cli -p {Port} monitor");
         await terminal.ExpectAsync("OK");
@@ -101,7 +101,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     }
 
     [Fact]
-    public async Task Ioredis_and_node_redis_do_what_applications_do()
+    public async Task Ioredis_and_node_redis_run_typical_app_workloads()
     {
         var folder = Path.Combine(Path.GetDirectoryName(SourceFile())!, "node-clients");
         await Tool.RunAsync("npm", ["ci", "--no-audit", "--no-fund"], folder);
@@ -112,7 +112,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     }
 
     /// <summary>Runs redis-cli until the specified text appears, and returns its output.</summary>
-    private async Task<string> ShownAsync(string arguments, string text)
+    private async Task<string> ReadOutputUntilAsync(string arguments, string text)
     {
         using var terminal = Terminal.Start($"redis-cli -p {Port} {arguments}");
         await terminal.ExpectAsync(text);

@@ -9,7 +9,7 @@ public sealed class CommandFailuresTests
     [InlineData("timed out")]
     [InlineData("failed (no room)")]
     [InlineData("failed")]
-    public async Task A_command_that_fails_says_what_happened_and_what_to_do(string outcome)
+    public async Task A_failed_command_reports_what_happened_and_what_to_do(string outcome)
     {
         using var caller = new CancellationTokenSource();
         var builder = TestApplication.NewBuilder();

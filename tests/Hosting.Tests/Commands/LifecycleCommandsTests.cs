@@ -4,7 +4,7 @@ namespace Hosting.Tests.Commands;
 
 public sealed class LifecycleCommandsTests : IDisposable
 {
-    private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(30));
 
     [Fact]
     public async Task Nodes_that_were_never_started_are_not_waited_for_when_all_are_stopped()
@@ -13,7 +13,7 @@ public sealed class LifecycleCommandsTests : IDisposable
         var topology = builder.AddRedisReplication("cache").WithRuntime(RedisRuntime.Process).Resource;
         await using var application = await BuildAsync(builder, topology, KnownResourceStates.NotStarted);
 
-        var result = await application.ResourceCommands.ExecuteCommandAsync(topology, TopologyCommands.StopAll, _limit.Token);
+        var result = await application.ResourceCommands.ExecuteCommandAsync(topology, TopologyCommands.StopAll, _timeout.Token);
 
         Assert.True(result.Success, result.Message);
     }
@@ -21,7 +21,7 @@ public sealed class LifecycleCommandsTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_node_that_does_not_stop_is_told_when_patience_ends(bool hangs)
+    public async Task A_node_that_does_not_stop_is_reported_after_the_timeout(bool hangs)
     {
         const string Command = "stop-without-effect";
         var step = new LifecycleCommands.NodeStep(Command, _ => true, KnownResourceStates.TerminalStates, TimeSpan.FromMilliseconds(200));
@@ -44,17 +44,17 @@ public sealed class LifecycleCommandsTests : IDisposable
         added.WithCommand(
             "probe",
             "Probe",
-            async context => (await LifecycleCommands.OnEachAsync(context, topology.DataNodes, step))!,
+            async context => (await LifecycleCommands.RunOnNodesAsync(context, topology.DataNodes, step))!,
             new CommandOptions());
         await using var application = await BuildAsync(builder, topology, KnownResourceStates.Running);
 
-        var result = await application.ResourceCommands.ExecuteCommandAsync(topology, "probe", _limit.Token);
+        var result = await application.ResourceCommands.ExecuteCommandAsync(topology, "probe", _timeout.Token);
 
         Assert.Equal(
             "The command stop-without-effect had no effect on cache-1 within 0.2 s. Check the node's console log.", result.Message);
     }
 
-    public void Dispose() => _limit.Dispose();
+    public void Dispose() => _timeout.Dispose();
 
     /// <summary>Builds an application without starting it, and publishes the given state for every node.</summary>
     private static async Task<DistributedApplication> BuildAsync(

@@ -9,7 +9,7 @@ public sealed class SettingsReaderTests
     private const int Ports = 12;
 
     [Fact]
-    public void Every_setting_has_a_key()
+    public void Every_setting_is_read_from_configuration()
     {
         var settings = Read(
             ("Topologies:cache:Runtime", "process"),
@@ -36,15 +36,15 @@ public sealed class SettingsReaderTests
     }
 
     [Fact]
-    public void A_default_holds_where_the_topology_says_nothing() => Assert.Equal(
+    public void A_default_applies_when_the_topology_does_not_set_a_value() => Assert.Equal(
         RedisRuntime.Container, Read(("Topologies:Defaults:Runtime", "Container"), ("Topologies:cache:FirstPort", "7000")).Runtime);
 
     [Fact]
-    public void The_topology_wins_over_a_default() => Assert.Equal(
+    public void A_topology_setting_overrides_the_default() => Assert.Equal(
         RedisRuntime.Process, Read(("Topologies:Defaults:Runtime", "Container"), ("Topologies:cache:Runtime", "Process")).Runtime);
 
     [Fact]
-    public void What_runs_by_default_runs_for_no_server_of_another_kind()
+    public void The_default_runtime_image_and_executable_do_not_apply_to_RaftNode()
     {
         var settings = new TopologySettings { Image = null, Executable = "RaftNode" };
         Reader(
@@ -60,7 +60,7 @@ public sealed class SettingsReaderTests
     }
 
     [Fact]
-    public void A_tag_without_an_image_is_refused()
+    public void A_tag_without_an_image_is_rejected()
     {
         var thrown = Assert.Throws<DistributedApplicationException>(
             () => Reader(("Topologies:cache:Tag", "9")).ReadInto(new TopologySettings { Image = null }, "cache", Ports));
@@ -68,11 +68,11 @@ public sealed class SettingsReaderTests
     }
 
     [Fact]
-    public void A_data_directory_for_all_topologies_has_one_for_each() => Assert.Equal(
+    public void The_default_data_directory_has_a_subdirectory_for_each_topology() => Assert.Equal(
         "/apphost/data/cache", Read(("Topologies:Defaults:DataDirectory", "data")).DataDirectory);
 
     [Fact]
-    public void A_first_port_for_all_topologies_is_refused()
+    public void A_default_first_port_is_rejected()
     {
         var thrown = Assert.Throws<DistributedApplicationException>(() => Read(("Topologies:Defaults:FirstPort", "7000")));
         Assert.StartsWith("Topologies:Defaults:FirstPort:", thrown.Message);
@@ -88,21 +88,21 @@ public sealed class SettingsReaderTests
     [InlineData("AnnounceAddress", "my-machine", "'my-machine' is not an IP address")]
     [InlineData("DownAfterMilliseconds", "-1", "'-1' is not a number")]
     [InlineData("Pasword", "x", "unknown setting")]
-    public void A_value_that_is_not_understood_names_the_setting(string key, string value, string problem)
+    public void The_error_for_an_invalid_value_names_the_setting(string key, string value, string error)
     {
         var thrown = Assert.Throws<DistributedApplicationException>(() => Read(($"Topologies:cache:{key}", value)));
-        Assert.StartsWith($"Topologies:cache:{key}: {problem}", thrown.Message);
+        Assert.StartsWith($"Topologies:cache:{key}: {error}", thrown.Message);
     }
 
     [Fact]
-    public void A_wrong_default_is_named_where_it_stands()
+    public void The_error_for_an_invalid_default_names_the_Defaults_section()
     {
         var thrown = Assert.Throws<DistributedApplicationException>(() => Read(("Topologies:Defaults:Runtime", "docker")));
         Assert.StartsWith("Topologies:Defaults:Runtime:", thrown.Message);
     }
 
     [Fact]
-    public void A_line_of_redis_conf_can_not_smuggle_in_another_one()
+    public void A_Redis_setting_that_contains_a_line_break_is_rejected()
     {
         var thrown = Assert.Throws<DistributedApplicationException>(() =>
             Read(("Topologies:cache:Configuration:maxmemory", "1\nrequirepass x")));
@@ -110,10 +110,10 @@ public sealed class SettingsReaderTests
     }
 
     [Fact]
-    public void An_empty_password_is_told_from_none_set()
+    public void An_empty_password_is_distinct_from_an_unset_password()
     {
-        Assert.Equal(string.Empty, Reader(("Topologies:cache:Password", "")).Password());
-        Assert.Null(Reader().Password());
+        Assert.Equal(string.Empty, Reader(("Topologies:cache:Password", "")).ReadPassword());
+        Assert.Null(Reader().ReadPassword());
     }
 
     private static TopologySettings Read(params (string Key, string Value)[] values)

@@ -17,61 +17,61 @@ public sealed class NodeStatusTests
     [Fact]
     public void A_replica_shows_the_name_of_its_master() => Assert.Equal(
         new Dictionary<string, string> { ["redis.master"] = "cache-1", ["redis.role"] = "replica" },
-        NodeStatus.Properties(Topology, new NodeDescription(Second, NodeRole.Replica, First, [], Problem: null), default, Names));
+        NodeStatus.GetProperties(Topology, new NodeDescription(Second, NodeRole.Replica, First, [], Problem: null), default, Names));
 
     [Fact]
     public void A_cluster_master_shows_its_slots() => Assert.Equal(
         new Dictionary<string, string> { ["redis.role"] = "master", ["redis.slots"] = "0-5460 7000" },
-        NodeStatus.Properties(
+        NodeStatus.GetProperties(
             Topology, new NodeDescription(First, NodeRole.Master, null, [new(0, 5460), new(7000, 7000)], Problem: null), default, Names));
 
     [Fact]
-    public void A_node_that_does_not_answer_shows_why() => Assert.Equal(
+    public void An_unresponsive_node_shows_its_error() => Assert.Equal(
         new Dictionary<string, string> { ["redis.problem"] = "It is gone.", ["redis.role"] = "not answering" },
-        NodeStatus.Properties(Topology, new NodeDescription(First, NodeRole.Unknown, null, [], "It is gone."), default, Names));
+        NodeStatus.GetProperties(Topology, new NodeDescription(First, NodeRole.Unknown, null, [], "It is gone."), default, Names));
 
     [Fact]
     public void The_summary_counts_nodes_and_names_the_master() =>
-        Assert.Equal("1 of 2 up, master cache-2", NodeStatus.Summary(Topology, Describe(TopologyHealth.Degraded), Names));
+        Assert.Equal("1 of 2 up, master cache-2", NodeStatus.GetSummary(Topology, Describe(TopologyHealth.Degraded), Names));
 
     [Fact]
-    public void A_problem_calls_nodes_by_their_names() => Assert.Equal(
+    public void Node_addresses_in_an_error_are_replaced_with_node_names() => Assert.Equal(
         "cache-1 does not follow cache-2, nor does 127.0.0.1:22 or 1.2.3.4",
-        NodeStatus.WithNames("127.0.0.1:1 does not follow 127.0.0.1:2, nor does 127.0.0.1:22 or 1.2.3.4", Names));
+        NodeStatus.ReplaceAddresses("127.0.0.1:1 does not follow 127.0.0.1:2, nor does 127.0.0.1:22 or 1.2.3.4", Names));
 
     [Theory]
     [InlineData(TopologyHealth.Healthy, HealthStatus.Healthy)]
     [InlineData(TopologyHealth.Degraded, HealthStatus.Degraded)]
     [InlineData(TopologyHealth.Unhealthy, HealthStatus.Unhealthy)]
-    public void A_topology_is_as_healthy_as_its_contract_holds(TopologyHealth health, HealthStatus status) =>
-        Assert.Equal(status, TopologyHealthChecks.OfTopology(Describe(health)).Status);
+    public void Topology_health_maps_to_the_matching_health_check_status(TopologyHealth health, HealthStatus status) =>
+        Assert.Equal(status, TopologyHealthChecks.CheckTopology(Describe(health)).Status);
 
     [Fact]
     public void A_topology_that_is_not_formed_is_not_healthy() =>
-        Assert.Equal(HealthStatus.Unhealthy, TopologyHealthChecks.OfTopology(null).Status);
+        Assert.Equal(HealthStatus.Unhealthy, TopologyHealthChecks.CheckTopology(null).Status);
 
     [Fact]
-    public void An_unhealthy_topology_says_why() => Assert.Equal(
+    public void An_unhealthy_topology_reports_its_problems() => Assert.Equal(
         "cache-1 is gone; cache-2 follows nobody",
-        TopologyHealthChecks.OfTopology(
+        TopologyHealthChecks.CheckTopology(
             Describe(TopologyHealth.Unhealthy) with { Problems = ["cache-1 is gone.", "cache-2 follows nobody"] }).Description);
 
     [Theory]
     [InlineData(NodeRole.Master, false, "master 127.0.0.1:1")]
     [InlineData(NodeRole.Unknown, false, "not answering 127.0.0.1:1")]
     [InlineData(NodeRole.Unknown, true, "paused 127.0.0.1:1")]
-    public void An_address_stands_beside_the_role_or_why_there_is_none(NodeRole role, bool isPaused, string text) =>
+    public void The_link_text_shows_the_node_role_or_state_before_the_address(NodeRole role, bool isPaused, string text) =>
         Assert.Equal(
             text,
-            NodeStatus.LinkText(
-                Topology, new NodeDescription(First, role, null, [], Problem: null), new NodeHindrance(isPaused, IsPartitioned: false)));
+            NodeStatus.GetLinkText(
+                Topology, new NodeDescription(First, role, null, [], Problem: null), new InjectedFaults(isPaused, IsPartitioned: false)));
 
     [Theory]
     [InlineData(NodeRole.Replica, null, HealthStatus.Healthy)]
     [InlineData(NodeRole.Replica, "its link is down", HealthStatus.Degraded)]
     [InlineData(NodeRole.Unknown, "no answer", HealthStatus.Unhealthy)]
-    public void A_node_is_healthy_when_it_answers_and_nothing_is_wrong_with_it(NodeRole role, string? problem, HealthStatus status) =>
-        Assert.Equal(status, TopologyHealthChecks.OfNode(Topology, new NodeDescription(First, role, null, [], problem)).Status);
+    public void A_node_is_healthy_when_it_responds_and_has_no_problem(NodeRole role, string? problem, HealthStatus status) =>
+        Assert.Equal(status, TopologyHealthChecks.CheckNode(Topology, new NodeDescription(First, role, null, [], problem)).Status);
 
     private static TopologyDescription Describe(TopologyHealth health) => new(
         RedisMode.MasterReplica,

@@ -11,7 +11,7 @@ public sealed class TlsModelTests
     private readonly IDistributedApplicationBuilder _builder = TestApplication.NewBuilder("--Topologies:off:Tls=false");
 
     [Fact]
-    public void With_a_developer_certificate_the_connection_string_has_tls_and_its_parts_keep_the_clear_port()
+    public void With_a_developer_certificate_the_connection_string_uses_TLS_and_the_URI_stays_plaintext()
     {
         var cache = Server("cache").WithPorts(7500).WithPassword(null).Resource;
         cache.CreatePlan();
@@ -23,7 +23,7 @@ public sealed class TlsModelTests
     }
 
     [Fact]
-    public void Tls_does_not_come_on_where_it_is_switched_off_or_would_break_something() => Assert.All(
+    public void TLS_is_not_enabled_automatically_when_it_is_disabled_or_unsupported() => Assert.All(
         new IResourceBuilder<RedisTopologyResource>[]
         {
             _builder.AddRedisServer("no-certificate").WithRuntime(RedisRuntime.Process),
@@ -37,23 +37,23 @@ public sealed class TlsModelTests
         topology => Assert.Null(topology.Resource.Tls));
 
     [Fact]
-    public void RedisInsight_gets_the_certificate_and_Redis_Commander_is_refused()
+    public void RedisInsight_gets_the_certificate_and_Redis_Commander_is_rejected()
     {
         var cache = Server("cache").WithTls().Resource;
         var variables = new Dictionary<string, object>();
-        ToolConnections.OfRedisInsight(variables, [cache]);
+        ToolConnections.ConfigureRedisInsight(variables, [cache]);
         Assert.Equal("true", variables["RI_REDIS_TLS1"]);
         Assert.Equal(cache.Tls!.Authority, variables["RI_REDIS_TLS_CA_BASE641"]);
-        Assert.Throws<DistributedApplicationException>(() => ToolConnections.OfRedisCommander(variables, [cache]));
+        Assert.Throws<DistributedApplicationException>(() => ToolConnections.ConfigureRedisCommander(variables, [cache]));
     }
 
     [Fact]
-    public void Only_programs_that_refer_to_a_topology_trust_its_certificate()
+    public void Only_apps_that_reference_a_topology_trust_its_certificate()
     {
         var cache = Server("cache").WithTls().WithUser("shop", "+get");
         var shop = _builder.AddContainer("shop", "shop").WithReference(cache.AsUser("shop"));
         _builder.AddContainer("other", "other");
-        ProgramTrust.Add(new DistributedApplicationModel(_builder.Resources), "cache", cache.Resource.CreatePlan().Tls!.Server);
+        CertificateTrust.Add(new DistributedApplicationModel(_builder.Resources), "cache", cache.Resource.CreatePlan().Tls!.Server);
         Assert.Equal([shop.Resource], _builder.Resources.Where(one => one.HasAnnotationOfType<CertificateAuthorityCollectionAnnotation>()));
     }
 
@@ -63,11 +63,11 @@ public sealed class TlsModelTests
     [InlineData("a,b", "+get", "letters and digits")]
     [InlineData("other", "+get >hidden", "as a parameter")]
     [InlineData("other", "NOPASS +get", "as a parameter")]
-    public void A_user_that_can_not_work_is_refused(string name, string rules, string advice)
+    public void An_invalid_ACL_user_is_rejected(string name, string rules, string advice)
     {
-        var refusal = Assert.Throws<DistributedApplicationException>(() => Server("cache").WithUser("shop", "+get").WithUser(name, rules));
-        Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("hidden", refusal.Message, StringComparison.Ordinal);
+        var exception = Assert.Throws<DistributedApplicationException>(() => Server("cache").WithUser("shop", "+get").WithUser(name, rules));
+        Assert.Contains(advice, exception.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", exception.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -75,7 +75,7 @@ public sealed class TlsModelTests
     [InlineData("kubernetes", "kubernetes/shop.yaml")]
     [InlineData("manifest", "shop.bicep")]
     [InlineData("manifest", "aspire-manifest.json")]
-    public async Task A_published_program_gets_tls_and_its_own_user(string target, string file)
+    public async Task A_published_app_gets_TLS_and_its_own_ACL_user(string target, string file)
     {
         using var application = new PublishedApp();
         var files = await application.PublishAsync(target, builder =>
@@ -89,7 +89,7 @@ public sealed class TlsModelTests
     }
 
     [Fact]
-    public async Task The_emulator_is_published_as_the_service_with_its_policy()
+    public async Task The_emulator_is_published_as_Azure_Managed_Redis_with_its_clustering_policy()
     {
         using var application = new PublishedApp();
         var files = await application.PublishAsync(
@@ -99,15 +99,15 @@ public sealed class TlsModelTests
     }
 
     [Fact]
-    public async Task A_published_node_writes_the_password_and_rules_of_a_user_as_text_and_refuses_an_empty_password()
+    public async Task A_published_node_escapes_ACL_passwords_and_rules_and_rejects_an_empty_password()
     {
-        var script = TopologyDeployment.Of(Server("cache").WithUser("shop", "~$a:* +get").Resource).Seeds.Script
+        var script = TopologyDeployment.Create(Server("cache").WithUser("shop", "~$a:* +get").Resource).Seeds.Script
             .Replace("run \"$@\"", "settings", StringComparison.Ordinal);
         Task<string> SettingsAsync(string password) => Tool.RunAsync("env", [$"PASSWORD_OF_SHOP={password}", "sh", "-c", script]);
 
         Assert.Contains("""user shop on ">a\"$b" "~$a:*" +get +ping""", await SettingsAsync("a\"$b\r\n"), StringComparison.Ordinal);
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SettingsAsync(""));
-        Assert.Contains("PASSWORD_OF_SHOP is empty", refusal.Message, StringComparison.Ordinal);
+        var exception = await Assert.ThrowsAsync<InvalidOperationException>(() => SettingsAsync(""));
+        Assert.Contains("PASSWORD_OF_SHOP is empty", exception.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -117,15 +117,15 @@ public sealed class TlsModelTests
     public async Task A_published_node_explains_why_it_cannot_use_a_key(string command, string cause)
     {
         using var certificates = new Certificates();
-        var script = TopologyDeployment.Of(Server("cache").WithTls().Resource).Seeds.Script
+        var script = TopologyDeployment.Create(Server("cache").WithTls().Resource).Seeds.Script
             .Replace("run \"$@\"", "write_files", StringComparison.Ordinal);
         var variables = "TLS_CERTIFICATE=$(base64 -w0 server.pem) TLS_AUTHORITY=$(base64 -w0 authority.pem) "
             + $"TLS_KEY=$(openssl {command} -passout pass:secret | base64 -w0)\n";
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+        var exception = await Assert.ThrowsAsync<InvalidOperationException>(
             () => Tool.RunAsync("sh", ["-c", $"set -a; {variables}set +a\n{script}"], Path.GetDirectoryName(certificates.ServerFile)));
 
-        Assert.Contains(cause, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(cause, exception.Message, StringComparison.Ordinal);
     }
 
     private IResourceBuilder<RedisServerResource> Server(string name) => _builder.AddRedisServer(name).WithDeveloperCertificate();

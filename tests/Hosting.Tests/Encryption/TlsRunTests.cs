@@ -11,25 +11,25 @@ namespace Hosting.Tests.Encryption;
 [Trait("Duration", "Long")]
 public sealed class TlsRunTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
     public Task Both_clients_use_every_topology_over_tls_as_a_restricted_user() =>
         UseAsync(Enum.GetValues<RedisMode>(), topology => topology.WithRuntime(RedisRuntime.Process));
 
     [Fact]
-    public Task Replication_on_RaftNode_has_tls_and_users_too() => UseAsync([RedisMode.MasterReplica], topology => topology.WithRaftNode());
+    public Task Replication_on_RaftNode_supports_TLS_and_ACL_users() => UseAsync([RedisMode.MasterReplica], topology => topology.WithRaftNode());
 
     [ContainerFact]
-    public Task Containers_have_tls_and_users_too() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
+    public Task Containers_support_TLS_and_ACL_users() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
         topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithImage(ContainerEngine.Image, ContainerEngine.Tag));
 
     [Fact]
-    public async Task Kept_data_and_its_clear_ports_go_on_working_when_a_developer_certificate_comes_and_goes()
+    public async Task Persistent_data_and_plaintext_ports_survive_adding_and_removing_a_developer_certificate()
     {
         using var data = new TemporaryDirectory();
         RedisMode[] modes = [RedisMode.MasterReplica, RedisMode.Cluster, RedisMode.Raft];
-        var clearPorts = new Dictionary<RedisMode, IReadOnlyList<RedisEndpoint>>();
+        var plaintextPorts = new Dictionary<RedisMode, IReadOnlyList<RedisEndpoint>>();
         foreach (var hasCertificate in (bool[])[false, true, false])
         {
             await using var application = await Kit.StartAsync(builder => Array.ForEach(modes, mode =>
@@ -41,14 +41,14 @@ public sealed class TlsRunTests
             {
                 Assert.Equal(hasCertificate, options.Tls is not null);
                 await using var redis = RedisConnection.Create(options);
-                var key = clearPorts.TryAdd(options.Mode, options.Endpoints) ? "kept" : "other";
-                await Eventually.Is(() => WritesAsync(redis, key), Patience);
-                await using var clear = RedisConnection.Create(options with { Endpoints = clearPorts[options.Mode], Tls = null });
-                await Eventually.Is(() => WritesAsync(clear, "other"), Patience);
-                foreach (var node in clearPorts[options.Mode])
+                var key = plaintextPorts.TryAdd(options.Mode, options.Endpoints) ? "kept" : "other";
+                await Eventually.Is(() => WritesAsync(redis, key), WaitTimeout);
+                await using var plaintext = RedisConnection.Create(options with { Endpoints = plaintextPorts[options.Mode], Tls = null });
+                await Eventually.Is(() => WritesAsync(plaintext, "other"), WaitTimeout);
+                foreach (var node in plaintextPorts[options.Mode])
                 {
                     string[] line = ["-c", "-p", $"{node.Port}", "-a", options.Password!, "get", "kept"];
-                    await Eventually.Is(async () => (await Tool.RunAsync("redis-cli", line)).Trim() == "value", Patience);
+                    await Eventually.Is(async () => (await Tool.RunAsync("redis-cli", line)).Trim() == "value", WaitTimeout);
                 }
             }
         }
@@ -66,7 +66,7 @@ public sealed class TlsRunTests
             Array.ForEach(modes, mode => app.WithReference(TestTopologies.Add(builder, mode, $"{mode}").WithDeveloperCertificate()));
         });
         var variables = Path.Combine(directory.Path, "variables");
-        await Eventually.Is(() => File.Exists(variables), Patience);
+        await Eventually.Is(() => File.Exists(variables), WaitTimeout);
         var environment = (await File.ReadAllTextAsync(variables)).TrimEnd('\0').Split('\0').Select(line => line.Split('=', 2))
             .ToLookup(pair => pair[0].Replace("__", ":", StringComparison.Ordinal), pair => pair[1], StringComparer.OrdinalIgnoreCase)
             .ToDictionary(values => values.Key, string? (values) => values.First());
@@ -86,7 +86,7 @@ public sealed class TlsRunTests
     }
 
     [Fact]
-    public async Task The_emulator_has_the_rules_of_each_policy()
+    public async Task The_emulator_enforces_the_rules_of_each_clustering_policy()
     {
         (AzureManagedRedisClusteringPolicy Policy, string? OfAnotherShard, string? OfTwoSlots)[] rules =
         [
@@ -96,20 +96,20 @@ public sealed class TlsRunTests
         ];
         await using var application = await Kit.StartAsync(builder => Array.ForEach(
             rules, rule => builder.AddAzureManagedRedisEmulator($"{rule.Policy}", rule.Policy).WithRuntime(RedisRuntime.Process)));
-        foreach (var (policy, ofAnotherShard, ofTwoSlots) in rules)
+        foreach (var (policy, otherShardError, crossSlotError) in rules)
         {
             var emulator = application.Topology($"{policy}");
             Assert.Matches("^[^,]+,ssl=true,", emulator.ConnectionString);
-            await AnswersAsync(emulator.Nodes[0], ofAnotherShard, "GET", "a");
-            await AnswersAsync(emulator.Nodes[0], ofTwoSlots, "SUNION", "a", "b");
-            await AnswersAsync(emulator.Nodes[0], "ERR", "SELECT", 1);
+            await AssertReplyAsync(emulator.Nodes[0], otherShardError, "GET", "a");
+            await AssertReplyAsync(emulator.Nodes[0], crossSlotError, "SUNION", "a", "b");
+            await AssertReplyAsync(emulator.Nodes[0], "ERR", "SELECT", 1);
             await using var redis = RedisConnection.Create(emulator.Options);
-            await Eventually.Is(() => WritesAsync(redis, "a"), Patience);
+            await Eventually.Is(() => WritesAsync(redis, "a"), WaitTimeout);
         }
     }
 
     [Fact]
-    public async Task A_program_with_another_client_trusts_the_certificate_of_the_run()
+    public async Task An_app_that_uses_redis_cli_trusts_the_generated_certificate()
     {
         await using var application = await TestApplication.StartAsync(builder =>
         {
@@ -145,13 +145,13 @@ public sealed class TlsRunTests
         }
 
         await using var redis = RedisConnection.Create(RedisSettings.Read(variables, "cache"));
-        await Eventually.Is(() => WritesAsync(redis, "shop:1"), Patience);
-        await Eventually.Is(() => RunsAsync(cache.Resource.Failover.Name), Patience);
-        await Eventually.Is(async () => (await redis.ReadAsync("shop:1")).Text == "value", Patience);
-        await Eventually.Is(async () => (await redis.DescribeAsync()).Health == RedisLib.Administration.TopologyHealth.Healthy, Patience);
+        await Eventually.Is(() => WritesAsync(redis, "shop:1"), WaitTimeout);
+        await Eventually.Is(() => RunsAsync(cache.Resource.Failover.Name), WaitTimeout);
+        await Eventually.Is(async () => (await redis.ReadAsync("shop:1")).Text == "value", WaitTimeout);
+        await Eventually.Is(async () => (await redis.DescribeAsync()).Health == RedisLib.Administration.TopologyHealth.Healthy, WaitTimeout);
         await Eventually.Is(
             async () => await Record.ExceptionAsync(() => WritesAsync(redis, "all:1")) is RedisServerException { Code: "NOPERM" },
-            Patience);
+            WaitTimeout);
 
         var options = Other.ConfigurationOptions.Parse(text!);
         using var authority = X509CertificateLoader.LoadCertificate(Convert.FromBase64String(variables["CACHE_TLSAUTHORITY"]!));
@@ -162,10 +162,10 @@ public sealed class TlsRunTests
                 await using var other = await Other.ConnectionMultiplexer.ConnectAsync(options);
                 return await other.GetDatabase().StringSetAsync("shop:2", "value");
             },
-            Patience);
-        await Eventually.Is(() => RunsAsync("fill"), Patience);
+            WaitTimeout);
+        await Eventually.Is(() => RunsAsync("fill"), WaitTimeout);
         await Eventually.Is(
-            async () => (await cache.Nodes[0].AskAsync("CONFIG", "GET", "port")).AsMap()["port"].AsString() == "0", Patience);
+            async () => (await cache.Nodes[0].AskAsync("CONFIG", "GET", "port")).AsMap()["port"].AsString() == "0", WaitTimeout);
 
         async Task<bool> RunsAsync(string command)
         {
@@ -180,10 +180,10 @@ public sealed class TlsRunTests
         return true;
     }
 
-    private static Task AnswersAsync(TestNode node, string? error, string command, params RedisArgument[] arguments) => Eventually.Is(
+    private static Task AssertReplyAsync(TestNode node, string? error, string command, params RedisArgument[] arguments) => Eventually.Is(
         async () => await Record.ExceptionAsync(() => node.AskAsync(command, arguments)) is { } failure
-            ? failure is RedisServerException refusal && refusal.Code == error
+            ? failure is RedisServerException serverError && serverError.Code == error
             : error is null,
-        Patience,
+        WaitTimeout,
         $"{node} replies to {command} with {error ?? "no error"}");
 }

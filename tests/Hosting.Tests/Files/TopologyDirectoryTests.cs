@@ -7,7 +7,7 @@ namespace Hosting.Tests.Files;
 
 public sealed class TopologyDirectoryTests : IDisposable
 {
-    private static readonly KeptState State = new(
+    private static readonly PersistedState State = new(
         "cache",
         RedisMode.MasterReplica,
         RedisRuntime.Process,
@@ -19,30 +19,30 @@ public sealed class TopologyDirectoryTests : IDisposable
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task A_configuration_with_its_password_is_read_by_its_owner_alone()
+    public async Task A_configuration_file_is_readable_only_by_its_owner()
     {
-        var directory = new TopologyDirectory(_path, "cache", isKept: false);
+        var directory = new TopologyDirectory(_path, "cache", isPersistent: false);
         await directory.WriteConfigurationAsync("cache-1", "requirepass secret\n", CancellationToken.None);
-        var file = directory.ConfigurationOf("cache-1");
+        var file = directory.GetConfigurationPath("cache-1");
         Assert.Equal("requirepass secret\n", await File.ReadAllTextAsync(file));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
-        Assert.Equal(PrivateFiles.DirectoryMode, File.GetUnixFileMode(directory.OfNode("cache-1")));
+        Assert.Equal(PrivateFiles.DirectoryMode, File.GetUnixFileMode(directory.GetNodePath("cache-1")));
     }
 
     [Fact]
-    public async Task A_configuration_takes_the_place_of_the_one_before()
+    public async Task Writing_a_configuration_file_replaces_the_previous_one()
     {
-        var directory = new TopologyDirectory(_path, "cache", isKept: false);
+        var directory = new TopologyDirectory(_path, "cache", isPersistent: false);
         await directory.WriteConfigurationAsync("cache-1", "a long first version\n", CancellationToken.None);
         await directory.WriteConfigurationAsync("cache-1", "second\n", CancellationToken.None);
-        Assert.Equal("second\n", await File.ReadAllTextAsync(directory.ConfigurationOf("cache-1")));
+        Assert.Equal("second\n", await File.ReadAllTextAsync(directory.GetConfigurationPath("cache-1")));
     }
 
     [Fact]
-    public void A_kept_directory_tells_the_next_run_the_ports_and_the_master()
+    public void A_persistent_directory_saves_the_ports_and_master_for_the_next_run()
     {
-        Kept().WriteState(State);
-        var state = Kept().ReadState(RedisMode.MasterReplica)!;
+        CreatePersistent().WriteState(State);
+        var state = CreatePersistent().ReadState(RedisMode.MasterReplica)!;
         Assert.Equal("cache-2", state.Master);
         Assert.Equal(RedisRuntime.Process, state.Runtime);
         Assert.Equal(["cache-1", "cache-2"], state.InSync);
@@ -59,53 +59,53 @@ public sealed class TopologyDirectoryTests : IDisposable
     [InlineData("""{"Topology":"cache","Mode":"MasterReplica","Runtime":"Process","Ports":{"cache-1":null},"Master":null,"InSync":[]}""")]
     [InlineData("""{"Topology":"cache","Mode":"MasterReplica","Runtime":"Process","""
         + """ "Ports":{"cache-1":{"Port":70000,"BusPort":null}},"Master":null,"InSync":[]}""")]
-    public void A_damaged_state_is_told_with_its_path(string text)
+    public void The_error_for_a_corrupt_state_file_includes_its_path(string text)
     {
         Directory.CreateDirectory(_path);
         File.WriteAllText(Path.Combine(_path, "topology.json"), text);
-        var thrown = Assert.Throws<DistributedApplicationException>(() => Kept().ReadState(RedisMode.MasterReplica));
+        var thrown = Assert.Throws<DistributedApplicationException>(() => CreatePersistent().ReadState(RedisMode.MasterReplica));
         Assert.StartsWith(Path.Combine(_path, "topology.json"), thrown.Message);
     }
 
     [Fact]
-    public void A_directory_with_the_data_of_another_topology_is_refused()
+    public void A_directory_with_data_from_another_topology_is_rejected()
     {
-        Kept().WriteState(State);
-        using var other = new TopologyDirectory(_path, "other", isKept: true);
+        CreatePersistent().WriteState(State);
+        using var other = new TopologyDirectory(_path, "other", isPersistent: true);
         Assert.Contains("'cache'", Assert.Throws<DistributedApplicationException>(() => other.ReadState(RedisMode.MasterReplica)).Message);
-        Assert.Contains("(Cluster)", Assert.Throws<DistributedApplicationException>(() => Kept().ReadState(RedisMode.Cluster)).Message);
+        Assert.Contains("(Cluster)", Assert.Throws<DistributedApplicationException>(() => CreatePersistent().ReadState(RedisMode.Cluster)).Message);
     }
 
     [Fact]
-    public void A_directory_is_used_by_one_at_a_time()
+    public void A_directory_can_be_locked_by_only_one_topology_at_a_time()
     {
-        using var second = new TopologyDirectory(_path, "cache", isKept: true);
-        using (var first = Kept())
+        using var second = new TopologyDirectory(_path, "cache", isPersistent: true);
+        using (var first = CreatePersistent())
         {
-            first.Hold();
-            first.Hold();
-            Assert.Contains(_path, Assert.Throws<DistributedApplicationException>(second.Hold).Message);
+            first.Acquire();
+            first.Acquire();
+            Assert.Contains(_path, Assert.Throws<DistributedApplicationException>(second.Acquire).Message);
         }
 
-        second.Hold();
+        second.Acquire();
     }
 
     [Fact]
-    public void A_directory_that_can_not_be_made_is_told_with_its_setting()
+    public void The_error_for_a_directory_that_cannot_be_created_names_the_setting()
     {
         Directory.CreateDirectory(_path);
         var file = Path.Combine(_path, "file");
         File.WriteAllText(file, string.Empty);
-        using var directory = new TopologyDirectory(file, "cache", isKept: true);
-        Assert.Contains("DataDirectory", Assert.Throws<DistributedApplicationException>(directory.Hold).Message);
+        using var directory = new TopologyDirectory(file, "cache", isPersistent: true);
+        Assert.Contains("DataDirectory", Assert.Throws<DistributedApplicationException>(directory.Acquire).Message);
     }
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public void A_kept_directory_is_none_of_gits_business_and_its_files_are_their_owners()
+    public void A_persistent_directory_is_ignored_by_Git_and_its_files_are_private()
     {
-        using var directory = Kept();
-        directory.Hold();
+        using var directory = CreatePersistent();
+        directory.Acquire();
         directory.WriteState(State);
         Assert.Equal("*\n", File.ReadAllText(Path.Combine(_path, ".gitignore")));
         Assert.All(
@@ -114,51 +114,51 @@ public sealed class TopologyDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void What_is_in_use_is_not_swept_and_what_a_dead_apphost_has_left_is()
+    public void Cleanup_removes_abandoned_directories_but_not_those_in_use()
     {
         Directory.CreateDirectory(_path);
-        using (LockFile.TryHold(Path.Combine(_path, TopologyDirectory.TemporaryLockName), FileMode.OpenOrCreate))
+        using (LockFile.TryAcquire(Path.Combine(_path, TopologyDirectory.TemporaryLockName), FileMode.OpenOrCreate))
         {
-            TemporaryRoot.SweepAbandoned();
+            TemporaryRoot.DeleteAbandoned();
             Assert.True(Directory.Exists(_path));
         }
 
         // The lock was released without deleting the directory, which simulates a process that has exited.
         Assert.True(Directory.Exists(_path));
-        TemporaryRoot.SweepAbandoned();
+        TemporaryRoot.DeleteAbandoned();
         Assert.False(Directory.Exists(_path));
     }
 
     [Fact]
-    public void A_temporary_directory_in_use_is_held_by_the_lock_that_the_sweep_tries()
+    public void A_temporary_directory_in_use_holds_the_lock_that_cleanup_checks()
     {
-        using var directory = new TopologyDirectory(_path, "cache", isKept: false);
-        directory.Hold();
-        Assert.Null(LockFile.TryHold(Path.Combine(_path, TopologyDirectory.TemporaryLockName), FileMode.Open));
+        using var directory = new TopologyDirectory(_path, "cache", isPersistent: false);
+        directory.Acquire();
+        Assert.Null(LockFile.TryAcquire(Path.Combine(_path, TopologyDirectory.TemporaryLockName), FileMode.Open));
     }
 
     [Fact]
-    public void A_kept_directory_is_not_swept_whatever_its_name_and_the_files_in_it()
+    public void Cleanup_does_not_remove_a_persistent_directory_that_looks_temporary()
     {
-        using (var directory = Kept())
+        using (var directory = CreatePersistent())
         {
-            directory.Hold();
+            directory.Acquire();
         }
 
-        TemporaryRoot.SweepAbandoned();
+        TemporaryRoot.DeleteAbandoned();
         Assert.True(Directory.Exists(_path));
 
-        Kept().WriteState(State);
+        CreatePersistent().WriteState(State);
         File.WriteAllText(Path.Combine(_path, TopologyDirectory.TemporaryLockName), string.Empty);
-        TemporaryRoot.SweepAbandoned();
+        TemporaryRoot.DeleteAbandoned();
         Assert.True(Directory.Exists(_path));
     }
 
     [Fact]
-    public void A_directory_that_nobody_ever_held_is_not_swept()
+    public void Cleanup_does_not_remove_a_directory_that_has_no_lock_file()
     {
         Directory.CreateDirectory(_path);
-        TemporaryRoot.SweepAbandoned();
+        TemporaryRoot.DeleteAbandoned();
         Assert.True(Directory.Exists(_path));
     }
 
@@ -167,13 +167,13 @@ public sealed class TopologyDirectoryTests : IDisposable
     [InlineData("with space")]
     [InlineData("with\nline")]
     [InlineData("")]
-    public void A_password_that_a_connection_string_can_not_carry_is_refused(string password) =>
-        Assert.NotNull(PasswordRules.Problem(password));
+    public void A_password_that_is_invalid_in_a_connection_string_is_rejected(string password) =>
+        Assert.NotNull(PasswordRules.Validate(password));
 
     [Fact]
-    public void A_password_with_other_special_characters_is_accepted() => Assert.Null(PasswordRules.Problem("p\"a\\s=s#1"));
+    public void A_password_with_other_special_characters_is_accepted() => Assert.Null(PasswordRules.Validate("p\"a\\s=s#1"));
 
     public void Dispose() => TemporaryRoot.Remove(_path);
 
-    private TopologyDirectory Kept() => new(_path, "cache", isKept: true);
+    private TopologyDirectory CreatePersistent() => new(_path, "cache", isPersistent: true);
 }

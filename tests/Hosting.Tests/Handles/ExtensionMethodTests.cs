@@ -8,29 +8,29 @@ namespace Hosting.Tests.Handles;
 /// </summary>
 public sealed class ExtensionMethodTests
 {
-    public static TheoryData<string> Methods => [.. MethodDecisions.All.Keys];
+    public static TheoryData<string> Methods => [.. MethodExpectations.All.Keys];
 
     [Fact]
-    public void Every_method_that_compiles_on_a_topology_has_a_decision()
+    public void Every_extension_method_available_on_a_topology_has_an_expected_result()
     {
-        Assert.Equal(NamesOfMethodsFor(typeof(RedisResource)), MethodDecisions.All.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal(GetMethodNames(typeof(RedisResource)), MethodExpectations.All.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(
-            NamesOfMethodsFor(typeof(RedisTopologyResource)),
-            MethodDecisions.All.Where(method => method.Value.OnTopology is not null).Select(method => method.Key)
+            GetMethodNames(typeof(RedisTopologyResource)),
+            MethodExpectations.All.Where(method => method.Value.OnTopology is not null).Select(method => method.Key)
                 .Order(StringComparer.Ordinal));
     }
 
     [Theory]
     [MemberData(nameof(Methods))]
-    public async Task The_decision_holds_before_and_after_the_upgrade_and_on_a_topology(string method)
+    public async Task A_method_has_the_expected_result_before_an_upgrade_after_an_upgrade_and_on_a_topology(string method)
     {
-        var decision = MethodDecisions.All[method];
-        await CheckAsync(decision, builder => Upgrade(Called(builder.AddRedis("cache"))).AsTopology().Resource);
-        await CheckAsync(decision, builder => Called(Upgrade(builder.AddRedis("cache"))).AsTopology().Resource);
-        await CheckAsync(decision, builder => Called(builder.AddRedisSentinel("cache").AsRedis()).AsTopology().Resource);
-        if (decision.OnTopology is { } call)
+        var expectation = MethodExpectations.All[method];
+        await CheckAsync(expectation, builder => Upgrade(Called(builder.AddRedis("cache"))).AsTopology().Resource);
+        await CheckAsync(expectation, builder => Called(Upgrade(builder.AddRedis("cache"))).AsTopology().Resource);
+        await CheckAsync(expectation, builder => Called(builder.AddRedisSentinel("cache").AsRedis()).AsTopology().Resource);
+        if (expectation.OnTopology is { } call)
         {
-            await CheckAsync(decision, builder =>
+            await CheckAsync(expectation, builder =>
             {
                 var topology = builder.AddRedisSentinel("cache");
                 call(topology);
@@ -40,19 +40,19 @@ public sealed class ExtensionMethodTests
 
         IResourceBuilder<RedisResource> Called(IResourceBuilder<RedisResource> redis)
         {
-            decision.OnRedis(redis);
+            expectation.OnRedis(redis);
             return redis;
         }
     }
 
     private static IResourceBuilder<RedisResource> Upgrade(IResourceBuilder<RedisResource> redis) => redis.WithSentinel();
 
-    private static async Task CheckAsync(MethodDecision decision, Func<IDistributedApplicationBuilder, RedisTopologyResource> add)
+    private static async Task CheckAsync(MethodExpectation expectation, Func<IDistributedApplicationBuilder, RedisTopologyResource> add)
     {
         using var directory = new TestServers.TemporaryDirectory();
         var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions
         {
-            Args = decision.IsForPublishing ? ["--publisher", "compose", "--output-path", directory.Path] : [],
+            Args = expectation.IsForPublishing ? ["--publisher", "compose", "--output-path", directory.Path] : [],
             AssemblyName = typeof(ExtensionMethodTests).Assembly.GetName().Name,
             ProjectDirectory = directory.Path,
             DisableDashboard = true,
@@ -67,20 +67,20 @@ public sealed class ExtensionMethodTests
             }
 
             await using var application = await builder.PrepareAsync();
-            Assert.True(decision.Effect is not null, "The call was accepted.");
-            Assert.True(await decision.Effect(new PreparedTopology(topology, builder, application.Services)), "The call had no effect.");
+            Assert.True(expectation.Effect is not null, "The call was accepted.");
+            Assert.True(await expectation.Effect(new PreparedTopology(topology, builder, application.Services)), "The call had no effect.");
         });
-        if (decision.Message is null)
+        if (expectation.Message is null)
         {
             Assert.Null(failure);
         }
         else
         {
-            Assert.Contains(decision.Message, failure!.Message, StringComparison.Ordinal);
+            Assert.Contains(expectation.Message, failure!.Message, StringComparison.Ordinal);
         }
     }
 
-    private static IEnumerable<string> NamesOfMethodsFor(Type resource) =>
+    private static IEnumerable<string> GetMethodNames(Type resource) =>
         new[] { typeof(IResource).Assembly, typeof(RedisResource).Assembly }
         .SelectMany(assembly => assembly.GetExportedTypes())
         .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))

@@ -11,7 +11,7 @@ namespace Hosting.Tests.Handles;
 public sealed class StartupRunTests
 {
     [Fact]
-    public async Task Nodes_start_only_when_the_topology_may_and_events_reach_the_handle()
+    public async Task Nodes_honor_explicit_start_and_dependencies_and_events_reach_the_Redis_resource()
     {
         var events = new ConcurrentQueue<string>();
         Task Record(string name)
@@ -116,7 +116,7 @@ public sealed class StartupRunTests
             await application.WaitUntilHealthyAsync(name);
             var topology = application.Resource<RedisTopologyResource>(name);
             processes.AddRange(await Task.WhenAll(topology.Nodes.Select(node => ProcessIdAsync(application, node))));
-            ports.AddRange(topology.DataNodes.Select(node => $"{topology.Plan!.PortsOf(node.Name).Port}"));
+            ports.AddRange(topology.DataNodes.Select(node => $"{topology.Plan!.GetPorts(node.Name).Port}"));
             return application;
         }
 
@@ -147,7 +147,7 @@ public sealed class StartupRunTests
     public async Task The_repl_command_line_connects_and_authenticates(bool tls)
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisServer("cache").WithTls(tls).WithRepl());
-        var options = await ReplCommand.LaunchOptionsAsync(
+        var options = await ReplCommand.GetLaunchOptionsAsync(
             application.Resource<IRedisNodeResource>("cache-1"), application.Services, application.Deadline);
 
         string[] variables = [.. options.EnvironmentVariables.Select(variable => $"{variable.Key}={variable.Value}")];
@@ -165,6 +165,6 @@ public sealed class StartupRunTests
     }
 
     private static async Task<int> ProcessIdAsync(TestApplication application, IRedisNodeResource node) => int.Parse(
-        RedisTopologies.Hosting.Figures.ReplyFields.OfInfo(await application.RunAsync(node.Name, "INFO", "server"))["process_id"],
+        RedisTopologies.Hosting.Statistics.ReplyFields.ParseInfo(await application.RunAsync(node.Name, "INFO", "server"))["process_id"],
         System.Globalization.CultureInfo.InvariantCulture);
 }

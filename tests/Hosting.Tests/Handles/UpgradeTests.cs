@@ -31,7 +31,7 @@ public sealed class UpgradeTests
     }
 
     [Fact]
-    public async Task Only_a_direct_reference_to_AddRedisSentinel_names_a_sentinel()
+    public async Task Only_a_direct_reference_to_AddRedisSentinel_points_to_a_sentinel()
     {
         var direct = _builder.AddRedisSentinel("direct");
         var upgraded = _builder.AddRedis("upgraded").WithSentinel();
@@ -104,7 +104,7 @@ public sealed class UpgradeTests
     [InlineData("requires containers")]
     [InlineData("after its nodes were read")]
     [InlineData("can't be read-only")]
-    public async Task A_mistake_is_reported_with_its_cause(string cause)
+    public async Task An_invalid_upgrade_is_reported_with_its_cause(string cause)
     {
         var redis = _builder.AddRedis("cache");
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() =>

@@ -7,7 +7,7 @@ public sealed class FailoverHistoryTests
     private readonly ManualTime _time = new();
 
     [Fact]
-    public void A_failover_takes_no_longer_than_from_the_last_look_at_the_old_master_to_the_first_at_the_new_one()
+    public void Failover_duration_runs_from_the_last_poll_of_the_old_master_to_the_first_poll_of_the_new_one()
     {
         var history = new FailoverHistory(_time);
         Assert.Null(history.Observe("master cache-1", areComplete: true));
@@ -20,7 +20,7 @@ public sealed class FailoverHistoryTests
     }
 
     [Fact]
-    public void A_master_that_comes_back_has_not_failed_over()
+    public void A_master_that_recovers_is_not_recorded_as_a_failover()
     {
         var history = new FailoverHistory(_time);
         history.Observe("master cache-1", areComplete: true);

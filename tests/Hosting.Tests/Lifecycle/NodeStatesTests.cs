@@ -12,7 +12,7 @@ public sealed class NodeStatesTests
     [InlineData("Starting", false)]
     [InlineData("Finished", false)]
     [InlineData(null, false)]
-    public void A_node_runs_while_its_health_is_looked_at_too(string? state, bool isRunning) =>
+    public void A_node_counts_as_running_during_a_health_check(string? state, bool isRunning) =>
         Assert.Equal(isRunning, NodeStates.IsRunning(state));
 
     [Theory]
@@ -20,14 +20,14 @@ public sealed class NodeStatesTests
         "RuntimeUnhealthy", null, "cache-2 isn't running because the container runtime isn't responding. Start the container runtime.")]
     [InlineData("FailedToStart", null, "cache-2 failed to start. Check its console log for details.")]
     [InlineData("Exited", 1, "cache-2 exited before the topology was formed with exit code 1. Check its console log for details.")]
-    public async Task A_node_that_does_not_run_ends_the_wait_and_says_why(string state, int? exitCode, string reason)
+    public async Task A_node_that_fails_or_exits_ends_the_wait_with_a_reason(string state, int? exitCode, string reason)
     {
         var builder = TestApplication.NewBuilder();
         var topology = builder.AddRedisReplication("cache").WithRuntime(RedisRuntime.Process).Resource;
         await using var application = builder.Build();
         using var limit = new CancellationTokenSource(Deadline);
 
-        var ended = NodeStates.WaitUntilOneEndsAsync(application.ResourceNotifications, topology, limit.Token);
+        var ended = NodeStates.WaitForAnyExitAsync(application.ResourceNotifications, topology, limit.Token);
         await application.ResourceNotifications.PublishUpdateAsync(
             topology.DataNodes[1], snapshot => snapshot with { State = state, ExitCode = exitCode });
 

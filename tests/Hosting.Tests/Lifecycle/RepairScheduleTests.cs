@@ -11,7 +11,7 @@ public sealed class RepairScheduleTests
     private readonly ManualTime _time = new();
 
     [Fact]
-    public void A_topology_whose_nodes_are_all_up_and_still_not_healthy_is_repaired_after_a_while()
+    public void A_degraded_topology_with_all_nodes_up_is_repaired_after_a_delay()
     {
         var schedule = new RepairSchedule(Topology, _time);
         Assert.False(schedule.IsDue(Describe(TopologyHealth.Degraded, NodeRole.Master)));
@@ -22,7 +22,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void A_node_that_is_down_is_left_to_the_servers_own_failover()
+    public void No_repair_is_scheduled_while_a_node_is_down()
     {
         var schedule = new RepairSchedule(Topology, _time);
         schedule.IsDue(Describe(TopologyHealth.Unhealthy, NodeRole.Unknown));
@@ -31,7 +31,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void A_topology_that_has_settled_by_itself_is_left_alone()
+    public void Recovery_resets_the_repair_delay()
     {
         var schedule = new RepairSchedule(Topology, _time);
         schedule.IsDue(Describe(TopologyHealth.Degraded, NodeRole.Master));
@@ -41,7 +41,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void A_repair_that_did_not_help_is_not_tried_again_at_once()
+    public void An_unsuccessful_repair_is_not_retried_immediately()
     {
         var schedule = new RepairSchedule(Topology, _time);
         schedule.IsDue(Describe(TopologyHealth.Degraded, NodeRole.Master));
@@ -53,7 +53,7 @@ public sealed class RepairScheduleTests
     [Theory]
     [InlineData("up", false)]
     [InlineData("uninitialized", true)]
-    public void Of_a_raft_group_only_a_server_that_is_no_member_is_seen_to_and_at_once(string state, bool isDue)
+    public void A_Raft_group_is_repaired_immediately_but_only_if_a_node_is_uninitialized(string state, bool isDue)
     {
         var member = new RaftMemberState(Id: 1, state, "follower", IsVoting: true, Term: 1, CommitIndex: 1, AppliedIndex: 1, Lag: 0);
         var described = Describe(TopologyHealth.Degraded, NodeRole.Replica);

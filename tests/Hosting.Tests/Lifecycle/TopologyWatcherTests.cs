@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Statistics;
 using TestServers;
 
 namespace Hosting.Tests.Lifecycle;
@@ -16,31 +16,31 @@ public sealed class TopologyWatcherTests : IDisposable
     private static readonly RedisEndpoint Second = new("127.0.0.1", 2);
 
     [Fact]
-    public async Task A_look_that_took_long_does_not_bring_back_the_master_of_old()
+    public async Task A_slow_poll_does_not_restore_the_previous_master()
     {
         var builder = TestApplication.NewBuilder();
         var topology = builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process).Resource;
         Assert.Equal(2, topology.Nodes.Count());
         await using var application = builder.Build();
-        var publisher = new TopologyPublisher(topology, application.ResourceNotifications, TimeProvider.System);
-        publisher.Know(new() { ["cache-1"] = First, ["cache-2"] = Second });
-        var memory = new MasterMemory(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
-        var answers = new Answers();
+        var publisher = new DashboardUpdater(topology, application.ResourceNotifications, TimeProvider.System);
+        publisher.SetEndpoints(new() { ["cache-1"] = First, ["cache-2"] = Second });
+        var memory = new MasterTracker(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
+        var administrator = new ManualAdministrator();
         using var watcher = new TopologyWatcher(
             topology,
-            answers,
+            administrator,
             publisher,
             memory,
-            () => TopologyFigures.None,
+            () => TopologyStatistics.None,
             application.ResourceNotifications,
             NullLogger.Instance,
             TimeProvider.System);
 
-        var slow = watcher.LookAsync(CancellationToken.None);
-        var quick = watcher.LookAsync(CancellationToken.None);
-        answers.Give(1, Describe(Second));
+        var slow = watcher.PollAsync(CancellationToken.None);
+        var quick = watcher.PollAsync(CancellationToken.None);
+        administrator.Complete(1, Describe(Second));
         Assert.Equal([Second], (await quick).Masters);
-        answers.Give(0, Describe(First));
+        administrator.Complete(0, Describe(First));
 
         Assert.Equal([Second], (await slow).Masters);
         Assert.Equal([Second], watcher.Description!.Masters);
@@ -50,38 +50,38 @@ public sealed class TopologyWatcherTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_master_that_is_promoted_while_a_command_or_a_repair_still_waits_is_written_down(bool isCommand)
+    public async Task A_new_master_is_persisted_while_a_command_or_repair_is_still_running(bool isCommand)
     {
         var builder = TestApplication.NewBuilder();
         var topology = builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process)
             .WithDataDirectory(_path).Resource;
         await using var application = builder.Build();
-        var publisher = new TopologyPublisher(topology, application.ResourceNotifications, TimeProvider.System);
-        publisher.Know(new() { ["cache-1"] = First, ["cache-2"] = Second });
-        var memory = new MasterMemory(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
-        var endless = new Endless
+        var publisher = new DashboardUpdater(topology, application.ResourceNotifications, TimeProvider.System);
+        publisher.SetEndpoints(new() { ["cache-1"] = First, ["cache-2"] = Second });
+        var memory = new MasterTracker(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
+        var administrator = new BlockingAdministrator
         {
             Description = Describe(First) with { Health = isCommand ? TopologyHealth.Healthy : TopologyHealth.Degraded },
         };
         using var watcher = new TopologyWatcher(
             topology,
-            endless,
+            administrator,
             publisher,
             memory,
-            () => TopologyFigures.None,
+            () => TopologyStatistics.None,
             application.ResourceNotifications,
             NullLogger.Instance,
             new FastTime());
-        using var ending = new CancellationTokenSource();
-        var watching = watcher.RunAsync(ending.Token);
+        using var cancellation = new CancellationTokenSource();
+        var watching = watcher.RunAsync(cancellation.Token);
         await Eventually.Is(() => IsWritten("cache-1"));
 
-        var command = isCommand ? watcher.FailOverAsync(Second, ending.Token) : Task.CompletedTask;
-        await endless.Begun.WaitAsync(Eventually.DefaultDeadline);
-        endless.Description = Describe(Second);
+        var command = isCommand ? watcher.FailOverAsync(Second, cancellation.Token) : Task.CompletedTask;
+        await administrator.Started.WaitAsync(Eventually.DefaultDeadline);
+        administrator.Description = Describe(Second);
         await Eventually.Is(() => IsWritten("cache-2"));
 
-        await ending.CancelAsync();
+        await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watching);
         await command.ContinueWith(_ => { }, TaskScheduler.Default);
 
@@ -94,14 +94,14 @@ public sealed class TopologyWatcherTests : IDisposable
         RedisMode.MasterReplica, TopologyHealth.Healthy, [], [master], [], [new(master, NodeRole.Master, null, [], Problem: null)]);
 
     /// <summary>A fake administrator whose <c>DescribeAsync</c> calls complete when the test supplies their results.</summary>
-    private sealed class Answers : ITopologyAdministrator
+    private sealed class ManualAdministrator : ITopologyAdministrator
     {
-        private readonly TaskCompletionSource<TopologyDescription>[] _answers = [new(), new()];
-        private int _asked;
+        private readonly TaskCompletionSource<TopologyDescription>[] _results = [new(), new()];
+        private int _calls;
 
-        public void Give(int question, TopologyDescription answer) => _answers[question].SetResult(answer);
+        public void Complete(int call, TopologyDescription result) => _results[call].SetResult(result);
 
-        public Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken) => _answers[_asked++].Task;
+        public Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken) => _results[_calls++].Task;
 
         public Task FormAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
@@ -112,19 +112,19 @@ public sealed class TopologyWatcherTests : IDisposable
     }
 
     /// <summary>A fake administrator whose failover and formation operations block until they are canceled.</summary>
-    private sealed class Endless : ITopologyAdministrator
+    private sealed class BlockingAdministrator : ITopologyAdministrator
     {
-        private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public required TopologyDescription Description { get; set; }
 
-        public Task Begun => _begun.Task;
+        public Task Started => _started.Task;
 
         public Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken) => Task.FromResult(Description);
 
         public Task FormAsync(CancellationToken cancellationToken)
         {
-            _begun.TrySetResult();
+            _started.TrySetResult();
             return new TaskCompletionSource().Task.WaitAsync(cancellationToken);
         }
 

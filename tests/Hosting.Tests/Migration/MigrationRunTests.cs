@@ -10,7 +10,7 @@ namespace Hosting.Tests.Migration;
 public sealed class MigrationRunTests
 {
     [Fact]
-    public async Task A_topology_with_TLS_moves_into_a_group_stays_retired_through_a_restart_and_moves_back()
+    public async Task A_TLS_topology_migrates_to_Raft_stays_retired_after_a_restart_and_migrates_back()
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisRaft("group", nodes: 1).WithTls()
             .WithMigrationFrom(builder.AddRedisReplication("old", replicas: 1).WithRuntime(RedisRuntime.Process).WithTls()));
@@ -32,7 +32,7 @@ public sealed class MigrationRunTests
     }
 
     [Fact]
-    public async Task A_connection_string_moves_into_a_group_once_that_is_empty_and_programs_with_both_sides_are_told()
+    public async Task An_external_server_migrates_only_to_an_empty_group_and_apps_get_the_migration_target()
     {
         using var folder = new TemporaryDirectory();
         await using var server = await RedisProcess.StartAsync("repl-diskless-sync no");
@@ -62,7 +62,7 @@ public sealed class MigrationRunTests
     }
 
     [Fact]
-    public async Task A_migration_shows_its_progress_and_the_user_decides_after_the_source_has_restarted()
+    public async Task A_migration_shows_progress_and_requires_a_user_decision_after_the_source_restarts()
     {
         await using var server = await RedisProcess.StartAsync("repl-diskless-sync-delay 3600");
         await using var application = await TestApplication.StartAsync(builder =>
@@ -98,7 +98,7 @@ public sealed class MigrationRunTests
     }
 
     [Fact]
-    public async Task Canceling_gives_the_writes_back_to_a_source_whose_target_has_lost_its_data()
+    public async Task Canceling_a_migration_makes_the_source_writable_after_the_target_loses_its_data()
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisRaft("group", nodes: 1)
             .WithMigrationFrom(builder.AddRedisServer("old").WithRuntime(RedisRuntime.Process)));

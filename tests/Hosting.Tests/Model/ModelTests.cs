@@ -34,7 +34,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void Where_there_is_no_replica_nobody_is_offered_a_failover()
+    public void Failover_commands_are_not_offered_without_a_replica()
     {
         var builder = TestApplication.NewBuilder();
         var replicated = builder.AddRedisReplication("replicated").WithRuntime(RedisRuntime.Process).Resource;
@@ -49,7 +49,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void A_raft_group_has_its_nodes_as_children_each_with_a_port_for_the_others()
+    public void A_Raft_group_creates_nodes_with_client_and_peer_ports()
     {
         var builder = TestApplication.NewBuilder();
         var group = builder.AddRedisRaft("cache", nodes: 5).WithPorts(7000).Resource;
@@ -66,7 +66,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void The_spare_nodes_of_a_raft_group_start_by_hand_and_clients_are_not_told_of_them()
+    public void Spare_Raft_nodes_require_an_explicit_start_and_are_not_in_the_endpoint_list()
     {
         var group = TestApplication.NewBuilder().AddRedisRaft("cache", nodes: 3, spareNodes: 2).WithPorts(7000).Resource;
         Assert.Equal(
@@ -96,7 +96,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void A_raft_group_runs_in_containers_of_an_image_that_it_is_told()
+    public void A_Raft_group_runs_in_containers_with_the_configured_image()
     {
         var group = TestApplication.NewBuilder().AddRedisRaft("cache").WithRuntime(RedisRuntime.Container)
             .WithImage("raftnode", "1").Resource;
@@ -106,7 +106,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void A_setting_that_changes_the_runtime_leaves_no_node_of_the_other_kind()
+    public void Changing_the_runtime_replaces_all_node_resources()
     {
         var builder = TestApplication.NewBuilder();
         var topology = builder.AddRedisReplication("cache").WithRuntime(RedisRuntime.Container);
@@ -120,7 +120,7 @@ public sealed class ModelTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task The_machine_is_asked_what_it_offers_when_all_settings_are_known()
+    public async Task The_server_executable_is_probed_only_after_configuration_is_complete()
     {
         var folder = Directory.CreateTempSubdirectory("hosting-tests-");
         var server = Path.Combine(folder.FullName, "server");
@@ -145,7 +145,7 @@ public sealed class ModelTests
     [Theory]
     [InlineData(RedisRuntime.Process)]
     [InlineData(RedisRuntime.Container)]
-    public void Endpoints_have_no_proxy_and_a_port_of_their_own_that_is_the_same_inside_and_outside(RedisRuntime runtime)
+    public void Endpoints_are_unproxied_and_have_unique_ports_that_match_their_target_ports(RedisRuntime runtime)
     {
         var topology = TestApplication.NewBuilder().AddRedisCluster("cache").WithRuntime(runtime).Resource;
         var endpoints = topology.DataNodes.SelectMany(node => node.Annotations.OfType<EndpointAnnotation>()).ToArray();
@@ -160,7 +160,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void A_process_is_reached_from_this_machine_only()
+    public void A_process_node_has_only_loopback_endpoints()
     {
         var node = TestApplication.NewBuilder().AddRedisCluster("cache").WithRuntime(RedisRuntime.Process).Resource.DataNodes[0];
         var endpoints = node.Annotations.OfType<EndpointAnnotation>().ToDictionary(one => one.Name);
@@ -170,7 +170,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void Fixed_ports_follow_each_other_and_the_bus_ports_come_after_them()
+    public void Fixed_ports_are_consecutive_and_are_followed_by_the_bus_ports()
     {
         var topology = TestApplication.NewBuilder().AddRedisCluster("cache").WithRuntime(RedisRuntime.Process).WithPorts(7000).Resource;
         Assert.Equal([7000, 7001, 7002, 7003, 7004, 7005], Ports("tcp"));
@@ -181,19 +181,19 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void A_connection_string_names_the_servers_and_the_password() => Assert.Equal(
+    public void A_connection_string_contains_the_servers_and_the_password() => Assert.Equal(
         "{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port},"
         + "{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port},password={cache-password.value}",
         TestApplication.NewBuilder().AddRedisReplication("cache", replicas: 1).Resource.ConnectionStringExpression.ValueExpression);
 
     [Fact]
-    public void A_connection_string_to_sentinels_names_the_service() => Assert.Equal(
+    public void A_Sentinel_connection_string_contains_the_service_name() => Assert.Equal(
         "{cache-sentinel-1.bindings.tcp.host}:{cache-sentinel-1.bindings.tcp.port},serviceName=mymaster",
         TestApplication.NewBuilder().AddRedisSentinel("cache", sentinels: 1)
             .WithPassword(null).Resource.ConnectionStringExpression.ValueExpression);
 
     [Fact]
-    public void The_connection_properties_are_those_of_redis_and_what_a_group_has_besides()
+    public void Connection_properties_include_the_standard_Redis_and_topology_properties()
     {
         IResourceWithConnectionString topology = TestApplication.NewBuilder().AddRedisSentinel("cache", sentinels: 1).Resource;
         var properties = topology.GetConnectionProperties()
@@ -208,7 +208,7 @@ public sealed class ModelTests
     [Theory]
     [InlineData(RedisRuntime.Process)]
     [InlineData(RedisRuntime.Container)]
-    public async Task A_password_never_stands_in_arguments_or_in_the_environment(RedisRuntime runtime)
+    public async Task The_password_does_not_appear_in_arguments_or_environment_variables(RedisRuntime runtime)
     {
         var builder = TestApplication.NewBuilder();
         var topology = builder.AddRedisSentinel("cache").WithRuntime(runtime)
@@ -222,7 +222,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void An_application_that_is_published_for_existing_servers_asks_for_their_connection_string_and_has_no_nodes()
+    public void PublishAsConnectionString_adds_a_secret_parameter_and_no_nodes()
     {
         var builder = TestApplication.NewBuilder("--operation", "publish");
         var topology = builder.AddRedisCluster("cache").WithRuntime(RedisRuntime.Process).WithValkeyImage()
@@ -234,7 +234,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void Settings_of_the_apphost_reach_the_topology()
+    public void AppHost_configuration_is_applied_to_the_topology()
     {
         var builder = TestApplication.NewBuilder(
             "--Topologies:Defaults:Runtime=Process", "--Topologies:cache:FirstPort=7000", "--Topologies:cache:Password=");
@@ -245,7 +245,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void Too_few_nodes_are_refused()
+    public void Too_few_nodes_are_rejected()
     {
         var builder = TestApplication.NewBuilder();
         Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddRedisCluster("cache", masters: 2));

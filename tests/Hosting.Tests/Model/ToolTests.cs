@@ -7,7 +7,7 @@ namespace Hosting.Tests.Model;
 public sealed class ToolTests
 {
     [Fact]
-    public async Task RedisInsight_knows_every_server_that_holds_data_of_the_topologies_that_share_it()
+    public async Task A_shared_RedisInsight_is_configured_with_every_data_node()
     {
         var builder = TestApplication.NewBuilder();
         builder.AddRedisSentinel("cache", replicas: 1, sentinels: 1).WithRuntime(RedisRuntime.Container).WithHostPort(7500)
@@ -34,7 +34,7 @@ public sealed class ToolTests
     }
 
     [Fact]
-    public async Task Redis_Commander_is_told_all_servers_in_one_list()
+    public async Task Redis_Commander_gets_all_servers_in_one_list()
     {
         var builder = TestApplication.NewBuilder();
         builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Container).WithRedisCommander();
@@ -46,11 +46,11 @@ public sealed class ToolTests
     }
 
     [Fact]
-    public async Task A_tool_is_left_out_where_no_container_runs_and_the_topology_starts_all_the_same()
+    public async Task Without_a_container_runtime_a_tool_is_omitted_and_the_topology_still_starts()
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisServer("cache").WithRedisInsight());
         var resources = application.Services.GetRequiredService<DistributedApplicationModel>().Resources;
-        Assert.Equal(Machine.ContainerRuntime.Problem is null, resources.OfType<RedisTopologyToolResource>().Any());
+        Assert.Equal(Machine.ContainerRuntime.Error is null, resources.OfType<RedisTopologyToolResource>().Any());
     }
 
     private static async Task<Dictionary<string, string>> VariablesAsync(

@@ -10,45 +10,45 @@ public sealed class MembershipTests
     private static readonly TopologyShape Group = new(DataNodes: 5, Sentinels: 0, Masters: 1, HasBus: true) { Spares = 2 };
 
     [Fact]
-    public void All_nodes_are_members_but_the_spare_ones()
+    public void The_membership_includes_all_nodes_except_spares()
     {
-        Assert.Equal(["cache-1", "cache-2", "cache-3"], Membership.Of(Group, "cache", kept: null).Members);
+        Assert.Equal(["cache-1", "cache-2", "cache-3"], Membership.Create(Group, "cache", saved: null).Members);
         Assert.Equal(
             ["cache-1", "cache-2", "cache-sentinel-1"],
-            Membership.Of(new TopologyShape(DataNodes: 2, Sentinels: 1, Masters: 1, HasBus: false), "cache", kept: null).Members);
+            Membership.Create(new TopologyShape(DataNodes: 2, Sentinels: 1, Masters: 1, HasBus: false), "cache", saved: null).Members);
     }
 
     [Fact]
-    public void Spare_nodes_are_taken_in_order_and_each_once()
+    public void Each_spare_node_is_allocated_once_and_in_order()
     {
-        var membership = Membership.Of(Group, "cache", kept: null);
+        var membership = Membership.Create(Group, "cache", saved: null);
         membership.Leave("cache-2");
         Assert.Equal(["cache-2", "cache-4", "cache-5", null], new[] { 1, 2, 3, 4 }.Select(_ => membership.TakeSpare()));
         Assert.False(membership.HasSpare);
         Assert.False(membership.Join("cache-2"));
-        Assert.Equal(1, membership.Departures["cache-2"]);
+        Assert.Equal(1, membership.RemovalCounts["cache-2"]);
     }
 
     [Fact]
-    public void Kept_data_has_the_members_that_it_had_and_nodes_that_were_declared_since()
+    public void Persisted_membership_is_restored_and_includes_newly_declared_nodes()
     {
-        var kept = Kept("cache-1", "cache-2", "cache-4") with
+        var kept = CreateState("cache-1", "cache-2", "cache-4") with
         {
             Members = ["cache-2", "cache-4"],
             Departures = new Dictionary<string, int> { ["cache-1"] = 1 },
         };
 
-        var membership = Membership.Of(Group, "cache", KeptState.Parse(kept.ToJson()));
+        var membership = Membership.Create(Group, "cache", PersistedState.Parse(kept.ToJson()));
 
         Assert.Equal(["cache-2", "cache-3", "cache-4"], membership.Members);
-        Assert.Equal(1, membership.Departures["cache-1"]);
+        Assert.Equal(1, membership.RemovalCounts["cache-1"]);
     }
 
     [Fact]
-    public void Data_of_before_there_were_spare_nodes_has_its_first_ones() =>
-        Assert.Equal(["cache-1", "cache-2", "cache-3"], Membership.Of(Group, "cache", Kept("cache-1", "cache-2", "cache-3")).Members);
+    public void Persisted_state_without_a_membership_list_defaults_to_the_initial_nodes() =>
+        Assert.Equal(["cache-1", "cache-2", "cache-3"], Membership.Create(Group, "cache", CreateState("cache-1", "cache-2", "cache-3")).Members);
 
-    private static KeptState Kept(params string[] nodes) => new(
+    private static PersistedState CreateState(params string[] nodes) => new(
         "cache",
         RedisMode.Raft,
         RedisRuntime.Process,

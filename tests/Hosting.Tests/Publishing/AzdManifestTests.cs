@@ -40,10 +40,10 @@ public sealed class AzdManifestTests : IDisposable
 
         var build = _project.Entries["fresh"]!["build"]!;
         Assert.Empty(_project.Prompts);
-        Assert.Equal(InRepository("RaftNode/Dockerfile"), _project.PathOf(build["dockerfile"]));
-        Assert.Equal(InRepository("."), _project.PathOf(build["context"]));
+        Assert.Equal(InRepository("RaftNode/Dockerfile"), _project.GetPath(build["dockerfile"]));
+        Assert.Equal(InRepository("."), _project.GetPath(build["context"]));
         var (argument, image) = Assert.Single(build["args"]!.AsObject());
-        Assert.Contains($"ARG {argument}=", await File.ReadAllTextAsync(_project.PathOf(build["dockerfile"])), StringComparison.Ordinal);
+        Assert.Contains($"ARG {argument}=", await File.ReadAllTextAsync(_project.GetPath(build["dockerfile"])), StringComparison.Ordinal);
         Assert.StartsWith("mcr.microsoft.com/", (string?)image, StringComparison.Ordinal);
     }
 
@@ -55,8 +55,8 @@ public sealed class AzdManifestTests : IDisposable
         var entry = _project.Entries["cache"]!;
         Assert.Empty(_project.Prompts);
         Assert.Equal("container.v1", (string?)entry["type"]);
-        Assert.True(File.Exists(Path.Combine(_project.PathOf(entry["build"]!["context"]), "RaftNode.dll")));
-        Assert.Contains("USER 999", await File.ReadAllTextAsync(_project.PathOf(entry["build"]!["dockerfile"])), StringComparison.Ordinal);
+        Assert.True(File.Exists(Path.Combine(_project.GetPath(entry["build"]!["context"]), "RaftNode.dll")));
+        Assert.Contains("USER 999", await File.ReadAllTextAsync(_project.GetPath(entry["build"]!["dockerfile"])), StringComparison.Ordinal);
 
         // azd pushes images to the registry named by the first output, and uses the second output to print the dashboard URL.
         Assert.Contains("AZURE_CONTAINER_REGISTRY_ENDPOINT", _project.ExportedOutputs);
@@ -115,12 +115,12 @@ public sealed class AzdManifestTests : IDisposable
         var salt = _project.Entries["redisenvironment-salt"]!["inputs"]!["value"]!;
         Assert.True((bool)salt["secret"]!);
         Assert.InRange((int)salt["default"]!["generate"]!["minLength"]!, 22, 100);
-        var bicep = await File.ReadAllTextAsync(_project.PathOf(_project.Entries["cache"]!["path"]));
+        var bicep = await File.ReadAllTextAsync(_project.GetPath(_project.Entries["cache"]!["path"]));
         Assert.Contains("@secure()\nparam redisenvironment_salt_value", bicep, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Next_to_nodes_a_principal_is_filled_in_and_a_missing_key_vault_is_logged()
+    public async Task With_published_nodes_the_principal_is_filled_in_and_a_missing_key_vault_is_logged()
     {
         await _project.PublishAsync(builder =>
         {
@@ -149,7 +149,7 @@ public sealed class AzdManifestTests : IDisposable
     [Theory]
     [InlineData("manifest")]
     [InlineData("default")]
-    public async Task A_managed_redis_is_rejected_in_an_azure_environment_of_aspire(string publisher)
+    public async Task Managed_Redis_is_rejected_in_an_Aspire_Azure_environment(string publisher)
     {
         using var application = new PublishedApp();
 
@@ -178,7 +178,7 @@ public sealed class AzdManifestTests : IDisposable
     }
 
     [Fact]
-    public async Task An_azure_environment_of_aspire_gets_the_connection_string_of_an_existing_server()
+    public async Task An_Aspire_Azure_environment_gets_the_connection_string_of_an_existing_server()
     {
         await _project.PublishAsync(builder =>
         {
@@ -190,7 +190,7 @@ public sealed class AzdManifestTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_compute_environment_gets_no_second_environment_and_none_of_our_checks()
+    public async Task A_custom_compute_environment_skips_the_generated_environment_and_Azure_validation()
     {
         await _project.PublishAsync(builder =>
         {

@@ -42,12 +42,12 @@ internal sealed partial class AzdProject : IDisposable
     /// references it.
     /// </summary>
     public IEnumerable<string> ExportedOutputs => Entries
-        .SelectMany(entry => ValuesOf(entry.Value!["env"]).Concat(ValuesOf(entry.Value["deployment"]?["params"]))
+        .SelectMany(entry => GetValues(entry.Value!["env"]).Concat(GetValues(entry.Value["deployment"]?["params"]))
             .Append((string?)entry.Value["connectionString"] ?? string.Empty))
         .SelectMany(text => Reference().Matches(text)).Where(match => match.Groups["kind"].Value == "outputs")
         .Select(match => match.Groups["member"].Value);
 
-    public string PathOf(JsonNode? path) => Path.GetFullPath(_application.PathOf((string)path!));
+    public string GetPath(JsonNode? path) => Path.GetFullPath(_application.GetPath((string)path!));
 
     public async Task PublishAsync(Action<IDistributedApplicationBuilder> configure)
     {
@@ -61,7 +61,7 @@ internal sealed partial class AzdProject : IDisposable
         // azd resolves these values even for a service that has its own Bicep file, and fails if any of them can't be resolved.
         foreach (var (name, entry) in Entries)
         {
-            foreach (var text in ValuesOf(entry!["env"]).Append((string?)entry["connectionString"] ?? string.Empty))
+            foreach (var text in GetValues(entry!["env"]).Append((string?)entry["connectionString"] ?? string.Empty))
             {
                 Resolve(text, service: name);
             }
@@ -81,9 +81,9 @@ internal sealed partial class AzdProject : IDisposable
             if ((deployment ?? entry) is var module && (string?)module["type"] == "azure.bicep.v0")
             {
                 // The Bicep CLI doesn't evaluate expressions that depend on secure parameters.
-                var text = await File.ReadAllTextAsync(PathOf(module["path"]));
+                var text = await File.ReadAllTextAsync(GetPath(module["path"]));
                 await File.WriteAllTextAsync(Path.Combine(folder.Path, $"{name}.bicep"), WithoutSecureParameters(text));
-                main.Append(ModuleOf(name, module["params"]!.AsObject(), isService: deployment is not null));
+                main.Append(BuildModule(name, module["params"]!.AsObject(), isService: deployment is not null));
             }
         }
 
@@ -108,7 +108,7 @@ internal sealed partial class AzdProject : IDisposable
         _appHost.Dispose();
     }
 
-    private static IEnumerable<string> ValuesOf(JsonNode? map) => map?.AsObject().Select(pair => (string)pair.Value!) ?? [];
+    private static IEnumerable<string> GetValues(JsonNode? map) => map?.AsObject().Select(pair => (string)pair.Value!) ?? [];
 
     private static string WithoutSecureParameters(string bicep) => bicep.Replace("@secure()\n", string.Empty, StringComparison.Ordinal);
 
@@ -116,10 +116,10 @@ internal sealed partial class AzdProject : IDisposable
     [GeneratedRegex(@"\{(?<name>[\w-]+)\.(?<kind>\w+)\.?(?<member>[\w.-]*)\}", RegexOptions.None, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Reference();
 
-    private string ModuleOf(string name, JsonObject parameters, bool isService)
+    private string BuildModule(string name, JsonObject parameters, bool isService)
     {
         var lines = parameters.Select(pair => $"    {pair.Key}: '{Resolve((string)pair.Value!, isService ? name : null)}'\n");
-        return $"module {BicepText.Identifier(name)} '{name}.bicep' = {{\n  name: '{name}'\n  params: {{\n{string.Concat(lines)}  }}\n}}\n";
+        return $"module {BicepText.ToIdentifier(name)} '{name}.bicep' = {{\n  name: '{name}'\n  params: {{\n{string.Concat(lines)}  }}\n}}\n";
     }
 
     /// <summary>Converts a manifest value to the contents of a Bicep string literal.</summary>
@@ -134,7 +134,7 @@ internal sealed partial class AzdProject : IDisposable
             ("parameter.v0", "value") => Parameters.GetValueOrDefault(name, $"value-of-{name}"),
             ("annotated.string", "value") => Resolve((string)entry["value"]!, service),
             (_, "connectionString") => Resolve((string)entry["connectionString"]!, service),
-            ("azure.bicep.v0", "outputs") => $"${{{BicepText.Identifier(name)}.outputs.{member}}}",
+            ("azure.bicep.v0", "outputs") => $"${{{BicepText.ToIdentifier(name)}.outputs.{member}}}",
             ("azure.bicep.v0", "secretOutputs") when AzdCreatesEnvironment && (string?)entry["params"]!["keyVaultName"] is "" => member,
             ("azure.bicep.v0", "secrets") when service is not null =>
                 match.Value == text ? $"https://{name}.example/secrets/{member}" : $"value-of-{member}",

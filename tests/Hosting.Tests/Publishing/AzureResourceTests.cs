@@ -25,14 +25,14 @@ public sealed class AzureResourceTests : IDisposable
         AssertStableNames(resources);
         var dashboard = resources[$"Microsoft.App/managedEnvironments/cae-{Token}/dotNetComponents/aspire-dashboard"];
         Assert.Equal("AspireDashboard", (string?)dashboard["properties"]!["componentType"]);
-        Assert.True((bool?)AppOf(resources, "api")["configuration"]!["runtime"]?["dotnet"]!["autoConfigureDataProtection"]);
-        Assert.Matches($@"{Identity}'.*\.clientId", VariableOf(AppOf(resources, "api"), "AZURE_CLIENT_ID"));
+        Assert.True((bool?)GetApp(resources, "api")["configuration"]!["runtime"]?["dotnet"]!["autoConfigureDataProtection"]);
+        Assert.Matches($@"{Identity}'.*\.clientId", GetVariable(GetApp(resources, "api"), "AZURE_CLIENT_ID"));
 
-        var node = AppOf(resources, "raft-2");
+        var node = GetApp(resources, "raft-2");
         Assert.Equal("built.example/raft", (string?)node["template"]!["containers"]![0]!["image"]);
         Assert.EndsWith(Identity, (string?)node["configuration"]!["registries"]![0]!["identity"], StringComparison.Ordinal);
         Assert.Equal("None", (string?)node["configuration"]!["identitySettings"]![0]!["lifecycle"]);
-        Assert.Equal("raft-2", VariableOf(node, "OTEL_SERVICE_NAME"));
+        Assert.Equal("raft-2", GetVariable(node, "OTEL_SERVICE_NAME"));
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class AzureResourceTests : IDisposable
         var resources = await _project.EvaluateAsync();
 
         AssertStableNames(resources);
-        Assert.Equal("registry.example/raftnode:1.0", (string?)AppOf(resources, "raft-1")["template"]!["containers"]![0]!["image"]);
+        Assert.Equal("registry.example/raftnode:1.0", (string?)GetApp(resources, "raft-1")["template"]!["containers"]![0]!["image"]);
     }
 
     /// <summary>Azure Container Apps creates a new revision when an app's template changes, so this test compares the templates.</summary>
@@ -70,7 +70,7 @@ public sealed class AzureResourceTests : IDisposable
         Assert.Equal(expected, ChangedApps(before, after));
         Assert.All(
             expected.Split(' '),
-            app => Assert.DoesNotContain("changed-value", AppOf(after, app)["template"]!.ToJsonString(), StringComparison.Ordinal));
+            app => Assert.DoesNotContain("changed-value", GetApp(after, app)["template"]!.ToJsonString(), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -115,11 +115,11 @@ public sealed class AzureResourceTests : IDisposable
         var role = resources.Single(one => one.Key.StartsWith("Microsoft.Authorization/", StringComparison.Ordinal)).Value["properties"]!;
         Assert.Matches($@"{Identity}'.*\.principalId", (string?)role["principalId"]);
         Assert.Equal(("ServicePrincipal", $"mi-{Token}"), ((string?)role["principalType"], (string?)role["description"]));
-        var shop = AppOf(resources, "shop");
-        Assert.Equal("https://vault.example/secrets/whole", (string?)SecretOf(shop, "WHOLE")["keyVaultUrl"]);
-        Assert.EndsWith(Identity, (string?)SecretOf(shop, "WHOLE")["identity"], StringComparison.Ordinal);
-        Assert.Equal("key=value-of-part;", (string?)SecretOf(shop, "PART")["value"]);
-        Assert.Equal("chosen", VariableOf(AppOf(resources, "custom"), "AZURE_CLIENT_ID"));
+        var shop = GetApp(resources, "shop");
+        Assert.Equal("https://vault.example/secrets/whole", (string?)GetSecret(shop, "WHOLE")["keyVaultUrl"]);
+        Assert.EndsWith(Identity, (string?)GetSecret(shop, "WHOLE")["identity"], StringComparison.Ordinal);
+        Assert.Equal("key=value-of-part;", (string?)GetSecret(shop, "PART")["value"]);
+        Assert.Equal("chosen", GetVariable(GetApp(resources, "custom"), "AZURE_CLIENT_ID"));
     }
 
     /// <summary>A parameter file saved by <c>azd infra gen</c> takes precedence over the parameters in the manifest.</summary>
@@ -152,22 +152,22 @@ public sealed class AzureResourceTests : IDisposable
             Assert.Contains($"Microsoft.Storage/storageAccounts/files{Token}/fileServices/default/shares/{node}", resources);
             var storage = resources[$"Microsoft.App/managedEnvironments/cae-{Token}/storages/{node}"]["properties"]!;
             Assert.Equal($"/files{Token}/{node}", (string?)storage["nfsAzureFile"]!["shareName"]);
-            Assert.Equal(node, (string?)AppOf(resources, node)["template"]!["volumes"]![0]!["storageName"]);
+            Assert.Equal(node, (string?)GetApp(resources, node)["template"]!["volumes"]![0]!["storageName"]);
         });
     }
 
     private static string ChangedApps(IReadOnlyDictionary<string, JsonNode> before, IReadOnlyDictionary<string, JsonNode> after) =>
         string.Join(' ', ((string[])["raft-1", "pair-1", "shop"])
-            .Where(app => !JsonNode.DeepEquals(AppOf(before, app)["template"], AppOf(after, app)["template"])));
+            .Where(app => !JsonNode.DeepEquals(GetApp(before, app)["template"], GetApp(after, app)["template"])));
 
-    private static JsonNode AppOf(IReadOnlyDictionary<string, JsonNode> resources, string name) =>
+    private static JsonNode GetApp(IReadOnlyDictionary<string, JsonNode> resources, string name) =>
         resources[$"Microsoft.App/containerApps/{name}"]["properties"]!;
 
-    private static JsonNode Named(JsonNode? list, string? name) => list!.AsArray().Single(item => (string?)item!["name"] == name)!;
+    private static JsonNode FindByName(JsonNode? list, string? name) => list!.AsArray().Single(item => (string?)item!["name"] == name)!;
 
-    private static string? VariableOf(JsonNode app, string name) =>
-        (string?)Named(app["template"]!["containers"]![0]!["env"], name)["value"];
+    private static string? GetVariable(JsonNode app, string name) =>
+        (string?)FindByName(app["template"]!["containers"]![0]!["env"], name)["value"];
 
-    private static JsonNode SecretOf(JsonNode app, string variable) =>
-        Named(app["configuration"]!["secrets"], (string?)Named(app["template"]!["containers"]![0]!["env"], variable)["secretRef"]);
+    private static JsonNode GetSecret(JsonNode app, string variable) =>
+        FindByName(app["configuration"]!["secrets"], (string?)FindByName(app["template"]!["containers"]![0]!["env"], variable)["secretRef"]);
 }

@@ -30,13 +30,13 @@ public sealed class EditedFileTests : IDisposable
     [InlineData("A=\"first \\\"\nB=second\"\n", "B=\n")]
     [InlineData("B=2\nA=1", "")]
     [InlineData("", "# About A.\nA=\nB=\n")]
-    public void Publishing_again_only_appends_the_missing_variables(string kept, string appended)
+    public void Publishing_again_only_appends_the_missing_variables(string existing, string appended)
     {
-        File.WriteAllText(Settings, kept);
+        File.WriteAllText(Settings, existing);
 
         Publish();
 
-        Assert.Equal(kept + appended, File.ReadAllText(Settings));
+        Assert.Equal(existing + appended, File.ReadAllText(Settings));
         Assert.Equal(PrivateFiles.FileMode, new FileInfo(Settings).UnixFileMode);
     }
 
@@ -75,9 +75,9 @@ public sealed class EditedFileTests : IDisposable
     [InlineData("Compose", "A=hidden\r\nB=''\r\n", "Enter values for B.")]
     [InlineData("Kubernetes", "export A=hidden\n", "the form A=value")]
     [InlineData("Kubernetes", "A=\"hidden\"\n", "quotes or spaces around the value of A")]
-    public void The_log_names_a_variable_that_the_target_would_misread_but_not_its_value(string target, string kept, string expected)
+    public void The_log_names_a_variable_that_the_target_would_misread_but_not_its_value(string target, string existing, string expected)
     {
-        File.WriteAllText(Settings, kept);
+        File.WriteAllText(Settings, existing);
 
         Publish(Enum.Parse<PublishingTargets>(target));
 
@@ -86,7 +86,7 @@ public sealed class EditedFileTests : IDisposable
     }
 
     [Fact]
-    public void The_user_of_a_node_can_read_its_script()
+    public void A_node_script_is_readable_by_the_container_user()
     {
         var script = Path.Combine(_folder.Path, "cache.sh");
         PrivateFiles.Write(script, "");
@@ -97,22 +97,22 @@ public sealed class EditedFileTests : IDisposable
     }
 
     [Fact]
-    public async Task The_recipe_of_the_manual_fills_empty_secrets_and_changes_no_other_value()
+    public async Task The_documented_script_fills_in_empty_secrets_and_changes_no_other_value()
     {
         await File.WriteAllTextAsync(Settings, "export A_PASSWORD=\r\nB_SECRET=\"\" \nC_PASSWORD=kept_SECRET=\n# D_SECRET=\nE=\n");
-        var recipe = (await File.ReadAllTextAsync(Manual())).Split("```")
+        var script = (await File.ReadAllTextAsync(GetDocPath())).Split("```")
             .Single(block => block.Contains("openssl rand", StringComparison.Ordinal));
 
-        await Tool.RunAsync("sh", ["-c", recipe["sh".Length..]], _folder.Path);
+        await Tool.RunAsync("sh", ["-c", script["sh".Length..]], _folder.Path);
 
         Assert.Matches(
             "^export A_PASSWORD=[0-9a-f]{32}\nB_SECRET=[0-9a-f]{32}\nC_PASSWORD=kept_SECRET=\n# D_SECRET=\nE=\n$",
             await File.ReadAllTextAsync(Settings));
     }
 
-    private static string Manual([CallerFilePath] string file = "") => Path.GetFullPath($"{file}/../../../../docs/reference/deployment.md");
+    private static string GetDocPath([CallerFilePath] string file = "") => Path.GetFullPath($"{file}/../../../../docs/reference/deployment.md");
 
-    private void Publish(PublishingTargets target = PublishingTargets.Compose) => PublishedFolder.Write(
+    private void Publish(PublishingTargets target = PublishingTargets.Compose) => OutputDirectory.Write(
         _folder.Path,
         new Dictionary<string, string>(StringComparer.Ordinal) { [".env"] = "# A remark.\n\n# About A.\nA=\nB=\n", ["cache.sh"] = "" },
         new PublicationLog(_logs.CreateLogger("publishing"), target));

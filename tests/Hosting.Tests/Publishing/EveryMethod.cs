@@ -38,7 +38,7 @@ internal static class EveryMethod
             .WithHttpsEndpoint().WithExternalHttpEndpoints().WithHttpEndpoint(name: "admin")
             .WithHttpProbe(ProbeType.Startup, "/alive").WithHttpProbe(ProbeType.Liveness, "/topologies", periodSeconds: 30)
             .WithHttpProbe(ProbeType.Readiness, "/health").WithArgs("--Commit", "80412e7");
-        TellDashboard(api);
+        ConfigureDashboard(api);
         AddProject(builder, "web", pair).WithExternalHttpEndpoints().AsHttp2Service().DisableForwardedHeaders().WithExplicitStart()
             .WithEndpointsInEnvironment(_ => true).WithReference(api).WaitFor(api).WithReference(store.GetEndpoint("redis"))
             .WithReference("docs", new Uri("https://docs.example/"))
@@ -96,7 +96,7 @@ internal static class EveryMethod
             .WithReference(builder.AddConnectionString("banner", ReferenceExpression.Create($"text={greeting}")));
     }
 
-    private static void TellDashboard(IResourceBuilder<ProjectResource> project) => project
+    private static void ConfigureDashboard(IResourceBuilder<ProjectResource> project) => project
         .WithUrl("https://docs.example/").WithUrlForEndpoint("http", url => url.DisplayText = "API").WithIconName("Cart").WithHidden()
         .WithCommand("greet", "Greet", _ => Task.FromResult(CommandResults.Success())).WithHttpCommand("/reset", "Reset")
         .WithHttpHealthCheck("/ready").ExcludeFromMcp().WithMcpServer().WithRequiredCommand("dotnet");

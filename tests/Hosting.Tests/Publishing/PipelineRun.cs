@@ -16,9 +16,9 @@ internal sealed class PipelineRun : IDisposable
     /// <summary>Gets the log output of the most recent run.</summary>
     public string Log { get; private set; } = string.Empty;
 
-    public string PathOf(string file) => Path.Combine(_folder.Path, "output", file);
+    public string GetPath(string file) => Path.Combine(_folder.Path, "output", file);
 
-    public void ForgetState() => Directory.Delete(Path.Combine(_folder.Path, "home"), recursive: true);
+    public void DeleteState() => Directory.Delete(Path.Combine(_folder.Path, "home"), recursive: true);
 
     /// <summary>
     /// Runs a pipeline step, or all steps if <paramref name="step"/> is null. Returns the errors, or an empty string if the run succeeded.
@@ -28,7 +28,7 @@ internal sealed class PipelineRun : IDisposable
         using var logs = new RecordedLogs();
         var builder = TestApplication.NewBuilder(
         [
-            "--operation=publish", $"--output-path={PathOf("")}", $"--ASPIRE_HOME={Path.Combine(_folder.Path, "home")}",
+            "--operation=publish", $"--output-path={GetPath("")}", $"--ASPIRE_HOME={Path.Combine(_folder.Path, "home")}",
             "--environment=Production", .. step is null ? [] : new[] { $"--step={step}" }, .. settings,
         ]);
         builder.Services.AddLogging(logging => logging.ClearProviders().AddProvider(logs));

@@ -11,7 +11,7 @@ public sealed class PublicationTests
     [InlineData("compose")]
     [InlineData("kubernetes")]
     [InlineData("manifest")]
-    public async Task No_published_file_holds_a_secret(string target)
+    public async Task No_published_file_contains_a_secret(string target)
     {
         using var application = new PublishedApp();
         var files = await application.PublishAsync(target, builder =>
@@ -28,7 +28,7 @@ public sealed class PublicationTests
     }
 
     [Fact]
-    public async Task The_published_connection_string_is_one_of_redislib()
+    public async Task RedisLib_can_parse_the_published_connection_string()
     {
         using var application = new PublishedApp();
         var files = await application.PublishAsync("compose", PublishedApp.AddAll);
@@ -66,7 +66,7 @@ public sealed class PublicationTests
                 .WithEnvironment(
                     "SCHEME",
                     ReferenceExpression.CreateConditional(
-                        new Answer("no"), "yes", ReferenceExpression.Create($"rediss"), ReferenceExpression.Create($"redis")))
+                        new ConstantValue("no"), "yes", ReferenceExpression.Create($"rediss"), ReferenceExpression.Create($"redis")))
                 .WaitFor(database).WaitFor(database);
         });
 
@@ -81,7 +81,7 @@ public sealed class PublicationTests
     }
 
     [Fact]
-    public async Task An_application_is_not_published_without_a_file_that_it_needs()
+    public async Task A_missing_bind_mount_file_prevents_publishing()
     {
         using var application = new PublishedApp();
 
@@ -95,20 +95,20 @@ public sealed class PublicationTests
     }
 
     [Fact]
-    public async Task A_cluster_of_ones_own_is_refused_for_azure_with_what_to_take_instead()
+    public async Task A_self_hosted_cluster_is_rejected_for_Azure_with_a_suggested_alternative()
     {
         using var application = new PublishedApp();
 
-        var refusal = await Assert.ThrowsAsync<DistributedApplicationException>(
+        var exception = await Assert.ThrowsAsync<DistributedApplicationException>(
             () => application.PublishAsync("manifest", builder => builder.AddRedisCluster("cache").PublishAsContainer()));
 
-        Assert.StartsWith("cache: ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("Azure Managed Redis", refusal.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain('\n', refusal.Message);
+        Assert.StartsWith("cache: ", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("Azure Managed Redis", exception.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain('\n', exception.Message);
     }
 
     [Fact]
-    public void A_managed_redis_is_refused_for_a_raft_group() =>
+    public void Managed_Redis_is_rejected_for_a_Raft_group() =>
         Assert.Throws<DistributedApplicationException>(() =>
             TestApplication.NewBuilder().AddRedisRaft("cache").PublishAsAzureManagedRedis());
 
@@ -118,7 +118,7 @@ public sealed class PublicationTests
     [InlineData("compose", "AZURE_MY_CACHE_CONNECTIONSTRING", false)]
     [InlineData("manifest", "AZURE_MY_CACHE_CONNECTIONSTRING", true)]
     [InlineData("manifest", "Parameters:other-connectionstring", false)]
-    public void A_connection_string_that_is_known_is_used(string target, string setting, bool isUsed)
+    public void A_configured_connection_string_is_used(string target, string setting, bool isUsed)
     {
         var builder = TestApplication.NewBuilder("--publisher", target);
         builder.Configuration[setting] = "redis.example:6379";
@@ -129,7 +129,7 @@ public sealed class PublicationTests
     }
 
     [Fact]
-    public void New_servers_can_be_asked_for_where_a_connection_string_is_known()
+    public void PublishAsContainer_overrides_a_configured_connection_string()
     {
         var builder = TestApplication.NewBuilder("--publisher", "compose");
         builder.Configuration["Parameters:cache-connectionstring"] = "redis.example:6379";
@@ -147,7 +147,7 @@ public sealed class PublicationTests
     [InlineData(".env", "AZURE_ENV_NAME=\"test\"\nAZURE_CACHE_CONNECTIONSTRING=\"redis.example:6379,password=known\"\n", true)]
     [InlineData(".env", "export AZURE_CACHE_CONNECTIONSTRING='redis.example:6379'\r\n", true)]
     [InlineData(".env", "AZURE_CACHE_CONNECTIONSTRING=\"\"\n", false)]
-    public async Task What_azd_was_told_is_found_in_its_environments(string name, string text, bool isFound)
+    public async Task A_saved_parameter_is_found_in_the_azd_environments(string name, string text, bool isFound)
     {
         using var folder = new TemporaryDirectory();
         var file = Path.Combine(Directory.CreateDirectory(Path.Combine(folder.Path, ".azure", "test")).FullName, name);
@@ -159,7 +159,7 @@ public sealed class PublicationTests
 
     /// <summary>Aspire's built-in publishers don't know about topology nodes, so they prompt for the connection string.</summary>
     [Fact]
-    public async Task An_application_that_aspire_publishes_elsewhere_asks_for_the_connection_string()
+    public async Task A_topology_in_a_compute_environment_defaults_to_a_connection_string_parameter()
     {
         using var application = new PublishedApp();
         RedisServerResource? cache = null;
@@ -175,7 +175,7 @@ public sealed class PublicationTests
     }
 
     [Fact]
-    public async Task An_excluded_topology_has_no_nodes_and_its_users_ask_for_a_connection_string()
+    public async Task An_excluded_topology_has_no_nodes_and_its_consumers_get_a_connection_string_parameter()
     {
         using var application = new PublishedApp();
 
@@ -219,7 +219,7 @@ public sealed class PublicationTests
 
     private sealed class ComputeEnvironment() : Resource("elsewhere"), IComputeEnvironmentResource;
 
-    private sealed class Answer(string text) : IValueProvider, IManifestExpressionProvider
+    private sealed class ConstantValue(string text) : IValueProvider, IManifestExpressionProvider
     {
         public string ValueExpression => "{answer}";
 

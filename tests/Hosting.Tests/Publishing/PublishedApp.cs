@@ -17,7 +17,7 @@ internal sealed class PublishedApp : IDisposable
     public string Log =>
         string.Concat(_logs.Entries.Where(line => line.Fields.ContainsKey("Subject")).Select(line => $"{line.Level}: {line.Text}\n"));
 
-    public string PathOf(string file) => Path.Combine(_folder.Path, file);
+    public string GetPath(string file) => Path.Combine(_folder.Path, file);
 
     /// <summary>
     /// Publishes the application to a target and returns the generated files. This is equivalent to <c>dotnet run --project AppHost --
@@ -33,7 +33,7 @@ internal sealed class PublishedApp : IDisposable
         return Directory.EnumerateFiles(_folder.Path, "*", SearchOption.AllDirectories)
             .Where(file => !file.Contains("/.aspire", StringComparison.Ordinal))
             .ToDictionary(
-                file => Path.GetRelativePath(_folder.Path, file), file => WithoutWay(File.ReadAllText(file)), StringComparer.Ordinal);
+                file => Path.GetRelativePath(_folder.Path, file), file => StripPathPrefix(File.ReadAllText(file)), StringComparer.Ordinal);
     }
 
     public static void AddAll(IDistributedApplicationBuilder builder)
@@ -59,7 +59,7 @@ internal sealed class PublishedApp : IDisposable
     }
 
     /// <summary>Removes the directory prefix from project paths in the manifest, because the prefix differs between machines.</summary>
-    private static string WithoutWay(string text) =>
+    private static string StripPathPrefix(string text) =>
         Regex.Replace(text, @"""[^""]*/(?=ApiService[/""])", "\"", RegexOptions.None, TimeSpan.FromSeconds(5));
 
     public void Dispose()

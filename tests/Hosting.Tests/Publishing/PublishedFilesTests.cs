@@ -9,16 +9,16 @@ namespace Hosting.Tests.Publishing;
 public sealed class PublishedFilesTests
 {
     private const string RecordVariable = "PUBLISHING_RECORD";
-    private const string ScriptEnding = ".sh";
+    private const string ScriptExtension = ".sh";
 
     [Theory]
     [InlineData("compose")]
     [InlineData("kubernetes")]
     [InlineData("manifest")]
-    public Task What_is_published_is_what_was_recorded(string target) => CompareAsync(target, target, PublishedApp.AddAll);
+    public Task Published_files_match_the_baselines(string target) => CompareAsync(target, target, PublishedApp.AddAll);
 
     [Fact]
-    public Task An_application_with_managed_redis_alone_leaves_its_environment_to_azd() =>
+    public Task With_only_managed_Redis_azd_creates_the_environment() =>
         CompareAsync("manifest", "manifest-of-managed", builder =>
     {
         var cache = builder.AddRedisSentinel("cache");
@@ -47,37 +47,37 @@ public sealed class PublishedFilesTests
     [InlineData("compose")]
     [InlineData("kubernetes")]
     [InlineData("manifest")]
-    public Task Every_method_is_published_or_named_in_the_log(string target) =>
+    public Task Every_method_is_either_published_or_reported_in_the_log(string target) =>
         CompareAsync(target, $"{target}-of-every-method", builder => EveryMethod.Add(builder, isForAzure: target == "manifest"));
 
     [Fact]
-    public Task The_log_names_what_azd_and_a_managed_redis_do_not_get() =>
+    public Task The_log_reports_settings_that_azd_and_managed_Redis_do_not_support() =>
         CompareAsync("manifest", "managed-of-every-method", builder => EveryMethod.Add(builder, isForAzure: true, hasOwnServers: false));
 
-    private static async Task CompareAsync(string target, string record, Action<IDistributedApplicationBuilder> configure)
+    private static async Task CompareAsync(string target, string baseline, Action<IDistributedApplicationBuilder> configure)
     {
         using var application = new PublishedApp();
         var published = (await application.PublishAsync(target, configure)).ToDictionary(StringComparer.Ordinal);
         published.Add("log.txt", application.Log);
         if (Environment.GetEnvironmentVariable(RecordVariable) is "1")
         {
-            Record(record, published);
+            Record(baseline, published);
         }
 
         // Include the shared scripts that the recorded files reference.
-        var own = Directory.GetFiles(FolderOf(record, ""));
+        var own = Directory.GetFiles(GetDirectory(baseline, ""));
         var text = string.Concat(own.Where(file => Path.GetExtension(file) is ".yaml" or ".json").Select(File.ReadAllText));
-        var shared = Directory.EnumerateFiles(FolderOf(record, ScriptEnding))
+        var shared = Directory.EnumerateFiles(GetDirectory(baseline, ScriptExtension))
             .Where(file => text.Contains(Path.GetFileName(file), StringComparison.Ordinal));
         Assert.Equal(
             own.Concat(shared).Order(StringComparer.Ordinal),
-            published.Keys.Select(file => PathOf(record, file)).Order(StringComparer.Ordinal));
-        Assert.All(published, file => Assert.Equal(File.ReadAllText(PathOf(record, file.Key)), file.Value));
+            published.Keys.Select(file => GetPath(baseline, file)).Order(StringComparer.Ordinal));
+        Assert.All(published, file => Assert.Equal(File.ReadAllText(GetPath(baseline, file.Key)), file.Value));
     }
 
-    private static void Record(string record, IReadOnlyDictionary<string, string> files)
+    private static void Record(string baseline, IReadOnlyDictionary<string, string> files)
     {
-        var folder = FolderOf(record, "");
+        var folder = GetDirectory(baseline, "");
         if (Directory.Exists(folder))
         {
             Directory.Delete(folder, recursive: true);
@@ -85,23 +85,23 @@ public sealed class PublishedFilesTests
 
         foreach (var (name, text) in files)
         {
-            Directory.CreateDirectory(FolderOf(record, name));
-            File.WriteAllText(PathOf(record, name), text);
+            Directory.CreateDirectory(GetDirectory(baseline, name));
+            File.WriteAllText(GetPath(baseline, name), text);
         }
     }
 
-    private static string PathOf(string record, string file) => Path.Combine(FolderOf(record, file), Path.GetFileName(file));
+    private static string GetPath(string baseline, string file) => Path.Combine(GetDirectory(baseline, file), Path.GetFileName(file));
 
     /// <summary>
     /// Returns the baseline directory for a file. Node scripts and static Bicep files are the same in every test, so they share one
     /// directory.
     /// </summary>
-    private static string FolderOf(string record, string file) => Path.Combine(
-        FolderOfThisFile(),
+    private static string GetDirectory(string baseline, string file) => Path.Combine(
+        GetSourceDirectory(),
         "Recorded",
-        file.EndsWith(ScriptEnding, StringComparison.Ordinal) || file is "managed-redis.bicep" or "redis-environment.bicep"
+        file.EndsWith(ScriptExtension, StringComparison.Ordinal) || file is "managed-redis.bicep" or "redis-environment.bicep"
             ? "scripts"
-            : record);
+            : baseline);
 
-    private static string FolderOfThisFile([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
+    private static string GetSourceDirectory([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 }

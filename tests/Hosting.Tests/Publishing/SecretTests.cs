@@ -7,7 +7,7 @@ namespace Hosting.Tests.Publishing;
 public sealed class SecretTests
 {
     [Fact]
-    public async Task Another_secret_of_a_program_restarts_no_node_in_kubernetes()
+    public async Task Kubernetes_nodes_reference_only_the_secret_of_their_own_topology()
     {
         using var application = new PublishedApp();
         var files = await application.PublishAsync("kubernetes", PublishedApp.AddAll);
@@ -19,7 +19,7 @@ public sealed class SecretTests
     }
 
     [Fact]
-    public async Task Topologies_with_one_password_have_it_filled_in_once()
+    public async Task A_password_shared_by_topologies_is_entered_only_once()
     {
         using var application = new PublishedApp();
         var files = await application.PublishAsync("kubernetes", builder =>
@@ -46,18 +46,18 @@ public sealed class SecretTests
         using var application = new PublishedApp();
         var node = await PublishNodeAsync(application, password, "\n", FreePorts.Next());
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Tool.RunAsync("env", node));
+        var exception = await Assert.ThrowsAsync<InvalidOperationException>(() => Tool.RunAsync("env", node));
 
         Assert.StartsWith(
             $"env ended with 1:\ncache-1: cannot start: REDIS_PASSWORD or PEER_SECRET {reason}",
-            refusal.Message,
+            exception.Message,
             StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("\n")]
     [InlineData("\r\n")]
-    public async Task Line_ends_after_the_password_and_in_the_script_do_not_count(string lineEnd)
+    public async Task Line_endings_after_the_password_and_in_the_script_are_ignored(string lineEnd)
     {
         const string Password = "s*[e]\"c\\r$t";
         using var application = new PublishedApp();
@@ -83,8 +83,8 @@ public sealed class SecretTests
             "compose", builder => builder.AddRedisServer("cache").WithRedisConfiguration("bind", "127.0.0.1"));
         var script = files["compose/cache.sh"].Replace("6379", $"{port}", StringComparison.Ordinal)
             .Replace("/tmp/node.conf", "/data/node.conf", StringComparison.Ordinal)
-            .Replace("/data", application.PathOf("compose"), StringComparison.Ordinal);
-        await File.WriteAllTextAsync(application.PathOf("cache.sh"), script.ReplaceLineEndings(lineEnd));
-        return ["NODE=cache-1", $"REDIS_PASSWORD={password}", "sh", application.PathOf("cache.sh")];
+            .Replace("/data", application.GetPath("compose"), StringComparison.Ordinal);
+        await File.WriteAllTextAsync(application.GetPath("cache.sh"), script.ReplaceLineEndings(lineEnd));
+        return ["NODE=cache-1", $"REDIS_PASSWORD={password}", "sh", application.GetPath("cache.sh")];
     }
 }

@@ -34,6 +34,6 @@ public sealed class RelayRouteTests
         Assert.Equal((RelayAction.Close, RelayAction.Forward, true), (moved.ActionFor(Old), moved.ActionFor(New), moved.AcceptsClients));
     }
 
-    private static TopologyDescription Observed(NodeRole ofOld, params RedisEndpoint[] masters) =>
-        new(RedisMode.Sentinel, TopologyHealth.Degraded, [], masters, [], [new NodeDescription(Old, ofOld, null, [], null)]);
+    private static TopologyDescription Observed(NodeRole oldRole, params RedisEndpoint[] masters) =>
+        new(RedisMode.Sentinel, TopologyHealth.Degraded, [], masters, [], [new NodeDescription(Old, oldRole, null, [], null)]);
 }

@@ -48,7 +48,7 @@ public sealed class RelayRunTests
         var topology = application.Resource<RedisTopologyResource>("cache");
         await using var client = await PlainClient.ConnectAsync(topology);
         var before = await ServerPortAsync(client);
-        var primary = topology.DataNodes.Single(node => $"{topology.Plan!.PortsOf(node.Name).Port}" == before).Name;
+        var primary = topology.DataNodes.Single(node => $"{topology.Plan!.GetPorts(node.Name).Port}" == before).Name;
 
         await application.ExecuteAsync(primary, fault);
         await IncrementAsync(client);
@@ -58,7 +58,7 @@ public sealed class RelayRunTests
     }
 
     [Fact]
-    public async Task Large_values_pass_and_a_client_that_closes_its_sending_side_gets_its_replies()
+    public async Task The_relay_forwards_large_values_and_replies_to_a_half_closed_connection()
     {
         await using var application = await TestApplication.BeginAsync(builder =>
             TestTopologies.Upgrade(builder.AddRedis("cache").WithPassword(null), RedisMode.MasterReplica));

@@ -13,7 +13,7 @@ public sealed class ContainerRunTests
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task A_topology_of_containers_forms_and_its_addresses_are_reached_from_the_host_and_from_containers(RedisMode mode)
+    public async Task A_container_topology_forms_and_is_reachable_from_the_host_and_from_containers(RedisMode mode)
     {
         await using var application = await StartAsync(mode);
         var topology = application.Resource<RedisTopologyResource>("cache");
@@ -47,16 +47,16 @@ public sealed class ContainerRunTests
     [ContainerTheory]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task A_master_that_is_killed_and_made_anew_comes_back_as_a_replica(RedisMode mode)
+    public async Task A_killed_master_container_is_recreated_as_a_replica(RedisMode mode)
     {
         await using var application = await StartAsync(mode);
-        await TestTopologies.AKilledMasterIsReplacedAndComesBackAsAReplica(application, mode);
+        await TestTopologies.AssertKilledMasterRejoinsAsync(application, mode);
     }
 
     [ContainerTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_test_kit_loses_the_master_of_a_topology_of_containers_and_brings_it_back(bool isPaused)
+    public async Task The_test_kit_kills_or_pauses_a_master_container_and_recovers_it(bool isPaused)
     {
         await using var application = await KitApplication.StartAsync(app =>
             app.AddRedisSentinel("cache").WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithRuntime(RedisRuntime.Container));
@@ -71,7 +71,7 @@ public sealed class ContainerRunTests
     }
 
     [ContainerFact]
-    public async Task A_sentinel_that_is_made_anew_watches_the_master_again()
+    public async Task A_recreated_sentinel_monitors_the_master_again()
     {
         await using var application = await StartAsync(RedisMode.Sentinel);
         await application.ExecuteAsync("cache-sentinel-1", KnownResourceCommands.RestartCommand);
@@ -81,7 +81,7 @@ public sealed class ContainerRunTests
     }
 
     [ContainerFact]
-    public async Task A_fixed_port_that_somebody_else_holds_fails_the_topology()
+    public async Task A_topology_fails_to_start_if_a_fixed_port_is_in_use()
     {
         using var other = new TcpListener(IPAddress.Any, 0);
         other.Start();

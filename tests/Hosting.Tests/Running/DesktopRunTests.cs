@@ -13,7 +13,7 @@ public sealed class DesktopRunTests
     private static readonly RedisMode[] Modes = [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];
 
     [Fact]
-    public async Task Kept_topologies_serve_by_localhost_and_go_on_at_another_address()
+    public async Task Persistent_topologies_work_through_localhost_after_the_announced_address_changes()
     {
         using var folder = new TemporaryDirectory();
         for (var run = 1; run <= 2; run++)

@@ -8,7 +8,7 @@ namespace Hosting.Tests.Running;
 public abstract class FormedTopologyTests(SharedTopology shared, RedisMode mode, string summary) : IClassFixture<SharedTopology>
 {
     [Fact]
-    public async Task A_topology_forms_is_healthy_and_tells_its_roles()
+    public async Task A_topology_forms_becomes_healthy_and_reports_its_roles()
     {
         var application = await shared.StartedAsync(mode);
         await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, text => text == summary);
@@ -22,7 +22,7 @@ public abstract class FormedTopologyTests(SharedTopology shared, RedisMode mode,
     }
 
     [Fact]
-    public async Task The_show_command_tells_what_every_node_says()
+    public async Task The_show_command_lists_the_state_of_every_node()
     {
         var application = await shared.StartedAsync(mode);
         var shown = (await application.ExecuteAsync("cache", application.Resource<RedisTopologyResource>("cache").NodeTable.Name)).Data!;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RedisTopologies.Hosting.Figures;
+using RedisTopologies.Hosting.Statistics;
 using TestServers;
 
 namespace Hosting.Tests.Running;
@@ -7,10 +7,10 @@ namespace Hosting.Tests.Running;
 public sealed class NodeProcessTests
 {
     [Fact]
-    public async Task A_server_whose_temporary_directory_is_gone_ends_on_SIGTERM()
+    public async Task A_server_exits_on_SIGTERM_after_its_temporary_directory_is_deleted()
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisServer("cache").WithPersistence());
-        var id = ReplyFields.OfInfo(await application.RunAsync("cache-1", "INFO", "server"))["process_id"];
+        var id = ReplyFields.ParseInfo(await application.RunAsync("cache-1", "INFO", "server"))["process_id"];
         using var server = Process.GetProcessById(int.Parse(id));
         Directory.Delete(application.Resource<RedisTopologyResource>("cache").TemporaryPath, recursive: true);
 

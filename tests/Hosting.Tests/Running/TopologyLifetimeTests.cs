@@ -18,7 +18,7 @@ public sealed class TopologyLifetimeTests : IDisposable
     private readonly string _path = Path.Combine(Path.GetTempPath(), $"hosting-tests-{Guid.NewGuid():N}");
 
     [Fact]
-    public async Task Nothing_is_left_of_a_topology_whose_data_is_not_kept()
+    public async Task A_temporary_topology_leaves_no_files_or_processes_behind()
     {
         string directory;
         await using (var application = await TestApplication.StartAsync(builder => builder.AddRedisReplication("cache")))
@@ -33,32 +33,32 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task Kept_data_comes_back_with_the_roles_that_it_had()
+    public async Task A_persistent_topology_restores_its_data_and_roles()
     {
-        await using (var first = await StartKeptAsync(builder => builder.AddRedisReplication("cache")))
+        await using (var first = await StartPersistentAsync(builder => builder.AddRedisReplication("cache")))
         {
             await first.ExecuteAsync("cache-2", "fail-over-to-this");
             await first.RunAsync("cache-2", "SET", "key", "value");
         }
 
-        await using var second = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
+        await using var second = await StartPersistentAsync(builder => builder.AddRedisReplication("cache"));
         await second.WaitForRoleAsync("cache-2", "master");
         Assert.Equal("value", (await second.RunAsync("cache-2", "GET", "key")).AsString());
         Assert.Equal("value", (await second.RunAsync("cache-1", "GET", "key")).AsString());
     }
 
     [Fact]
-    public async Task A_kept_cluster_comes_back_on_its_ports_with_its_data()
+    public async Task A_persistent_cluster_restores_its_ports_and_data()
     {
         int port;
-        await using (var first = await StartKeptAsync(builder => builder.AddRedisCluster("cache")))
+        await using (var first = await StartPersistentAsync(builder => builder.AddRedisCluster("cache")))
         {
             port = first.Resource<IRedisNodeResource>("cache-1").GetEndpoint("tcp").Port;
             await using var writer = await ConnectAsync(first);
             await writer.WriteAsync("key", "value"u8.ToArray());
         }
 
-        await using var second = await StartKeptAsync(builder => builder.AddRedisCluster("cache"));
+        await using var second = await StartPersistentAsync(builder => builder.AddRedisCluster("cache"));
         Assert.Equal(port, second.Resource<IRedisNodeResource>("cache-1").GetEndpoint("tcp").Port);
 
         // Connect through a cluster client. Nodes shut down one at a time, so a replica may have been promoted during the shutdown.
@@ -67,32 +67,32 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_kept_cluster_whose_first_start_was_cut_short_starts_when_what_was_in_the_way_is_gone()
+    public async Task A_persistent_cluster_starts_after_a_port_conflict_interrupted_its_first_start()
     {
-        var firstPort = FreeBlock(12);
+        var firstPort = FindFreePorts(12);
         using (var other = new TcpListener(IPAddress.Any, firstPort + 1))
         {
             other.Start();
             await using var first = await TestApplication.BeginAsync(builder =>
-                Keep(builder, builder.AddRedisCluster("cache")).WithPorts(firstPort));
+                MakePersistent(builder, builder.AddRedisCluster("cache")).WithPorts(firstPort));
             Assert.Contains("cache-2 failed to start", await WaitUntilFailedAsync(first), StringComparison.Ordinal);
             await Eventually.Is(() => File.Exists(Path.Combine(_path, "cache-1", ClusterFiles.Name)));
         }
 
-        await using var second = await StartKeptAsync(builder => builder.AddRedisCluster("cache").WithPorts(firstPort));
+        await using var second = await StartPersistentAsync(builder => builder.AddRedisCluster("cache").WithPorts(firstPort));
         await second.WaitUntilHealthyAsync("cache");
     }
 
     [Fact]
-    public async Task Kept_sentinels_watch_the_master_of_the_run_before()
+    public async Task Persistent_sentinels_monitor_the_master_from_the_previous_run()
     {
-        await using (var first = await StartKeptAsync(builder => builder.AddRedisSentinel("cache")))
+        await using (var first = await StartPersistentAsync(builder => builder.AddRedisSentinel("cache")))
         {
             await first.ExecuteAsync("cache", "fail-over");
             await first.WaitForRoleAsync("cache-1", "replica");
         }
 
-        await using var second = await StartKeptAsync(builder => builder.AddRedisSentinel("cache"));
+        await using var second = await StartPersistentAsync(builder => builder.AddRedisSentinel("cache"));
         await second.WaitForRoleAsync("cache-1", "replica");
     }
 
@@ -102,32 +102,32 @@ public sealed class TopologyLifetimeTests : IDisposable
     [InlineData(RedisMode.Cluster)]
     public async Task No_key_is_lost_when_everything_is_killed_and_the_masters_directory_is_gone(RedisMode mode)
     {
-        await using (var first = await StartKeptAsync(builder => TestTopologies.Add(builder, mode)))
+        await using (var first = await StartPersistentAsync(builder => TestTopologies.Add(builder, mode)))
         {
             await first.RunAsync("cache-1", "SET", Key, "value");
-            await WaitUntilOnAllDisksAsync(first);
+            await WaitUntilPersistedAsync(first);
             await Task.WhenAll(
                 first.Resource<RedisTopologyResource>("cache").Nodes.Select(node => first.ExecuteAsync(node.Name, NodeCommands.Kill)));
         }
 
         Directory.Delete(Path.Combine(_path, "cache-1"), recursive: true);
-        await using var second = await StartKeptAsync(builder => TestTopologies.Add(builder, mode));
+        await using var second = await StartPersistentAsync(builder => TestTopologies.Add(builder, mode));
         await using var client = await ConnectAsync(second);
         Assert.Equal("value", (await client.ExecuteAsync(RedisCommand.Create("GET", Key), second.Deadline)).AsString());
     }
 
     [Fact]
-    public async Task No_key_is_lost_when_it_is_not_known_any_more_who_was_the_master()
+    public async Task No_key_is_lost_when_the_state_file_that_records_the_master_is_deleted()
     {
-        await using (var first = await StartKeptAsync(builder => builder.AddRedisReplication("cache", replicas: 1)))
+        await using (var first = await StartPersistentAsync(builder => builder.AddRedisReplication("cache", replicas: 1)))
         {
             await first.RunAsync("cache-1", "SET", Key, "value");
-            await WaitUntilOnAllDisksAsync(first);
+            await WaitUntilPersistedAsync(first);
         }
 
         File.Delete(Path.Combine(_path, "topology.json"));
         await using var second = await TestApplication.BeginAsync(builder =>
-            Keep(builder, builder.AddRedisReplication("cache", replicas: 1)));
+            MakePersistent(builder, builder.AddRedisReplication("cache", replicas: 1)));
         var problem = await second.WaitForPropertyAsync(
             "cache", NodeStatus.TopologyProperty, value => value?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
         Assert.Contains("cache-1", problem, StringComparison.Ordinal);
@@ -143,11 +143,11 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_died_long_ago_follows_the_last_master_however_much_it_has()
+    public async Task A_stale_node_replicates_the_last_master_even_if_it_has_more_keys()
     {
-        await RunUntilTheFirstHasFallenBehindAsync();
+        await CreateStaleMasterAsync();
 
-        await using var second = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
+        await using var second = await StartPersistentAsync(builder => builder.AddRedisReplication("cache"));
         await second.WaitForRoleAsync("cache-2", "master");
         foreach (var node in (string[])["cache-1", "cache-2", "cache-3"])
         {
@@ -157,13 +157,13 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_died_long_ago_is_neither_gone_on_from_nor_wiped_where_the_others_have_lost_their_data()
+    public async Task A_stale_node_is_neither_promoted_nor_wiped_when_the_other_nodes_lose_their_data()
     {
-        await RunUntilTheFirstHasFallenBehindAsync();
+        await CreateStaleMasterAsync();
         Directory.Delete(Path.Combine(_path, "cache-2"), recursive: true);
         Directory.Delete(Path.Combine(_path, "cache-3"), recursive: true);
 
-        await using var second = await TestApplication.BeginAsync(builder => Keep(builder, builder.AddRedisReplication("cache")));
+        await using var second = await TestApplication.BeginAsync(builder => MakePersistent(builder, builder.AddRedisReplication("cache")));
         var problem = await second.WaitForPropertyAsync(
             "cache", NodeStatus.TopologyProperty, value => value?.Contains("FLUSHALL", StringComparison.Ordinal) == true);
         Assert.StartsWith("Only cache-1 holds data, but that data was behind", problem, StringComparison.Ordinal);
@@ -176,26 +176,26 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_second_application_on_a_kept_directory_says_so_and_runs_no_server()
+    public async Task A_second_application_on_the_same_data_directory_fails_without_starting_servers()
     {
-        await using var first = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
-        await using var second = await TestApplication.BeginAsync(builder => Keep(builder, builder.AddRedisReplication("cache")));
+        await using var first = await StartPersistentAsync(builder => builder.AddRedisReplication("cache"));
+        await using var second = await TestApplication.BeginAsync(builder => MakePersistent(builder, builder.AddRedisReplication("cache")));
         Assert.Contains(
             $"Another AppHost or topology is using {_path}", await WaitUntilFailedAsync(second), StringComparison.Ordinal);
         Assert.Equal(3, ProcessesIn(_path).Count);
     }
 
     [Fact]
-    public async Task The_topology_is_watched_on_when_its_state_can_not_be_written()
+    public async Task Monitoring_continues_when_the_state_file_cannot_be_written()
     {
-        await using var application = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
+        await using var application = await StartPersistentAsync(builder => builder.AddRedisReplication("cache"));
         var state = Path.Combine(_path, "topology.json");
         File.Delete(state);
         Directory.CreateDirectory(Path.Combine(state, "in-the-way"));
         await application.ExecuteAsync("cache-2", "fail-over-to-this");
         await application.WaitForRoleAsync("cache-2", "master");
         await application.ExecuteAsync("cache-3", NodeCommands.Kill);
-        await application.WaitForRoleAsync("cache-3", NodeStatus.SilentRole);
+        await application.WaitForRoleAsync("cache-3", NodeStatus.UnresponsiveRole);
 
         Directory.Delete(state, recursive: true);
         await Eventually.Is(() =>
@@ -203,7 +203,7 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_is_not_installed_is_told_at_once()
+    public async Task A_missing_server_executable_is_reported_immediately()
     {
         await using var application = await TestApplication.BeginAsync(builder => builder.AddRedisReplication("cache")
             .WithExecutable("no-such-redis-server").WithRuntime(RedisRuntime.Process));
@@ -212,7 +212,7 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_ends_at_once_fails_the_topology_with_its_exit_code()
+    public async Task A_server_that_exits_immediately_fails_the_topology_with_its_exit_code()
     {
         Directory.CreateDirectory(_path);
         var server = Path.Combine(_path, "broken-server");
@@ -224,7 +224,7 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_fixed_port_that_somebody_else_holds_fails_the_topology()
+    public async Task A_topology_fails_to_start_if_a_fixed_port_is_in_use()
     {
         using var other = new TcpListener(IPAddress.Any, 0);
         other.Start();
@@ -236,11 +236,11 @@ public sealed class TopologyLifetimeTests : IDisposable
 
     public void Dispose() => TemporaryRoot.Remove(_path);
 
-    private Task<TestApplication> StartKeptAsync<T>(Func<IDistributedApplicationBuilder, IResourceBuilder<T>> add)
+    private Task<TestApplication> StartPersistentAsync<T>(Func<IDistributedApplicationBuilder, IResourceBuilder<T>> add)
         where T : RedisTopologyResource => TestApplication.StartAsync(builder =>
-            Keep(builder, add(builder)));
+            MakePersistent(builder, add(builder)));
 
-    private IResourceBuilder<T> Keep<T>(IDistributedApplicationBuilder builder, IResourceBuilder<T> topology)
+    private IResourceBuilder<T> MakePersistent<T>(IDistributedApplicationBuilder builder, IResourceBuilder<T> topology)
         where T : RedisTopologyResource => topology.WithRuntime(RedisRuntime.Process).WithDataDirectory(_path)
             .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true));
 
@@ -248,28 +248,28 @@ public sealed class TopologyLifetimeTests : IDisposable
     /// Creates persistent data in which the original master is stale. That node is killed while it has three keys, and the remaining nodes
     /// then replace those keys with one new key.
     /// </summary>
-    private async Task RunUntilTheFirstHasFallenBehindAsync()
+    private async Task CreateStaleMasterAsync()
     {
-        await using var first = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
+        await using var first = await StartPersistentAsync(builder => builder.AddRedisReplication("cache"));
         await first.RunAsync("cache-1", "MSET", "a", "old", "b", "old", "c", "old");
 
         // Wait for both replicas, because a replica that is behind another replica can't be promoted.
         Assert.Equal(2, (await first.RunAsync("cache-1", "WAIT", 2, 0)).AsInt64());
-        await WaitUntilOnAllDisksAsync(first);
+        await WaitUntilPersistedAsync(first);
         await first.ExecuteAsync("cache-1", NodeCommands.Kill);
         await first.ExecuteAsync("cache-2", "fail-over-to-this");
         await first.RunAsync("cache-2", "DEL", "a", "b", "c");
         await first.RunAsync("cache-2", "SET", Key, "value");
         Assert.Equal(1, (await first.RunAsync("cache-2", "WAIT", 1, 0)).AsInt64());
         var state = Path.Combine(_path, "topology.json");
-        await Eventually.Is(() => KeptState.Parse(File.ReadAllText(state)) is { Master: "cache-2", Current: ["cache-2", "cache-3"] });
+        await Eventually.Is(() => PersistedState.Parse(File.ReadAllText(state)) is { Master: "cache-2", Current: ["cache-2", "cache-3"] });
     }
 
     /// <summary>
     /// Waits until no node has a pending full resynchronization or AOF rewrite. After its initial synchronization, a replica has no data in
     /// its append-only file until the rewrite completes.
     /// </summary>
-    private static async Task WaitUntilOnAllDisksAsync(TestApplication application)
+    private static async Task WaitUntilPersistedAsync(TestApplication application)
     {
         foreach (var node in application.Resource<RedisTopologyResource>("cache").DataNodes)
         {
@@ -303,7 +303,7 @@ public sealed class TopologyLifetimeTests : IDisposable
             TaskScheduler.Default);
 
     /// <summary>Finds a range of consecutive free ports and returns the first port.</summary>
-    private static int FreeBlock(int length)
+    private static int FindFreePorts(int length)
     {
         var first = 7400;
         while (Enumerable.Range(first, length).Any(port => !RedisTopologies.Hosting.Runtime.FreePorts.IsFree(port)))
@@ -328,11 +328,11 @@ public sealed class TopologyLifetimeTests : IDisposable
     /// </summary>
     private static IReadOnlyList<string> ProcessesIn(string directory) =>
     [
-        .. Directory.EnumerateDirectories("/proc").Select(process => WorkingDirectoryOf(process)).OfType<string>()
+        .. Directory.EnumerateDirectories("/proc").Select(process => GetWorkingDirectory(process)).OfType<string>()
             .Where(path => path.StartsWith(directory, StringComparison.Ordinal)),
     ];
 
-    private static string? WorkingDirectoryOf(string process)
+    private static string? GetWorkingDirectory(string process)
     {
         try
         {

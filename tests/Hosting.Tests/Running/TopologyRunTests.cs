@@ -18,7 +18,7 @@ public sealed class TopologyRunTests
 
     [Theory]
     [MemberData(nameof(Modes))]
-    public async Task The_fail_over_command_is_done_when_the_roles_have_moved(RedisMode mode, string summary)
+    public async Task The_failover_command_completes_after_the_roles_have_changed(RedisMode mode, string summary)
     {
         Assert.NotEmpty(summary);
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
@@ -32,18 +32,18 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
-    public async Task A_replica_that_is_told_to_take_over_does()
+    public async Task The_promote_command_promotes_a_replica_and_rejects_a_master()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
         await application.ExecuteAsync("cache-3", "fail-over-to-this");
         Assert.Equal(["cache-3"], await MastersAsync(application));
-        var refused = await application.TryExecuteAsync("cache-3", "fail-over-to-this");
-        Assert.False(refused.Success);
-        Assert.Equal("cache-3 can't be promoted because it isn't currently a replica.", refused.Message);
+        var rejected = await application.TryExecuteAsync("cache-3", "fail-over-to-this");
+        Assert.False(rejected.Success);
+        Assert.Equal("cache-3 can't be promoted because it isn't currently a replica.", rejected.Message);
     }
 
     [Fact]
-    public async Task A_killed_master_that_no_sentinel_replaces_is_replaced_by_the_fail_over_command()
+    public async Task The_failover_command_replaces_a_killed_master_when_there_are_no_sentinels()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
         await application.ExecuteAsync("cache-1", NodeCommands.Kill);
@@ -65,15 +65,15 @@ public sealed class TopologyRunTests
     public async Task A_killed_master_is_replaced_and_comes_back_as_a_replica(RedisMode mode)
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
-        await TestTopologies.AKilledMasterIsReplacedAndComesBackAsAReplica(application, mode);
+        await TestTopologies.AssertKilledMasterRejoinsAsync(application, mode);
     }
 
     [Fact]
-    public async Task A_replica_that_is_started_again_follows_the_master_of_now()
+    public async Task A_restarted_replica_follows_the_current_master()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
         await application.ExecuteAsync("cache-3", KnownResourceCommands.StopCommand);
-        await application.WaitForRoleAsync("cache-3", NodeStatus.SilentRole);
+        await application.WaitForRoleAsync("cache-3", NodeStatus.UnresponsiveRole);
         await application.ExecuteAsync("cache-2", "fail-over-to-this");
         await application.ExecuteAsync("cache-3", KnownResourceCommands.StartCommand);
         await application.WaitForPropertyAsync("cache-3", "redis.master", master => master == "cache-2");
@@ -92,7 +92,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
-    public async Task What_a_master_took_beside_one_that_was_promoted_by_hand_survives_its_restart()
+    public async Task Writes_to_the_old_master_after_a_manual_promotion_survive_its_restart()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
         var promoted = application.Resource<IRedisNodeResource>("cache-2").GetEndpoint("tcp");
@@ -104,14 +104,14 @@ public sealed class TopologyRunTests
             NodeStatus.ProblemProperty,
             value => value?.Contains("reports the master role, but so does cache-2", StringComparison.Ordinal) == true);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StopCommand);
-        await application.WaitForRoleAsync("cache-1", NodeStatus.SilentRole);
+        await application.WaitForRoleAsync("cache-1", NodeStatus.UnresponsiveRole);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
         await application.WaitForRoleAsync("cache-1", "master");
         Assert.Equal("dear", (await application.RunAsync("cache-1", "GET", "key")).AsString());
     }
 
     [Fact]
-    public async Task A_paused_node_does_not_answer_until_it_is_resumed()
+    public async Task A_paused_node_is_unresponsive_until_it_is_resumed()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
         await application.ExecuteAsync("cache-2", NodeCommands.Pause);
@@ -145,7 +145,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
-    public async Task The_address_of_a_node_that_is_killed_stays_and_says_that_it_does_not_answer()
+    public async Task A_killed_node_keeps_its_URL_and_is_shown_as_unresponsive()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
         await application.ExecuteAsync("cache-3", NodeCommands.Kill);

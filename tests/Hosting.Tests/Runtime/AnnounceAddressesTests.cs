@@ -22,6 +22,6 @@ public sealed class AnnounceAddressesTests
     [InlineData(4, false, "10.8.0.2")]
     [InlineData(3, false, "172.28.0.1")]
     [InlineData(2, false, "127.0.0.1")]
-    public void Containers_announce_the_best_address_that_the_machine_has(int adapters, bool usesBridge, string address) =>
+    public void Containers_announce_the_best_available_host_address(int adapters, bool usesBridge, string address) =>
         Assert.Equal(address, AnnounceAddresses.ForContainers(Adapters[..adapters], usesBridge).ToString());
 }

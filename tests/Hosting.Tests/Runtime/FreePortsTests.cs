@@ -21,7 +21,7 @@ public sealed class FreePortsTests : IDisposable
     }
 
     [Fact]
-    public void The_ports_of_an_apphost_that_has_ended_are_taken_again()
+    public void Ports_are_reused_after_their_AppHost_exits()
     {
         using var second = new PortBlocks(_path);
         using (var first = new PortBlocks(_path))
@@ -38,14 +38,14 @@ public sealed class FreePortsTests : IDisposable
     }
 
     [Fact]
-    public void Ports_of_kept_data_are_taken_by_nobody_while_their_apphost_lives()
+    public void Persistent_ports_stay_reserved_while_their_AppHost_is_running()
     {
         using var other = new PortBlocks(_path);
         using (var holder = new PortBlocks(_path))
         {
-            holder.Hold(12_345);
-            holder.Hold(12_345);
-            holder.Hold(99);
+            holder.Reserve(12_345);
+            holder.Reserve(12_345);
+            holder.Reserve(99);
             var taken = Enumerable.Range(0, PortBlocks.Count - 1).SelectMany(_ => other.Take()).ToHashSet();
             Assert.DoesNotContain(12_345, taken);
         }
@@ -54,15 +54,15 @@ public sealed class FreePortsTests : IDisposable
     }
 
     [Fact]
-    public void A_free_port_is_none_that_kept_data_needs_again()
+    public void Port_allocation_skips_ports_that_persistent_data_needs()
     {
         var next = FreePorts.Take(1).Single() + 1;
-        FreePorts.LeaveOut([next]);
+        FreePorts.Reserve([next]);
         Assert.NotEqual(next, FreePorts.Take(1).Single());
     }
 
     [Fact]
-    public void What_apphosts_share_is_in_the_first_place_that_can_be_written()
+    public void Shared_AppHost_state_is_stored_in_the_first_writable_location()
     {
         Directory.CreateDirectory(_path);
         var file = Path.Combine(_path, "file");
@@ -72,7 +72,7 @@ public sealed class FreePortsTests : IDisposable
     }
 
     [Fact]
-    public void A_port_that_somebody_listens_on_is_not_free()
+    public void A_port_with_a_listener_is_not_free()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

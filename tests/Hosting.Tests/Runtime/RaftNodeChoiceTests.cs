@@ -11,34 +11,34 @@ namespace Hosting.Tests.Runtime;
 public sealed class RaftNodeChoiceTests
 {
     [Fact]
-    public void The_default_reaches_only_the_topologies_that_run_on_either_server()
+    public void The_RaftNode_default_applies_only_to_topologies_that_support_both_servers()
     {
         var builder = TestApplication.NewBuilder("--Topologies:Defaults:RaftNode=true", "--Topologies:own:RaftNode=false");
-        string ExecutableOf(IResourceBuilder<RedisTopologyResource> topology) => topology
+        string GetExecutable(IResourceBuilder<RedisTopologyResource> topology) => topology
             .WithConfiguration(builder.Configuration.GetSection($"Topologies:{topology.Resource.Name}")).Resource.Settings.Executable;
 
-        Assert.Contains("RaftNode", ExecutableOf(builder.AddRedisReplication("pair")), StringComparison.Ordinal);
-        Assert.Contains("RaftNode", ExecutableOf(builder.AddRedisServer("single")), StringComparison.Ordinal);
-        Assert.Equal("redis-server", ExecutableOf(builder.AddRedisServer("own").WithRaftNode()));
-        Assert.Equal("redis-server", ExecutableOf(builder.AddRedisSentinel("watched")));
+        Assert.Contains("RaftNode", GetExecutable(builder.AddRedisReplication("pair")), StringComparison.Ordinal);
+        Assert.Contains("RaftNode", GetExecutable(builder.AddRedisServer("single")), StringComparison.Ordinal);
+        Assert.Equal("redis-server", GetExecutable(builder.AddRedisServer("own").WithRaftNode()));
+        Assert.Equal("redis-server", GetExecutable(builder.AddRedisSentinel("watched")));
     }
 
     [Fact]
-    public void A_topology_that_needs_the_other_server_refuses_with_the_name_of_the_setting()
+    public void An_unsupported_server_choice_is_rejected_with_the_setting_name()
     {
         var builder = TestApplication.NewBuilder("--Topologies:cluster:RaftNode=true");
-        static void Refuses(string text, Func<object> choose) =>
+        static void AssertRejected(string text, Func<object> choose) =>
             Assert.StartsWith(text, Assert.Throws<DistributedApplicationException>(choose).Message, StringComparison.Ordinal);
 
-        Refuses("WithRaftNode: watched requires Redis or Valkey", () => builder.AddRedisSentinel("watched").WithRaftNode());
-        Refuses("WithRaftNode: group requires RaftNode", () => builder.AddRedisRaft("group").WithRaftNode(enabled: false));
-        Refuses(
+        AssertRejected("WithRaftNode: watched requires Redis or Valkey", () => builder.AddRedisSentinel("watched").WithRaftNode());
+        AssertRejected("WithRaftNode: group requires RaftNode", () => builder.AddRedisRaft("group").WithRaftNode(enabled: false));
+        AssertRejected(
             "Topologies:cluster:RaftNode: cluster requires Redis or Valkey",
             () => builder.AddRedisCluster("cluster").WithConfiguration(builder.Configuration.GetSection("Topologies:cluster")));
     }
 
     [Fact]
-    public void Containers_take_the_image_in_either_order_and_ask_for_one_that_is_missing()
+    public void WithImage_and_WithRaftNode_work_in_either_order_and_containers_require_an_image()
     {
         var builder = TestApplication.NewBuilder();
         var before = builder.AddRedisServer("before").WithImage("registry.example/ours").WithRaftNode().Resource.Settings;
@@ -55,20 +55,20 @@ public sealed class RaftNodeChoiceTests
     [InlineData(false, "redis-server", false, false)]
     [InlineData(false, "valkey-server", null, false)]
     [InlineData(true, "redis-server", null, false)]
-    public void RaftNode_replaces_a_missing_server_unless_the_user_or_kept_containers_rule_it_out(
+    public void RaftNode_replaces_a_missing_server_unless_settings_or_persistent_containers_prevent_it(
         bool isContainer, string executable, bool? raftNode, bool isReplaced)
     {
         var settings = new TopologySettings { Executable = executable, RaftNode = raftNode };
 
         var decision = new RuntimeDecision(isContainer, "a reason", "a problem")
-            .OrRaftNode(settings, program => program == executable ? "it is missing" : null);
+            .WithRaftNodeFallback(settings, program => program == executable ? "it is missing" : null);
 
-        Assert.Equal(isReplaced ? null : "a problem", decision.Problem);
-        Assert.Equal(isReplaced, decision.ExecutableOf(settings) != executable);
+        Assert.Equal(isReplaced ? null : "a problem", decision.Error);
+        Assert.Equal(isReplaced, decision.GetExecutable(settings) != executable);
     }
 
     [Fact]
-    public async Task A_published_replication_has_the_image_of_RaftNode_and_needs_no_redis_cli()
+    public async Task Published_RaftNode_replication_uses_the_RaftNode_image_and_does_not_need_redis_cli()
     {
         using var app = new PublishedApp();
 

@@ -7,7 +7,7 @@ public sealed class RaftNodeServerTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hosting-tests-");
 
     [Fact]
-    public void The_program_beside_the_AppHost_comes_before_that_of_the_package_and_that_before_an_installed_one()
+    public void RaftNode_lookup_checks_the_AppHost_directory_then_the_package_then_PATH()
     {
         var installed = _folder.CreateSubdirectory("bin").FullName;
         Assert.Equal("RaftNode", Find());
@@ -37,7 +37,7 @@ public sealed class RaftNodeServerTests : IDisposable
     }
 
     [Fact]
-    public async Task The_assembly_that_comes_with_this_library_runs_a_group()
+    public async Task The_bundled_RaftNode_assembly_runs_a_Raft_group()
     {
         await using var application = await TestApplication.StartAsync(builder =>
             builder.AddRedisRaft("cache", nodes: 1)
@@ -47,13 +47,13 @@ public sealed class RaftNodeServerTests : IDisposable
     }
 
     [Fact]
-    public void Where_there_is_none_the_problem_says_how_to_get_one()
+    public void The_error_for_a_missing_RaftNode_explains_how_to_install_it()
     {
         var settings = TestApplication.NewBuilder().AddRedisRaft("cache").WithExecutable("no-such-raftnode").Resource.Settings;
         Assert.Equal(
             "no-such-raftnode is not installed: install it with 'dotnet tool install --global RaftNode', "
             + "or specify its path with WithExecutable",
-            RuntimeDecision.Decide(settings, kept: null).Problem);
+            RuntimeDecision.Decide(settings, savedRuntime: null).Error);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -11,7 +11,7 @@ public sealed class DamageTests : IDisposable
 
     private readonly TemporaryDirectory _root = new();
 
-    public enum Harm
+    public enum Damage
     {
         /// <summary>One byte changes, and the file keeps its size and modification time.</summary>
         Rot,
@@ -19,35 +19,35 @@ public sealed class DamageTests : IDisposable
         Delete,
     }
 
-    public static TheoryData<Harm> Harms => [.. Enum.GetValues<Harm>()];
+    public static TheoryData<Damage> DamageKinds => [.. Enum.GetValues<Damage>()];
 
     private string Store => Path.Combine(_root.Path, "store");
 
     public void Dispose() => _root.Dispose();
 
     [Theory]
-    [MemberData(nameof(Harms))]
-    public async Task A_damaged_snapshot_is_replaced(Harm harm)
+    [MemberData(nameof(DamageKinds))]
+    public async Task A_damaged_snapshot_is_replaced(Damage damage)
     {
         using var leader = await StartAsync();
-        leader.Do("SET key 1", BackUp);
+        leader.Run("SET key 1", BackUp);
 
-        Apply(harm, Objects("snapshot-*").Single());
-        var moment = leader.Do(BackUp);
+        Apply(damage, Objects("snapshot-*").Single());
+        var timestamp = leader.Run(BackUp);
 
         await AssertRepairedAsync(leader);
-        Assert.Equal(harm == Harm.Delete ? "0" : "1", leader.Info("backup_damaged_objects"));
-        Assert.Equal("1", await RestoreKeyAsync(moment));
+        Assert.Equal(damage == Damage.Delete ? "0" : "1", leader.Info("backup_damaged_objects"));
+        Assert.Equal("1", await RestoreKeyAsync(timestamp));
     }
 
     [Fact]
     public async Task A_restore_that_needs_a_damaged_snapshot_names_the_times_that_can_be_restored()
     {
         using var leader = await StartAsync();
-        var early = leader.Do("SET key 1", BackUp);
+        var early = leader.Run("SET key 1", BackUp);
         await Eventually.Is(() => TimeProvider.System.GetUtcNow() > DateTimeOffset.Parse(early).AddMilliseconds(2));
-        Apply(Harm.Truncate, Objects("snapshot-*").Single());
-        leader.Do("SET key 2", BackUp);
+        Apply(Damage.Truncate, Objects("snapshot-*").Single());
+        leader.Run("SET key 2", BackUp);
         await AssertRepairedAsync(leader);
 
         var error = await Assert.ThrowsAsync<BackupException>(() => RestoreKeyAsync(early));
@@ -56,36 +56,36 @@ public sealed class DamageTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Harms))]
-    public async Task Damaged_log_objects_are_copied_again_and_no_moment_is_lost(Harm harm)
+    [MemberData(nameof(DamageKinds))]
+    public async Task Damaged_log_objects_are_copied_again_and_no_restore_point_is_lost(Damage damage)
     {
         using var leader = await StartAsync();
-        leader.Do(BackUp);
-        string[] moments = [leader.Do("SET key 1", BackUp), leader.Do("SET key 2", BackUp), leader.Do("SET key 3", BackUp)];
+        leader.Run(BackUp);
+        string[] timestamps = [leader.Run("SET key 1", BackUp), leader.Run("SET key 2", BackUp), leader.Run("SET key 3", BackUp)];
 
-        Apply(harm, LogWith("2"));
-        leader.Do(BackUp);
+        Apply(damage, LogWith("2"));
+        leader.Run(BackUp);
         await AssertRepairedAsync(leader);
-        Apply(harm, Objects("log-*")[^1]);
-        var last = leader.Do("SET key 4", BackUp);
+        Apply(damage, Objects("log-*")[^1]);
+        var last = leader.Run("SET key 4", BackUp);
 
         await AssertRepairedAsync(leader);
         Assert.Equal("0", leader.Info("backup_gaps"));
-        Assert.Equal(["1", "2", "3", "4"], await Task.WhenAll(moments.Append(last).Select(RestoreKeyAsync)));
+        Assert.Equal(["1", "2", "3", "4"], await Task.WhenAll(timestamps.Append(last).Select(RestoreKeyAsync)));
     }
 
     [Theory]
     [Trait("Duration", "Long")]
-    [MemberData(nameof(Harms))]
-    public async Task A_log_object_that_the_leader_cannot_copy_again_leaves_a_gap_and_a_new_snapshot(Harm harm)
+    [MemberData(nameof(DamageKinds))]
+    public async Task A_log_object_that_the_leader_cannot_copy_again_leaves_a_gap_and_a_new_snapshot(Damage damage)
     {
         using var leader = await StartAsync("raft.backup-backlog 1");
-        leader.Do(BackUp);
-        var early = leader.Do("SET key 1", BackUp);
-        leader.Do("SET key 2", BackUp, "SET key 3", BackUp, "RAFT.SNAPSHOT", BackUp, "RAFT.SNAPSHOT", BackUp, "RAFT.SNAPSHOT", BackUp);
+        leader.Run(BackUp);
+        var early = leader.Run("SET key 1", BackUp);
+        leader.Run("SET key 2", BackUp, "SET key 3", BackUp, "RAFT.SNAPSHOT", BackUp, "RAFT.SNAPSHOT", BackUp, "RAFT.SNAPSHOT", BackUp);
 
-        Apply(harm, LogWith("2"));
-        var late = leader.Do(BackUp);
+        Apply(damage, LogWith("2"));
+        var late = leader.Run(BackUp);
 
         await AssertRepairedAsync(leader);
         Assert.Equal("1", leader.Info("backup_gaps"));
@@ -93,51 +93,51 @@ public sealed class DamageTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Harms))]
-    public async Task A_backup_in_which_every_object_is_damaged_recovers(Harm harm)
+    [MemberData(nameof(DamageKinds))]
+    public async Task A_backup_in_which_every_object_is_damaged_recovers(Damage damage)
     {
         using var leader = await StartAsync();
-        leader.Do(BackUp, "SET key 1", BackUp);
+        leader.Run(BackUp, "SET key 1", BackUp);
 
-        Array.ForEach(Objects("*-*"), path => Apply(harm, path));
-        var moment = leader.Do(BackUp);
+        Array.ForEach(Objects("*-*"), path => Apply(damage, path));
+        var timestamp = leader.Run(BackUp);
 
         await AssertRepairedAsync(leader);
-        Assert.Equal("1", await RestoreKeyAsync(moment));
+        Assert.Equal("1", await RestoreKeyAsync(timestamp));
     }
 
     [Fact]
     public async Task Retention_keeps_an_expired_snapshot_until_its_successor_is_intact()
     {
         using var leader = await StartAsync();
-        leader.Do(BackUp);
-        var latest = ((SnapshotPiece)BackupObject.Parse(Path.GetRelativePath(Store, Objects("snapshot-*").Single()))!).Snapshot;
+        leader.Run(BackUp);
+        var latest = ((BackupChunk)BackupObject.Parse(Path.GetRelativePath(Store, Objects("snapshot-*").Single()))!).Snapshot;
 
         // Both snapshots are years old and unmodified, so only the retention check has a reason to read them.
         var successor = WriteOld(latest with { Time = 2 });
-        Apply(Harm.Rot, successor);
+        Apply(Damage.Rot, successor);
         var expired = WriteOld(latest with { Time = 1 });
-        leader.Do(BackUp, BackUp);
+        leader.Run(BackUp, BackUp);
 
         Assert.Equal("1", leader.Info("backup_damaged_objects"));
         Assert.True(File.Exists(expired));
 
         WriteOld(latest with { Time = 2 });
-        await Eventually.Is(() => leader.Do(BackUp).Length > 0 && !File.Exists(expired));
+        await Eventually.Is(() => leader.Run(BackUp).Length > 0 && !File.Exists(expired));
         Assert.Equal("0", leader.Info("backup_damaged_objects"));
     }
 
-    private static void Apply(Harm harm, string path)
+    private static void Apply(Damage damage, string path)
     {
         var (bytes, modified) = (File.ReadAllBytes(path), File.GetLastWriteTimeUtc(path));
         bytes[bytes.Length / 2] ^= 1;
-        switch (harm)
+        switch (damage)
         {
-            case Harm.Rot:
+            case Damage.Rot:
                 File.WriteAllBytes(path, bytes);
                 File.SetLastWriteTimeUtc(path, modified);
                 break;
-            case Harm.Truncate:
+            case Damage.Truncate:
                 File.WriteAllBytes(path, bytes.AsSpan(0, bytes.Length / 2));
                 break;
             default:
@@ -146,7 +146,7 @@ public sealed class DamageTests : IDisposable
         }
     }
 
-    private static async Task AssertRepairedAsync(SoleMember leader)
+    private static async Task AssertRepairedAsync(SingleNodeGroup leader)
     {
         await Eventually.Is(() => leader.Info("backup_status") == "ok");
         Assert.NotEqual("0", leader.Info("backup_failures"));
@@ -155,7 +155,7 @@ public sealed class DamageTests : IDisposable
 
     private string WriteOld(BackupSnapshot snapshot)
     {
-        var name = new SnapshotPiece(snapshot, Number: 1).NameIn(Id);
+        var name = new BackupChunk(snapshot, Number: 1).GetName(Id);
         var (draft, path) = (Path.Combine(_root.Path, "draft"), Path.Combine(Store, name));
         using var content = new MemoryStream();
         content.Write("an old snapshot"u8);
@@ -170,14 +170,14 @@ public sealed class DamageTests : IDisposable
 
     private string LogWith(string value) => Objects("log-*").Single(path => File.ReadAllText(path).Contains($"key\r\n$1\r\n{value}"));
 
-    private string NewFolder(string name) => Directory.CreateDirectory(Path.Combine(_root.Path, name)).FullName;
+    private string NewDirectory(string name) => Directory.CreateDirectory(Path.Combine(_root.Path, name)).FullName;
 
-    private Task<SoleMember> StartAsync(params string[] settings) =>
-        SoleMember.StartAsync(NewFolder("leader"), [$"raft.backup {Store}", "raft.backup-interval 1h", .. settings], Id);
+    private Task<SingleNodeGroup> StartAsync(params string[] settings) =>
+        SingleNodeGroup.StartAsync(NewDirectory("leader"), [$"raft.backup {Store}", "raft.backup-interval 1h", .. settings], Id);
 
-    private async Task<string> RestoreKeyAsync(string moment)
+    private async Task<string> RestoreKeyAsync(string timestamp)
     {
-        using var restored = await SoleMember.RestoreAsync(NewFolder($"{Guid.NewGuid():n}"), Store, moment);
-        return restored.Do("GET key");
+        using var restored = await SingleNodeGroup.RestoreAsync(NewDirectory($"{Guid.NewGuid():n}"), Store, timestamp);
+        return restored.Run("GET key");
     }
 }

@@ -8,8 +8,8 @@ namespace RaftNode.Tests.Backups;
 
 public sealed class LayoutTests
 {
-    private static readonly SnapshotPiece Early = new(new BackupSnapshot(Index: 5, Time: 100, Term: 2, Pieces: 1), Number: 1);
-    private static readonly SnapshotPiece Late = new(new BackupSnapshot(Index: 25, Time: 300, Term: 3, Pieces: 1), Number: 1);
+    private static readonly BackupChunk Early = new(new BackupSnapshot(Index: 5, Time: 100, Term: 2, ChunkCount: 1), Number: 1);
+    private static readonly BackupChunk Late = new(new BackupSnapshot(Index: 25, Time: 300, Term: 3, ChunkCount: 1), Number: 1);
 
     /// <summary>Log ranges that overlap, as if two leaders had both backed up entries 11 to 15.</summary>
     private static readonly LogRange[] Logs = [new(1, 10, 100), new(11, 20, 200), new(11, 15, 150), new(16, 30, 300), new(31, 40, 400)];
@@ -22,9 +22,9 @@ public sealed class LayoutTests
 
         Assert.Equal(range, BackupObject.Parse("g/v1/log-0000000000000000007-0000000000000000007-99"));
         Assert.Equal(Early, BackupObject.Parse("g/v1/snapshot-0000000000000000005-100-2-1-1"));
-        Assert.Equal(bytes, ObjectCodec.Seal(range.NameIn("g"), ObjectCodec.Encode([entry], new MemoryStream())).ToArray());
-        Assert.Equal([entry], ObjectCodec.Decode(range, await OpenAsync(range.NameIn("g"), bytes)));
-        Assert.Null(await OpenAsync(range.NameIn("other"), bytes));
+        Assert.Equal(bytes, ObjectCodec.Seal(range.GetName("g"), ObjectCodec.Encode([entry], new MemoryStream())).ToArray());
+        Assert.Equal([entry], ObjectCodec.Decode(range, await OpenAsync(range.GetName("g"), bytes)));
+        Assert.Null(await OpenAsync(range.GetName("other"), bytes));
     }
 
     [Fact]
@@ -48,42 +48,42 @@ public sealed class LayoutTests
     [Fact]
     public void Damaged_objects_count_as_missing_until_they_expire()
     {
-        var catalog = new Catalog([Early, Late, .. Logs]);
+        var catalog = new BackupCatalog([Early, Late, .. Logs]);
 
-        catalog.Exclude([Late]);
-        Assert.Empty(catalog.NeedlessFrom(999));
+        catalog.MarkDamaged([Late]);
+        Assert.Empty(catalog.GetExpired(999));
 
         catalog.Add(Late);
-        catalog.Exclude([Early, Logs[1], Logs[2]]);
+        catalog.MarkDamaged([Early, Logs[1], Logs[2]]);
         Assert.Equal([(11L, 15L)], catalog.Holes);
-        Assert.Equal(new HashSet<BackupObject>([Early, .. Logs[..3]]), [.. catalog.NeedlessFrom(999)]);
+        Assert.Equal(new HashSet<BackupObject>([Early, .. Logs[..3]]), [.. catalog.GetExpired(999)]);
     }
 
     [Fact]
-    public void Overlapping_objects_make_one_window()
+    public void Overlapping_objects_form_one_restore_window()
     {
-        var catalog = new Catalog([Early, Late, .. Logs]);
+        var catalog = new BackupCatalog([Early, Late, .. Logs]);
 
         Assert.Equal([new BackupWindow(100, 399)], catalog.Windows);
-        Assert.Equal([10, 20, 30, 40], catalog.After(5).Select(range => range.Last));
-        Assert.Equal([0, 1, 1, 2, 2, 0], new long[] { 99, 100, 299, 300, 399, 400 }.Select(moment => catalog.BasesFor(moment).Count));
+        Assert.Equal([10, 20, 30, 40], catalog.GetLogsAfter(5).Select(range => range.Last));
+        Assert.Equal([0, 1, 1, 2, 2, 0], new long[] { 99, 100, 299, 300, 399, 400 }.Select(timestamp => catalog.FindBases(timestamp).Count));
     }
 
     [Fact]
     public void Retention_keeps_the_last_complete_snapshot_before_its_time_and_the_log_after_it()
     {
-        var partial = Late with { Snapshot = Late.Snapshot with { Pieces = 2 } };
+        var partial = Late with { Snapshot = Late.Snapshot with { ChunkCount = 2 } };
 
-        Assert.Empty(new Catalog([Early, Late, .. Logs]).NeedlessFrom(299));
-        Assert.Empty(new Catalog([Early, partial, .. Logs]).NeedlessFrom(999));
-        Assert.Equal([Early, .. Logs[..3]], new Catalog([Early, Late, .. Logs]).NeedlessFrom(999));
+        Assert.Empty(new BackupCatalog([Early, Late, .. Logs]).GetExpired(299));
+        Assert.Empty(new BackupCatalog([Early, partial, .. Logs]).GetExpired(999));
+        Assert.Equal([Early, .. Logs[..3]], new BackupCatalog([Early, Late, .. Logs]).GetExpired(999));
     }
 
     [Theory]
     [InlineData(450, 200)]
     [InlineData(1_000_000, 250)]
-    public void A_jump_of_the_clock_ages_a_backup_by_one_step_at_most(long end, long oldest) =>
-        Assert.Equal(oldest, new Catalog([.. Logs, new LogRange(41, 41, end)]).TimeBeforeEnd(duration: 250, longestStep: 100));
+    public void A_clock_jump_ages_a_backup_by_at_most_one_step(long end, long oldest) =>
+        Assert.Equal(oldest, new BackupCatalog([.. Logs, new LogRange(41, 41, end)]).TimeBeforeEnd(duration: 250, maxStep: 100));
 
     [Theory]
     [InlineData("2026-12-21T10:00:00Z")]
@@ -92,8 +92,8 @@ public sealed class LayoutTests
     [InlineData("2026-12-21 10:00:00 UTC")]
     [InlineData("2026-12-21 10:00:00+00")]
     [InlineData("2026-12-21T05:00:00,000123456-05:00\r")]
-    public void A_moment_is_read_as_tools_print_it(string text) =>
-        Assert.Equal("2026-12-21T10:00:00.000Z", Moment.Text(Moment.Parse(text)!.Value));
+    public void Timestamps_are_parsed_in_the_formats_that_common_tools_print(string text) =>
+        Assert.Equal("2026-12-21T10:00:00.000Z", IsoTimestamp.Format(IsoTimestamp.Parse(text)!.Value));
 
     [Theory]
     [InlineData("raft.backup", "s3://key:hunter2@bucket")]
@@ -101,12 +101,12 @@ public sealed class LayoutTests
     [InlineData("raft.backup", "relative/hunter2")]
     [InlineData("raft.backup-retention", "7")]
     [InlineData("raft.backup-retention", "0d")]
-    public void A_wrong_setting_is_refused_without_its_value(string name, string value)
+    public void An_invalid_setting_is_rejected_without_revealing_its_value(string name, string value)
     {
-        var problem = Assert.Throws<ConfigurationException>(() => ServerSetup.Read(CommandLine.Read([$"--{name}", value])));
+        var error = Assert.Throws<ConfigurationException>(() => ServerSetup.Read(CommandLine.Read([$"--{name}", value])));
 
-        Assert.Contains($"{name}: argument must be", problem.Message);
-        Assert.DoesNotContain("hunter2", problem.Message);
+        Assert.Contains($"{name}: argument must be", error.Message);
+        Assert.DoesNotContain("hunter2", error.Message);
     }
 
     [Theory]
@@ -118,11 +118,11 @@ public sealed class LayoutTests
     public void An_error_names_its_inner_causes_without_credentials(string variable, string value)
     {
         var cause = new IOException("hunter2== and eyJhbGc.eyJzdWI.c2ln failed\nat http://user:password@proxy.\nHeaders:\nDate: today");
-        var problem = new AggregateException(new IOException("No connection, see inner exception.", cause));
+        var error = new AggregateException(new IOException("No connection, see inner exception.", cause));
 
         Assert.Equal(
             "No connection: (redacted) and (redacted) failed at http://(redacted)@proxy",
-            StoreErrors.Describe(problem, new StoreVariables(name => name == variable ? value : null)));
+            StoreErrors.Describe(error, new StoreVariables(name => name == variable ? value : null)));
     }
 
     private static async Task<byte[]?> OpenAsync(string name, byte[] bytes)

@@ -27,10 +27,10 @@ public sealed class RollbackTests : IDisposable
         File.Copy(last, Path.Combine(Folder("store"), Id, "v1", Path.GetFileName(last)));
         var latestAt = await RunAsync("copy", "store", BackUp);
 
-        using var latest = await SoleMember.RestoreAsync(Folder("latest"), Folder("store"), latestAt);
-        using var abandoned = await SoleMember.RestoreAsync(Folder("abandoned"), Folder("store"), abandonedAt);
-        Assert.Equal(("0", "21"), (latest.Do("EXISTS abandoned"), latest.Do("GET kept")));
-        Assert.Equal(("1", "0"), (abandoned.Do("EXISTS abandoned"), abandoned.Do("EXISTS kept")));
+        using var latest = await SingleNodeGroup.RestoreAsync(Folder("latest"), Folder("store"), latestAt);
+        using var abandoned = await SingleNodeGroup.RestoreAsync(Folder("abandoned"), Folder("store"), abandonedAt);
+        Assert.Equal(("0", "21"), (latest.Run("EXISTS abandoned"), latest.Run("GET kept")));
+        Assert.Equal(("1", "0"), (abandoned.Run("EXISTS abandoned"), abandoned.Run("EXISTS kept")));
     }
 
     private static void CopyDirectory(string from, string to)
@@ -48,7 +48,7 @@ public sealed class RollbackTests : IDisposable
     /// <summary>Starts a node, sends it commands, and stops it. Returns the last reply.</summary>
     private async Task<string> RunAsync(string disk, string store, params string[] commands)
     {
-        using var member = await SoleMember.StartAsync(Folder(disk), [$"raft.backup {Folder(store)}", "raft.backup-interval 1h"], Id);
-        return member.Do(commands);
+        using var member = await SingleNodeGroup.StartAsync(Folder(disk), [$"raft.backup {Folder(store)}", "raft.backup-interval 1h"], Id);
+        return member.Run(commands);
     }
 }

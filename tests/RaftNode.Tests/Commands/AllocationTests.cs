@@ -10,7 +10,7 @@ public sealed class AllocationTests
     [InlineData("PFADD sparse a b c", "PFCOUNT sparse")]
     [InlineData("PFADD dense a b c", "PFCOUNT dense")]
     [InlineData("INCREX counter UBOUND 100 EX 10 ENX")]
-    public void Commands_take_no_memory_of_the_collector(params string[] lines)
+    public void Commands_do_not_allocate_managed_memory(params string[] lines)
     {
         var runner = new CommandRunner();
         runner.Run("SETBIT k 10000 1");

@@ -5,7 +5,7 @@ namespace RaftNode.Tests.Commands;
 public sealed class ArgumentSyntaxTests
 {
     [Fact]
-    public void A_name_is_a_string_unless_it_says_what_it_is()
+    public void An_argument_is_a_string_unless_its_type_is_specified()
     {
         Assert.Equal(
             [("key", ArgumentType.Key), ("value", ArgumentType.String), ("count", ArgumentType.Integer), ("at", ArgumentType.UnixTime)],
@@ -13,7 +13,7 @@ public sealed class ArgumentSyntaxTests
     }
 
     [Fact]
-    public void A_word_belongs_to_what_follows_it_and_stands_alone_otherwise()
+    public void A_token_attaches_to_the_next_argument_or_is_a_pure_token()
     {
         var arguments = ArgumentSyntax.Parse("[GET] [COUNT count:integer]");
 
@@ -23,7 +23,7 @@ public sealed class ArgumentSyntaxTests
     }
 
     [Fact]
-    public void Choices_and_rows_have_parts()
+    public void OneOf_and_block_arguments_have_nested_arguments()
     {
         var choice = Assert.Single(ArgumentSyntax.Parse("(NX | EX seconds:integer | LIMIT (offset count))"));
 
@@ -34,7 +34,7 @@ public sealed class ArgumentSyntaxTests
     }
 
     [Fact]
-    public void What_repeats_takes_its_word_along_when_both_repeat()
+    public void A_token_repeats_only_if_it_is_inside_the_repeated_group()
     {
         var arguments = ArgumentSyntax.Parse("[GET pattern:pattern]... [KEYS key...] (field value)...");
 
@@ -46,5 +46,5 @@ public sealed class ArgumentSyntaxTests
     [InlineData("key)")]
     [InlineData("(key]")]
     [InlineData("count:numeral")]
-    public void What_is_no_notation_is_refused(string text) => Assert.Throws<FormatException>(() => ArgumentSyntax.Parse(text));
+    public void Invalid_syntax_is_rejected(string text) => Assert.Throws<FormatException>(() => ArgumentSyntax.Parse(text));
 }

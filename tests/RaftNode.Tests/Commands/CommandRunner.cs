@@ -18,7 +18,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
 
     public CommandRunner(int seed = 0)
     {
-        _table = new CommandTable(CommandFamilies.Rows(RdbSettings));
+        _table = new CommandTable(DataCommands.Definitions(RdbSettings));
         State = new StoreState(this) { Now = 1_000_000 };
         Databases = [.. Enumerable.Range(0, DatabaseCount).Select(number => new Keyspace(State, number))];
         _context = new CommandContext(State, Databases, Settings, Propagation, this) { Random = new Random(seed) };
@@ -65,7 +65,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
         _reply.Clear();
         foreach (var words in requests)
         {
-            Call(RequestOf(words));
+            Call(CreateRequest(words));
         }
 
         Propagation.Complete();
@@ -75,10 +75,10 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
     public bool RunsWithoutAllocation(params IReadOnlyList<string> lines)
     {
         // Tiered compilation optimizes hot code only after a delay. Until then, unoptimized code can allocate where optimized code doesn't.
-        const int MostRounds = 10_000_000;
-        var requests = lines.Select(line => RequestOf(Words(line))).ToArray();
+        const int MaxAttempts = 10_000_000;
+        var requests = lines.Select(line => CreateRequest(Words(line))).ToArray();
         var commands = requests.Select(request => _table.Find(request)!).ToArray();
-        for (var round = 0; round < MostRounds; round++)
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var start = GC.GetAllocatedBytesForCurrentThread();
             for (var i = 0; i < requests.Length; i++)
@@ -118,7 +118,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
     {
     }
 
-    public void DatabaseChanges(Keyspace keyspace, Keyspace? becomes)
+    public void DatabaseReplacing(Keyspace keyspace, Keyspace? replacement)
     {
     }
 
@@ -131,11 +131,11 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
 
     public bool MayReadAllKeys(Command command, in RespRequest request) => true;
 
-    public bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry) => false;
+    public bool TryStreamReply(IClient client, RespWriter reply, Entry entry) => false;
 
     public bool TryContinueReply(IClient client, RespWriter reply) => !reply.IsOverflowed;
 
-    private static RespRequest RequestOf(IReadOnlyList<byte[]> words)
+    private static RespRequest CreateRequest(IReadOnlyList<byte[]> words)
     {
         var writer = new RespWriter();
         writer.WriteArrayHeader(words.Count);

@@ -11,7 +11,7 @@ public sealed class PropagationTests
     private readonly CommandRunner _runner = new();
     private readonly Log _log = new();
 
-    public PropagationTests() => _runner.Propagation.Follow(_log);
+    public PropagationTests() => _runner.Propagation.Subscribe(_log);
 
     [Theory]
     [InlineData("SET k v", "SET k v")]
@@ -27,7 +27,7 @@ public sealed class PropagationTests
     [InlineData("INCREX k EX 100", "SET k 1 PXAT 1100000")]
     [InlineData("INCREX k BYFLOAT 1.5", "SET k 1.5 KEEPTTL")]
     [InlineData("BITFIELD k OVERFLOW FAIL INCRBY u2 900 9", "BITFIELD k OVERFLOW FAIL INCRBY u2 900 9")]
-    public void A_command_that_changes_something_is_told_free_of_the_clock(string request, string expected)
+    public void A_write_is_propagated_in_a_form_that_does_not_depend_on_the_clock(string request, string expected)
     {
         _runner.Run(request);
 
@@ -52,12 +52,12 @@ public sealed class PropagationTests
     [InlineData("ZINTERSTORE k 2 z missing AGGREGATE COUNT", "DEL k")]
     public void A_command_of_Redis_8_is_propagated_as_commands_that_older_servers_have(string request, string expected)
     {
-        _runner.Propagation.Unfollow(_log);
+        _runner.Propagation.Unsubscribe(_log);
         _runner.Run("HSET h a 1 b 2");
         _runner.Run("HPEXPIREAT h 2000000 FIELDS 1 a");
         _runner.Run("SET k v");
         _runner.Run("ZADD z 7 a 8 b");
-        _runner.Propagation.Follow(_log);
+        _runner.Propagation.Subscribe(_log);
 
         _runner.Run(request);
 
@@ -65,7 +65,7 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void An_expiry_becomes_a_point_in_time_and_keeps_its_conditions()
+    public void A_TTL_is_propagated_as_an_absolute_time_with_its_conditions()
     {
         _runner.Run("SET k v");
         _runner.Run("expire k 100 nx");
@@ -83,11 +83,11 @@ public sealed class PropagationTests
     [InlineData("BLMPOP 0 2 none k RIGHT COUNT 9", "RPOP k 3")]
     [InlineData("LMPOP 1 k LEFT", "LPOP k 1")]
     [InlineData("BLPOP none 0", "")]
-    public void What_would_wait_is_told_as_what_does_not(string request, string expected)
+    public void A_blocking_command_is_propagated_as_its_non_blocking_form(string request, string expected)
     {
-        _runner.Propagation.Unfollow(_log);
+        _runner.Propagation.Unsubscribe(_log);
         _runner.Run("RPUSH k a b c");
-        _runner.Propagation.Follow(_log);
+        _runner.Propagation.Subscribe(_log);
 
         _runner.Run(request);
 
@@ -107,13 +107,13 @@ public sealed class PropagationTests
     [InlineData("XDELEX s DELREF IDS 2 4 9", "XDEL s 4-0")]
     [InlineData("XADD s KEEPREF MAXLEN 1 * a 1", "[XADD s 1000000-0 a 1;XTRIM s MAXLEN = 1]")]
     [InlineData("XADD s IDMP p m * a 1", "[XADD s 1000000-0 a 1;XCFGSET s IDMP-DURATION 100 IDMP-MAXSIZE 100;XIDMPRECORD s p m 1000000-0]")]
-    public void What_is_done_to_a_stream_is_told_with_ids_and_lengths(string request, string expected)
+    public void Stream_writes_are_propagated_with_explicit_IDs_and_lengths(string request, string expected)
     {
-        _runner.Propagation.Unfollow(_log);
+        _runner.Propagation.Unsubscribe(_log);
         _runner.Run("XADD s 4-0 a 1");
         _runner.Run("XADD s 5-0 a 1");
         _runner.Run("XGROUP CREATE s g 0 ENTRIESREAD 0");
-        _runner.Propagation.Follow(_log);
+        _runner.Propagation.Subscribe(_log);
 
         _runner.Run(request);
 
@@ -121,7 +121,7 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void The_highest_position_of_a_group_stays_one_that_others_take()
+    public void The_propagated_ENTRIESREAD_value_does_not_overflow()
     {
         _runner.Run("XADD s 4-0 a 1");
         _runner.Run("XGROUP CREATE s g 0 ENTRIESREAD 9223372036854775807");
@@ -131,7 +131,7 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void What_is_near_is_told_as_it_was_found_since_others_may_calculate_otherwise()
+    public void GEOSEARCHSTORE_is_propagated_as_its_result()
     {
         _runner.Run("GEOADD g 1 1 a");
         _runner.Run("GEOSEARCHSTORE d g FROMLONLAT 1 1 BYRADIUS 10 km");
@@ -141,7 +141,7 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void A_HyperLogLog_that_is_damaged_in_the_midst_is_told_as_it_is()
+    public void A_PFADD_that_fails_partway_is_propagated_as_the_resulting_value()
     {
         // This sparse HyperLogLog is corrupt because its last registers are missing.
         _runner.Run("SET h \"HYLL\\x01\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x80\\x7f\\x00\"");
@@ -152,7 +152,7 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void A_key_that_a_command_finds_expired_is_removed_before_it_and_with_it()
+    public void A_lazy_expiration_is_propagated_atomically_before_the_write()
     {
         _runner.Run("SET k v PX 5");
         _runner.State.Now += 5;
@@ -162,7 +162,7 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void A_key_that_a_reader_finds_expired_is_removed()
+    public void A_read_of_an_expired_key_propagates_DEL()
     {
         _runner.Run("SET k v PX 5");
         _runner.State.Now += 5;
@@ -172,7 +172,7 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void The_effects_of_a_transaction_belong_together_each_with_its_database()
+    public void A_transaction_is_propagated_atomically_and_each_effect_has_its_database()
     {
         _runner.RunTransaction([CommandRunner.Words("SET a 1"), CommandRunner.Words("GET a"), CommandRunner.Words("INCR a")]);
 
@@ -183,16 +183,16 @@ public sealed class PropagationTests
     }
 
     [Fact]
-    public void Who_does_not_follow_any_more_is_told_nothing()
+    public void An_unsubscribed_consumer_receives_nothing()
     {
-        _runner.Propagation.Unfollow(_log);
+        _runner.Propagation.Unsubscribe(_log);
         _runner.Run("SET k v");
 
         Assert.Equal("", _log.Text);
     }
 
     [Fact]
-    public void Every_command_that_writes_has_a_random_request()
+    public void Every_write_command_has_a_random_request_template()
     {
         var writing = _runner.Commands.Where(command => command.IsWrite).Select(command => command.Name.ToUpperInvariant());
 
@@ -204,16 +204,16 @@ public sealed class PropagationTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Executing_what_was_propagated_makes_equal_data(int seed)
+    public void Replaying_propagated_commands_produces_the_same_data(int seed)
     {
         var random = new Random(seed);
         var requests = new RandomRequests(random, hasNewer: true);
         var runner = new CommandRunner(seed);
         // The replica has a much later clock and a different random seed. Neither should affect the result.
         var replica = new Replica(seed + 100);
-        runner.Propagation.Follow(replica);
+        runner.Propagation.Subscribe(replica);
         var known = runner.Commands.Select(command => command.Name.ToUpperInvariant()).ToHashSet(StringComparer.Ordinal);
-        var most = 0;
+        var maxKeys = 0;
         for (var i = 0; i < 20_000; i++)
         {
             runner.State.Now += random.Next(3);
@@ -221,15 +221,15 @@ public sealed class PropagationTests
             runner.RunTransaction(Enumerable.Range(0, random.Next(4) == 0 ? 4 : 1)
                 .Select(_ => requests.Next())
                 .Where(words => known.Contains(Encoding.UTF8.GetString(words[0]))));
-            most = Math.Max(most, runner.Databases.Sum(database => database.Count));
+            maxKeys = Math.Max(maxKeys, runner.Databases.Sum(database => database.Count));
         }
 
-        Assert.InRange(most, 10, int.MaxValue);
+        Assert.InRange(maxKeys, 10, int.MaxValue);
         Assert.Equal(DataSet.Describe(runner), replica.DescribeAt(runner.State.Now));
     }
 
     /// <summary>Records propagated commands as text. Multiple commands that are propagated atomically are enclosed in brackets.</summary>
-    private sealed class Log : IEffectFollower
+    private sealed class Log : IEffectConsumer
     {
         private readonly List<string> _units = [];
 
@@ -237,13 +237,13 @@ public sealed class PropagationTests
 
         public List<int> Databases { get; } = [];
 
-        public void Take(Effects effects)
+        public void Consume(Effects effects)
         {
             var requests = new List<string>();
             for (var i = 0; i < effects.Count; i++)
             {
-                Databases.Add(effects.DatabaseOf(i));
-                requests.Add(string.Join(' ', Replica.WordsOf(effects[i]).Select(Encoding.UTF8.GetString)));
+                Databases.Add(effects.GetDatabase(i));
+                requests.Add(string.Join(' ', Replica.ParseWords(effects[i]).Select(Encoding.UTF8.GetString)));
             }
 
             _units.Add(requests.Count == 1 ? requests[0] : $"[{string.Join(';', requests)}]");
@@ -251,21 +251,21 @@ public sealed class PropagationTests
     }
 
     /// <summary>A fake replica that executes the commands propagated to it.</summary>
-    private sealed class Replica(int seed) : IEffectFollower
+    private sealed class Replica(int seed) : IEffectConsumer
     {
         private readonly CommandRunner _runner = new(seed) { State = { Now = 2_000_000, Role = new() { IsApplyingLog = true } } };
 
-        public static IReadOnlyList<byte[]> WordsOf(ReadOnlySpan<byte> request) =>
+        public static IReadOnlyList<byte[]> ParseWords(ReadOnlySpan<byte> request) =>
             new RedisLib.Resp.RespReader().TryRead(ref request, out var value)
                 ? [.. value.AsArray().Select(word => word.AsBytes())]
                 : throw new FormatException("The request is not valid RESP.");
 
-        public void Take(Effects effects)
+        public void Consume(Effects effects)
         {
             for (var i = 0; i < effects.Count; i++)
             {
-                _runner.Database = effects.DatabaseOf(i);
-                _runner.Run(WordsOf(effects[i]));
+                _runner.Database = effects.GetDatabase(i);
+                _runner.Run(ParseWords(effects[i]));
             }
         }
 

@@ -20,7 +20,7 @@ internal sealed class RandomRequests(Random random, int timeUnit = 1, bool hasNe
     /// in milliseconds and seconds, and <c>$at</c> is a timestamp. <c>$id</c> is the time part of a stream ID, and <c>$group</c> is one of
     /// two consumer groups. <c>$payload</c> is the DUMP payload of a set.
     /// </remarks>
-    private static readonly string[] Forms =
+    private static readonly string[] Templates =
     [
         "APPEND $key $value", "COPY $key $key", "DECR $key", "DECRBY $key $int", "DEL $key", "DEL $key $key $key",
         "EXPIRE $key $seconds", "EXPIRE $key 0", "EXPIRE $key $seconds NX", "EXPIREAT $key 1001", "FLUSHALL", "FLUSHDB ASYNC", "GETDEL $key",
@@ -64,7 +64,7 @@ internal sealed class RandomRequests(Random random, int timeUnit = 1, bool hasNe
         "XREADGROUP GROUP $group $member STREAMS $key >", "XSETID $key $id-5 ENTRIESADDED 40 MAXDELETEDID $id", "XTRIM $key MAXLEN $int", "XTRIM $key MINID ~ $id",
     ];
 
-    private static readonly string[] NewerForms =
+    private static readonly string[] NewerTemplates =
     [
         "SET $key $value IFEQ $value GET", "SET $key $value IFNE $value PX $time", "SET $key $value IFNE $value KEEPTTL", "DELEX $key IFNE $value", "DELEX $key",
         "INCREX $key BYINT $int UBOUND 50 SATURATE PX $time ENX", "INCREX $key BYFLOAT $float", "INCREX $key PERSIST", "INCREX $key EXAT 1",
@@ -86,18 +86,18 @@ internal sealed class RandomRequests(Random random, int timeUnit = 1, bool hasNe
         "XREADGROUP GROUP $group $member STREAMS $key 0",
     ];
 
-    private readonly string[] _forms = hasNewer ? [.. Forms, .. NewerForms, .. NewerForms] : Forms;
+    private readonly string[] _templates = hasNewer ? [.. Templates, .. NewerTemplates, .. NewerTemplates] : Templates;
 
     // The DUMP payload of a set: the type, a single one-byte element, the RDB version and the checksum.
     private static readonly byte[] Payload = [.. "\x02\x01\x01m\x0a\0"u8, 0xc6, 0xfc, 0xb6, 0x57, 0xe0, 0x86, 0xa5, 0xb0];
 
     /// <summary>Gets the names of all commands that the templates use.</summary>
-    public static IEnumerable<string> Names => Forms.Concat(NewerForms).Select(form => form.Split(' ')[0]).Distinct(StringComparer.Ordinal);
+    public static IEnumerable<string> Names => Templates.Concat(NewerTemplates).Select(template => template.Split(' ')[0]).Distinct(StringComparer.Ordinal);
 
     public IReadOnlyList<byte[]> Next() =>
-        [.. _forms[random.Next(_forms.Length)].Split(' ').Select(word => word == "$payload" ? Payload : Encoding.UTF8.GetBytes(Choose(word)))];
+        [.. _templates[random.Next(_templates.Length)].Split(' ').Select(word => word == "$payload" ? Payload : Encoding.UTF8.GetBytes(Expand(word)))];
 
-    private string Choose(string word) => word switch
+    private string Expand(string word) => word switch
     {
         "$key" => $"key{random.Next(KeyCount)}",
         "$value" => random.Next(4) switch { 0 => "", 1 => $"{random.Next(100)}", 2 => new string('v', random.Next(100)), _ => $"value {random.Next(100)}" },

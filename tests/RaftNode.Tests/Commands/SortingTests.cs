@@ -3,7 +3,7 @@ namespace RaftNode.Tests.Commands;
 public sealed class SortingTests
 {
     [Fact]
-    public void A_small_sorted_set_stays_as_it_is_where_a_command_only_reads_it()
+    public void SORT_RO_keeps_the_listpack_encoding_of_a_small_sorted_set()
     {
         var runner = new CommandRunner();
         runner.Run("ZADD z 2 a 1 b");

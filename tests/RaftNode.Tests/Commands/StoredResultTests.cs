@@ -14,7 +14,7 @@ public sealed class StoredResultTests
     [InlineData("SUNIONSTORE s none", 1)]
     [InlineData("ZUNIONSTORE s 1 none", 1)]
     [InlineData("SORT none STORE s", 1)]
-    public void What_is_stored_counts_for_as_many_changes_as_redis_counts(string line, long expected)
+    public void Storing_a_result_counts_the_same_number_of_changes_as_Redis(string line, long expected)
     {
         var runner = new CommandRunner();
         runner.Run("SADD s 1 2 3");

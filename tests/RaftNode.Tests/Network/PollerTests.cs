@@ -13,7 +13,7 @@ namespace RaftNode.Tests.Network;
 public sealed class PollerTests
 {
     /// <summary>A generous timeout, in milliseconds. A wait that reaches it indicates a failure.</summary>
-    private const int Long = 10_000;
+    private const int TimeoutMs = 10_000;
 
     private const int Token = 7;
 
@@ -21,9 +21,9 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void A_socket_is_ready_when_there_are_bytes_and_not_before(string name)
+    public void A_socket_is_readable_only_when_data_is_available(string name)
     {
-        var network = NetworkOf(name);
+        var network = CreateNetwork(name);
         using var poller = network.CreatePoller();
         var (near, far) = Connect(network);
         using (near)
@@ -36,7 +36,7 @@ public sealed class PollerTests
 
             far.Send("abc"u8);
 
-            Assert.Equal(1, poller.Wait(ready, Long));
+            Assert.Equal(1, poller.Wait(ready, TimeoutMs));
             Assert.Equal((Token, Readiness.Read), ready[0]);
             Assert.Equal(3, near.Receive(new byte[8]));
             Assert.Equal(0, poller.Wait(ready, 0));
@@ -45,9 +45,9 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void A_socket_is_ready_at_its_end(string name)
+    public void A_socket_is_readable_when_the_peer_closes(string name)
     {
-        var network = NetworkOf(name);
+        var network = CreateNetwork(name);
         using var poller = network.CreatePoller();
         var (near, far) = Connect(network);
         using (near)
@@ -56,7 +56,7 @@ public sealed class PollerTests
             far.Dispose();
 
             var ready = new (int, Readiness)[4];
-            Assert.Equal(1, poller.Wait(ready, Long));
+            Assert.Equal(1, poller.Wait(ready, TimeoutMs));
             Assert.Equal((Token, Readiness.Read), ready[0]);
             Assert.Equal(0, near.Receive(new byte[8]));
         }
@@ -64,9 +64,9 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void Room_is_told_only_where_it_is_watched_for(string name)
+    public void Writability_is_reported_only_while_it_is_watched(string name)
     {
-        var network = NetworkOf(name);
+        var network = CreateNetwork(name);
         using var poller = network.CreatePoller();
         var (near, far) = Connect(network);
         using (near)
@@ -87,7 +87,7 @@ public sealed class PollerTests
                 far.Receive(block);
             }
 
-            Assert.Equal(1, poller.Wait(ready, Long));
+            Assert.Equal(1, poller.Wait(ready, TimeoutMs));
             Assert.Equal((Token, Readiness.Write), ready[0]);
             poller.Watch(near, Token, Readiness.Read);
             Assert.Equal(0, poller.Wait(ready, 0));
@@ -96,9 +96,9 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void More_sockets_than_one_wait_answers_come_with_the_next(string name)
+    public void Ready_sockets_that_do_not_fit_in_one_wait_are_returned_by_the_next(string name)
     {
-        var network = NetworkOf(name);
+        var network = CreateNetwork(name);
         using var poller = network.CreatePoller();
         var connections = Enumerable.Range(1, 5).Select(token => (Token: token, Ends: Connect(network))).ToList();
         foreach (var (token, ends) in connections)
@@ -111,7 +111,7 @@ public sealed class PollerTests
         var ready = new (int Token, Readiness)[2];
         while (seen.Count < connections.Count)
         {
-            var count = poller.Wait(ready, Long);
+            var count = poller.Wait(ready, TimeoutMs);
             Assert.InRange(count, 1, ready.Length);
             foreach (var (token, _) in ready.Take(count))
             {
@@ -129,9 +129,9 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void A_socket_that_was_removed_is_not_told(string name)
+    public void A_removed_socket_is_not_reported(string name)
     {
-        var network = NetworkOf(name);
+        var network = CreateNetwork(name);
         using var poller = network.CreatePoller();
         var (near, far) = Connect(network);
         using (near)
@@ -147,25 +147,25 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void A_wake_ends_the_wait_of_another_thread_once(string name)
+    public void Wake_interrupts_one_wait_on_another_thread(string name)
     {
-        using var poller = NetworkOf(name).CreatePoller();
+        using var poller = CreateNetwork(name).CreatePoller();
         var thread = new Thread(poller.Wake);
         thread.Start();
 
         var ready = new (int, Readiness)[4];
         var start = Environment.TickCount64;
-        Assert.Equal(0, poller.Wait(ready, Long));
-        Assert.InRange(Environment.TickCount64 - start, 0, Long - 1);
+        Assert.Equal(0, poller.Wait(ready, TimeoutMs));
+        Assert.InRange(Environment.TickCount64 - start, 0, TimeoutMs - 1);
         thread.Join();
         Assert.Equal(0, poller.Wait(ready, 0));
     }
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void A_connection_knows_where_it_comes_from(string name)
+    public void A_connection_reports_its_local_and_remote_addresses(string name)
     {
-        var (near, far) = Connect(NetworkOf(name));
+        var (near, far) = Connect(CreateNetwork(name));
         using (near)
         using (far)
         {
@@ -180,15 +180,15 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void A_connection_by_a_unix_socket_names_its_path(string name)
+    public void A_Unix_socket_connection_reports_its_path(string name)
     {
         var path = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.sock");
-        using var listener = NetworkOf(name).Accepting(ListeningSocket.OfUnix(path, UnixFileMode.UserRead | UnixFileMode.UserWrite, backlog: 1), path);
-        Assert.Equal(AcceptOutcome.Nothing, listener.TryAccept(out _));
+        using var listener = CreateNetwork(name).CreateListener(ListeningSocket.CreateUnix(path, UnixFileMode.UserRead | UnixFileMode.UserWrite, backlog: 1), path);
+        Assert.Equal(AcceptResult.NonePending, listener.TryAccept(out _));
         using var far = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         far.Connect(new UnixDomainSocketEndPoint(path));
 
-        Assert.Equal(AcceptOutcome.Accepted, listener.TryAccept(out var near));
+        Assert.Equal(AcceptResult.Accepted, listener.TryAccept(out var near));
 
         using (near)
         {
@@ -202,21 +202,21 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void An_attempt_to_connect_is_over_when_there_is_room_for_bytes(string name)
+    public void A_connect_completes_when_the_socket_becomes_writable(string name)
     {
-        var network = NetworkOf(name);
+        var network = CreateNetwork(name);
         using var poller = network.CreatePoller();
-        using var listener = ListeningSocket.OfTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
+        using var listener = ListeningSocket.CreateTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
         listener.Blocking = true;
 
-        using var near = network.Connecting((IPEndPoint)listener.LocalEndPoint!);
+        using var near = network.BeginConnect((IPEndPoint)listener.LocalEndPoint!);
         poller.Add(near, Token);
         poller.Watch(near, Token, Readiness.Write);
 
         var ready = new (int, Readiness)[4];
-        Assert.Equal(1, poller.Wait(ready, Long));
+        Assert.Equal(1, poller.Wait(ready, TimeoutMs));
         Assert.Equal((Token, Readiness.Write), ready[0]);
-        Assert.Null(near.ConnectProblem());
+        Assert.Null(near.GetConnectError());
         near.LimitUnsent(100_000);
         using var far = listener.Accept();
         Assert.Equal(3, near.Send("abc"u8));
@@ -227,44 +227,44 @@ public sealed class PollerTests
 
     [Theory]
     [MemberData(nameof(Networks))]
-    public void An_attempt_to_connect_to_where_nobody_listens_fails_with_a_reason(string name)
+    public void Connecting_to_a_closed_port_fails_with_connection_refused(string name)
     {
-        var network = NetworkOf(name);
+        var network = CreateNetwork(name);
         using var poller = network.CreatePoller();
         using var taken = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         taken.Bind(new IPEndPoint(IPAddress.Loopback, 0));
 
-        using var near = network.Connecting((IPEndPoint)taken.LocalEndPoint!);
+        using var near = network.BeginConnect((IPEndPoint)taken.LocalEndPoint!);
         poller.Add(near, Token);
         poller.Watch(near, Token, Readiness.Write);
 
-        Assert.InRange(poller.Wait(new (int, Readiness)[4], Long), 1, 2);
-        Assert.Contains("refused", near.ConnectProblem()!.Message, StringComparison.OrdinalIgnoreCase);
+        Assert.InRange(poller.Wait(new (int, Readiness)[4], TimeoutMs), 1, 2);
+        Assert.Contains("refused", near.GetConnectError()!.Message, StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>The OS may give an outgoing connection an ephemeral port that a node later needs to listen on.</summary>
     /// <remarks>The test retries because another process's connection may share the same port and prevent the bind.</remarks>
     [Theory]
     [MemberData(nameof(Networks))]
-    public Task A_server_may_listen_on_the_port_that_a_connection_goes_out_from(string name) => Eventually.Is(() =>
+    public Task A_server_can_listen_on_the_local_port_of_an_outgoing_connection(string name) => Eventually.Is(() =>
     {
-        using var other = ListeningSocket.OfTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
-        using var near = NetworkOf(name).Connecting((IPEndPoint)other.LocalEndPoint!);
+        using var other = ListeningSocket.CreateTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
+        using var near = CreateNetwork(name).BeginConnect((IPEndPoint)other.LocalEndPoint!);
 
-        using var listener = ListeningSocket.OfTcp(IPEndPoint.Parse(near.LocalAddress), backlog: 1);
+        using var listener = ListeningSocket.CreateTcp(IPEndPoint.Parse(near.LocalAddress), backlog: 1);
 
         return near.LocalAddress == listener.LocalEndPoint!.ToString();
     });
 
-    private static INetwork NetworkOf(string name) => name == nameof(LinuxNetwork) ? new LinuxNetwork() : new PortableNetwork();
+    private static INetwork CreateNetwork(string name) => name == nameof(LinuxNetwork) ? new LinuxNetwork() : new PortableNetwork();
 
     internal static (INetworkSocket Near, Socket Far) Connect(INetwork network)
     {
-        var socket = ListeningSocket.OfTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
-        using var listener = network.Accepting(socket, path: null);
+        var socket = ListeningSocket.CreateTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
+        using var listener = network.CreateListener(socket, path: null);
         var far = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         far.Connect(socket.LocalEndPoint!);
-        return listener.TryAccept(out var near) == AcceptOutcome.Accepted
+        return listener.TryAccept(out var near) == AcceptResult.Accepted
             ? (near!, far)
             : throw new InvalidOperationException("No connection was accepted.");
     }

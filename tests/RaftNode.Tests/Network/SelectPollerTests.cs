@@ -17,7 +17,7 @@ public sealed class SelectPollerTests : IDisposable
     private readonly (int Token, Readiness Readiness)[] _ready = new (int, Readiness)[Many / 2];
 
     [Fact]
-    public async Task Thousands_of_silent_connections_leave_the_select_and_each_comes_back_with_its_bytes()
+    public async Task Idle_connections_leave_the_select_set_and_return_when_data_arrives()
     {
         Connect(2000);
         for (var round = 0; round < 2; round++)
@@ -28,7 +28,7 @@ public sealed class SelectPollerTests : IDisposable
             var waiting = _connections.Keys.ToHashSet();
             await Eventually.Is(() =>
             {
-                Assert.All(Look(), one => Assert.Equal((true, 3), (waiting.Remove(one.Token), Receive(one.Token))));
+                Assert.All(Poll(), one => Assert.Equal((true, 3), (waiting.Remove(one.Token), Receive(one.Token))));
                 return waiting.Count == 0;
             });
         }
@@ -40,7 +40,7 @@ public sealed class SelectPollerTests : IDisposable
         Connect(Many);
         Assert.All(_connections, one => _poller.Watch(one.Value.Near, one.Key, Readiness.Write));
 
-        Assert.Equal(Many, Look().Union(Look()).Count());
+        Assert.Equal(Many, Poll().Union(Poll()).Count());
     }
 
     [Fact]
@@ -48,35 +48,35 @@ public sealed class SelectPollerTests : IDisposable
     {
         Connect(Many);
         Assert.All(_connections, one => _poller.Watch(one.Value.Near, one.Key, Readiness.Write));
-        Assert.NotEmpty(Look());
+        Assert.NotEmpty(Poll());
 
         Assert.All(_connections, one => _poller.Remove(one.Value.Near, one.Key));
 
-        Assert.Empty(Look());
+        Assert.Empty(Poll());
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_parked_connection_reports_room_and_later_its_end(bool isReset)
+    public async Task A_parked_connection_reports_writability_and_later_a_disconnect(bool isReset)
     {
         Connect(Many);
         Park();
         var (near, far) = _connections[1];
         _poller.Watch(near, 1, Readiness.Read | Readiness.Write);
-        Assert.Equal([(1, Readiness.Write)], Look());
+        Assert.Equal([(1, Readiness.Write)], Poll());
         _poller.Watch(near, 1, Readiness.Read);
         Park();
 
         far.LingerState = new LingerOption(isReset, 0);
         far.Dispose();
 
-        await Eventually.Is(() => Look() is [(1, Readiness.Read)]);
+        await Eventually.Is(() => Poll() is [(1, Readiness.Read)]);
         Assert.Equal(0, Receive(1));
     }
 
     [Fact]
-    public void A_parked_connection_is_closed_in_order_after_its_last_reply()
+    public void A_parked_connection_closes_gracefully_after_its_last_reply()
     {
         Connect(Many);
         Park();
@@ -91,7 +91,7 @@ public sealed class SelectPollerTests : IDisposable
     }
 
     [Fact]
-    public void A_wake_after_the_end_does_nothing()
+    public void Wake_after_Dispose_does_nothing()
     {
         _poller.Dispose();
 
@@ -120,15 +120,15 @@ public sealed class SelectPollerTests : IDisposable
 
     private void Park()
     {
-        for (var i = 0; i <= SelectPoller.MaxSilentSelects; i++)
+        for (var i = 0; i <= SelectPoller.MaxIdleSelects; i++)
         {
-            Assert.Empty(Look());
+            Assert.Empty(Poll());
         }
 
         Assert.Equal(0, _poller.SelectedCount);
     }
 
-    private (int Token, Readiness Readiness)[] Look() => _ready[.._poller.Wait(_ready, 0)];
+    private (int Token, Readiness Readiness)[] Poll() => _ready[.._poller.Wait(_ready, 0)];
 
     private int Receive(int token) => _connections[token].Near.Receive(new byte[8]);
 }

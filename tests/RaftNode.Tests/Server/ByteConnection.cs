@@ -9,19 +9,19 @@ namespace RaftNode.Tests.Server;
 internal sealed class ByteConnection(int port) : IDisposable
 {
     /// <summary>The receive timeout, in milliseconds. It is far longer than any reply should take.</summary>
-    private const int DeadlineMilliseconds = 20_000;
+    private const int TimeoutMilliseconds = 20_000;
 
-    private readonly TcpClient _client = new("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = DeadlineMilliseconds };
+    private readonly TcpClient _client = new("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = TimeoutMilliseconds };
     private readonly RespSplitter _splitter = new();
 
     /// <summary>
     /// Sends the command lines as one pipeline and returns the raw replies, one per line. Each line is split into arguments as in
     /// redis-cli.
     /// </summary>
-    public string Ask(params string[] lines) => Ask(lines, lines.Length);
+    public string Execute(params string[] lines) => Execute(lines, lines.Length);
 
     /// <summary>Sends the command lines as one pipeline and returns the raw bytes of the specified number of replies.</summary>
-    public string Ask(string[] lines, int replies)
+    public string Execute(string[] lines, int replies)
     {
         var writer = new RespWriter();
         foreach (var words in lines.Select(CommandRunner.Words))

@@ -7,17 +7,17 @@ namespace RaftNode.Tests.Server;
 public sealed class CommandDocumentTests
 {
     [Fact]
-    public void The_document_of_commands_is_what_the_table_says()
+    public void The_command_reference_matches_the_command_table()
     {
         using var server = RedisServer.Create(CommandDocument.Setup, TimeProvider.System, NullLogger.Instance);
 
         Assert.True(
-            File.ReadAllText(DocumentPath()) == CommandDocument.Of(server.Commands),
+            File.ReadAllText(DocumentPath()) == CommandDocument.Generate(server.Commands),
             "docs/reference/commands.md is stale: dotnet run --project RaftNode -- --document-commands > docs/reference/commands.md");
     }
 
     [Fact]
-    public void The_arguments_of_every_command_can_be_told_to_clients()
+    public void The_argument_syntax_of_every_command_can_be_parsed()
     {
         using var server = RedisServer.Create(CommandDocument.Setup, TimeProvider.System, NullLogger.Instance);
 

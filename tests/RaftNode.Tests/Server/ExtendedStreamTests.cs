@@ -11,7 +11,7 @@ namespace RaftNode.Tests.Server;
 /// <summary>Tests released stream entries (XNACK) and idempotent producers (XADD IDMP) against running servers.</summary>
 public sealed class ExtendedStreamTests
 {
-    private const string Debugging = "enable-debug-command yes";
+    private const string EnableDebug = "enable-debug-command yes";
 
     private static readonly string[] Setup =
     [
@@ -27,16 +27,16 @@ public sealed class ExtendedStreamTests
     [InlineData("no", "BGREWRITEAOF")]
     [InlineData("yes", "COPY s t", "RENAME t s", "DEBUG RELOAD")]
     [InlineData("yes", "MOVE s 1", "SWAPDB 0 1", "DEBUG RELOAD")]
-    public async Task The_state_survives(string hasPreamble, params string[] commands)
+    public async Task Stream_state_survives_an_RDB_or_AOF_reload(string hasPreamble, params string[] commands)
     {
-        using var server = new InProcessServer(Debugging, "appendonly yes", "appendfsync always", $"aof-use-rdb-preamble {hasPreamble}");
+        using var server = new InProcessServer(EnableDebug, "appendonly yes", "appendfsync always", $"aof-use-rdb-preamble {hasPreamble}");
         using var client = server.Connect();
         client.Do(Setup);
 
         client.Do(commands);
         if (commands is ["BGREWRITEAOF"])
         {
-            await client.ShowsAsync("aof_rewrite_in_progress", "0");
+            await client.WaitForFieldAsync("aof_rewrite_in_progress", "0");
             client.Do("DEBUG LOADAOF");
         }
 
@@ -44,37 +44,37 @@ public sealed class ExtendedStreamTests
     }
 
     [Fact]
-    public void The_state_survives_DUMP_and_RESTORE()
+    public void Stream_state_survives_DUMP_and_RESTORE()
     {
         using var server = new InProcessServer();
         using var client = server.Connect();
         client.Do(Setup);
 
-        client.Ask([.. CommandRunner.Words("RESTORE s 0"), client.Ask("DUMP s").AsBytes(), .. CommandRunner.Words("REPLACE")]);
+        client.Execute([.. CommandRunner.Words("RESTORE s 0"), client.Execute("DUMP s").AsBytes(), .. CommandRunner.Words("REPLACE")]);
 
         AssertState(client, duplicates: 1);
     }
 
     [Fact]
-    public async Task The_state_survives_a_failover_and_a_restart_from_a_snapshot()
+    public async Task Stream_state_survives_a_failover_and_a_restart_from_a_snapshot()
     {
         await using var group = await RaftGroupServers.FormAsync(2, "--raft.election-timeout", "3600000");
         using var first = new TestConnection(group.Servers[0].Endpoint.Port);
         first.Do(Setup);
-        await Eventually.Is(async () => await RaftGroupServers.AskTextAsync(group.Servers[1], "RAFT.SNAPSHOT") == "OK");
+        await Eventually.Is(async () => await RaftGroupServers.SendForTextAsync(group.Servers[1], "RAFT.SNAPSHOT") == "OK");
         first.Do("RAFT.TRANSFER_LEADER");
         using var second = new TestConnection(group.Servers[1].Endpoint.Port);
-        await second.ShowsAsync("role", "master");
+        await second.WaitForFieldAsync("role", "master");
         second.Do("COPY s t");
         AssertState(second, duplicates: 1);
 
         second.Do("RENAME t s");
-        await first.HasDataOfAsync(second);
+        await first.WaitForSameDataAsync(second);
         first.Do("RAFT.SNAPSHOT");
         await group.RestartAsync(group.Servers[0]);
         using var restarted = new TestConnection(group.Servers[0].Endpoint.Port);
         await Eventually.Is(() => second.Text("RAFT.TRANSFER_LEADER") == "OK");
-        await restarted.ShowsAsync("role", "master");
+        await restarted.WaitForFieldAsync("role", "master");
 
         AssertState(restarted, duplicates: 1);
     }
@@ -86,7 +86,7 @@ public sealed class ExtendedStreamTests
     [InlineData(10, "XADD s IDMPAUTO p * a 1", "FLUSHALL", "XADD s * a 1")]
     [InlineData(13, "XADD s IDMPAUTO p * a 1")]
     [InlineData(14, "XNACK s g FAIL IDS 1 1", "RENAME s t", "COPY t s", "DEL t")]
-    public void Files_and_payloads_have_the_oldest_version_that_holds_the_data(int version, params string[] commands)
+    public void RDB_files_and_DUMP_payloads_use_the_oldest_version_that_supports_the_data(int version, params string[] commands)
     {
         using var folder = new TemporaryDirectory();
         using var server = new InProcessServer($"dir {folder.Path}");
@@ -95,54 +95,54 @@ public sealed class ExtendedStreamTests
         client.Do(["XADD s 1 a 1", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >", .. commands, "SAVE"]);
 
         Assert.StartsWith($"REDIS00{version}", File.ReadAllText(Path.Combine(folder.Path, "dump.rdb"), Encoding.Latin1));
-        Assert.Equal(version, DumpPayload.VersionOf(client.Ask("DUMP s").AsBytes()));
+        Assert.Equal(version, DumpPayload.GetVersion(client.Execute("DUMP s").AsBytes()));
     }
 
     [Theory]
     [InlineData("XNACK s g FAIL IDS 1 1")]
     [InlineData("XCLAIM s g c 0 1 IDLE 599900")]
-    public async Task A_blocked_CLAIM_is_served_behind_clients_that_cannot_be(string cause)
+    public async Task A_blocked_CLAIM_is_served_even_if_earlier_clients_stay_blocked(string cause)
     {
         using var server = new InProcessServer();
-        using TestConnection client = server.Connect(), plain = server.Connect(), patient = server.Connect(), claiming = server.Connect();
+        using TestConnection client = server.Connect(), plain = server.Connect(), longIdle = server.Connect(), claiming = server.Connect();
         client.Do("XADD s 1 a 1", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >");
         plain.Send(CommandRunner.Words("XREADGROUP GROUP g plain BLOCK 0 STREAMS s >"));
-        patient.Send(CommandRunner.Words("XREADGROUP GROUP g patient BLOCK 0 CLAIM 99999999999999 STREAMS s >"));
-        await client.ShowsAsync("blocked_clients", "2");
+        longIdle.Send(CommandRunner.Words("XREADGROUP GROUP g patient BLOCK 0 CLAIM 99999999999999 STREAMS s >"));
+        await client.WaitForFieldAsync("blocked_clients", "2");
         claiming.Send(CommandRunner.Words("XREADGROUP GROUP g claiming BLOCK 0 CLAIM 600000 STREAMS s >"));
-        await client.ShowsAsync("blocked_clients", "3");
+        await client.WaitForFieldAsync("blocked_clients", "3");
 
         client.Do(cause);
 
-        Assert.Equal(["1-0"], IdsOf(claiming.Receive()));
+        Assert.Equal(["1-0"], GetIds(claiming.Receive()));
         Assert.Equal("2", client.Field("blocked_clients"));
     }
 
     [Fact]
-    public async Task A_blocked_CLAIM_takes_nothing_while_writes_are_paused()
+    public async Task A_blocked_CLAIM_is_not_served_while_writes_are_paused()
     {
         using var server = new InProcessServer();
         using TestConnection client = server.Connect(), claiming = server.Connect();
         client.Do("XADD s 1 a 1", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >");
         claiming.Send(CommandRunner.Words("XREADGROUP GROUP g claiming BLOCK 0 CLAIM 600000 STREAMS s >"));
-        await client.ShowsAsync("blocked_clients", "1");
+        await client.WaitForFieldAsync("blocked_clients", "1");
 
         client.Do("MULTI", "XNACK s g FAIL IDS 1 1", "CLIENT PAUSE 600000 WRITE", "EXEC", "WAIT 1 300");
 
-        Assert.Empty(client.Ask("XPENDING s g - + 1 claiming").AsArray());
+        Assert.Empty(client.Execute("XPENDING s g - + 1 claiming").AsArray());
         client.Do("CLIENT UNPAUSE");
-        Assert.Equal(["1-0"], IdsOf(claiming.Receive()));
+        Assert.Equal(["1-0"], GetIds(claiming.Receive()));
     }
 
-    private static IEnumerable<string> IdsOf(RespValue reply) =>
+    private static IEnumerable<string> GetIds(RespValue reply) =>
         reply.AsArray()[0].AsArray()[1].AsArray().Select(entry => entry.AsArray()[0].AsString());
 
     private static void AssertState(TestConnection client, int duplicates)
     {
         Assert.Contains(
             $"idmp-duration 900 idmp-maxsize 100 pids-tracked 1 iids-tracked 1 iids-added 1 iids-duplicates {duplicates}",
-            string.Join(' ', client.Ask("XINFO STREAM s").AsArray()));
+            string.Join(' ', client.Execute("XINFO STREAM s").AsArray()));
         Assert.Equal(("4102444800000-1", "3"), (client.Text("XADD s IDMP p m * a 6"), client.Text("XLEN s")));
-        Assert.Equal(["4-0", "1-0"], IdsOf(client.Ask("XREADGROUP GROUP g d CLAIM 600000 STREAMS s >")));
+        Assert.Equal(["4-0", "1-0"], GetIds(client.Execute("XREADGROUP GROUP g d CLAIM 600000 STREAMS s >")));
     }
 }

@@ -7,7 +7,7 @@ namespace RaftNode.Tests.Server;
 public sealed class HealthCheckTests
 {
     [Fact]
-    public void A_server_that_answers_is_healthy()
+    public void A_responsive_server_is_healthy()
     {
         using var server = new InProcessServer();
 
@@ -15,7 +15,7 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
-    public void A_server_on_all_addresses_is_asked_at_its_own()
+    public void A_server_bound_to_all_addresses_is_healthy()
     {
         using var server = new InProcessServer("bind *");
 
@@ -23,7 +23,7 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
-    public void A_server_that_asks_for_the_password_is_healthy()
+    public void A_server_that_requires_a_password_is_healthy()
     {
         using var server = new InProcessServer("requirepass secret");
 
@@ -31,7 +31,7 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
-    public void A_server_of_a_Unix_socket_is_asked_there()
+    public void The_health_check_connects_through_a_Unix_socket()
     {
         using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "socket");
@@ -43,7 +43,7 @@ public sealed class HealthCheckTests
     [Theory]
     [InlineData("--check-health", "--port")]
     [InlineData("--port", "--check-health")]
-    public async Task The_program_asks_wherever_the_option_stands(string first, string second)
+    public async Task The_check_health_option_works_in_any_position(string first, string second)
     {
         using var server = new InProcessServer();
         string[] settings = first == HealthCheck.Option ? [first, second, $"{server.Port}"] : [first, $"{server.Port}", second];
@@ -52,7 +52,7 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
-    public void Where_nobody_listens_is_no_healthy_server()
+    public void The_health_check_fails_if_no_server_is_listening()
     {
         var (code, output) = Check(new ServerSettings { Port = FreePorts.Next() });
 
@@ -61,12 +61,12 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
-    public async Task A_server_that_says_something_else_is_not_healthy()
+    public async Task A_server_that_replies_with_LOADING_is_not_healthy()
     {
         using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         listener.Start();
         var port = ((System.Net.IPEndPoint)listener.LocalEndpoint).Port;
-        var answering = Task.Run(() =>
+        var replying = Task.Run(() =>
         {
             using var client = listener.AcceptTcpClient();
             client.GetStream().Write("-LOADING Redis is loading the dataset in memory\r\n"u8);
@@ -76,7 +76,7 @@ public sealed class HealthCheckTests
         Assert.Equal(
             (1, "Unexpected reply to PING: -LOADING Redis is loading the dataset in memory\n"),
             Check(new ServerSettings { Port = port }));
-        await answering.WaitAsync(TimeSpan.FromSeconds(20));
+        await replying.WaitAsync(TimeSpan.FromSeconds(20));
     }
 
     private static (int Code, string Output) Check(ServerSettings settings)

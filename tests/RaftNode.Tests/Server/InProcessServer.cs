@@ -14,7 +14,7 @@ internal sealed class InProcessServer : IDisposable
     /// <summary>
     /// The maximum time to wait for shutdown. A graceful shutdown takes milliseconds, or a few seconds if there is data to save.
     /// </summary>
-    private static readonly TimeSpan EndDeadline = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(60);
 
     private readonly EmbeddedServer _server;
     private readonly TemporaryDirectory _folder = new();
@@ -31,8 +31,8 @@ internal sealed class InProcessServer : IDisposable
     public InProcessServer(ILogger log, IEnumerable<string> lines)
     {
         Port = FreePorts.Next();
-        string[] own = [$"port {Port}", $"dir {_folder.Path}", "save \"\"", "busy-wait-microseconds 0"];
-        var setup = ServerSetup.Read(new CommandLine(null, [.. own.Concat(lines).Select(line => (line, "test"))]));
+        string[] defaults = [$"port {Port}", $"dir {_folder.Path}", "save \"\"", "busy-wait-microseconds 0"];
+        var setup = ServerSetup.Read(new CommandLine(null, [.. defaults.Concat(lines).Select(line => (line, "test"))]));
         _server = new EmbeddedServer(setup, testClock: null, log);
         _server.Opened.GetAwaiter().GetResult();
     }
@@ -42,17 +42,17 @@ internal sealed class InProcessServer : IDisposable
     public MetricsCache Metrics => _server.Metrics!;
 
     /// <summary>Gets a value indicating whether the server is still running.</summary>
-    public bool IsRunning => !_server.Ended.IsCompleted;
+    public bool IsRunning => !_server.Stopped.IsCompleted;
 
     /// <summary>
     /// Gets the exception that stopped the server, or <see langword="null"/> if the server is running or shut down normally.
     /// </summary>
-    public Exception? Failure => IsRunning ? null : _server.Ended.Result;
+    public Exception? Failure => IsRunning ? null : _server.Stopped.Result;
 
     public TestConnection Connect() => new(Port);
 
     /// <summary>Requests a graceful shutdown, as SIGTERM does.</summary>
-    public void Signal() => _server.Stop();
+    public void RequestShutdown() => _server.Stop();
 
     /// <summary>
     /// Shuts the server down gracefully, repeating the request until the server exits, and checks for native memory leaks.
@@ -62,10 +62,10 @@ internal sealed class InProcessServer : IDisposable
         var start = TimeProvider.System.GetTimestamp();
         do
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EndDeadline, $"The server did not shut down within {EndDeadline}.");
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < ShutdownTimeout, $"The server did not shut down within {ShutdownTimeout}.");
             _server.Stop();
         }
-        while (!_server.Ended.Wait(TimeSpan.FromMilliseconds(200)));
+        while (!_server.Stopped.Wait(TimeSpan.FromMilliseconds(200)));
         _folder.Dispose();
         Assert.True(_server.LeakedBytes == 0, $"The server leaked {_server.LeakedBytes} bytes of native memory.");
     }

@@ -7,7 +7,7 @@ namespace RaftNode.Tests.Server;
 internal sealed class TestConnection : IDisposable
 {
     /// <summary>The default receive timeout. It makes a test fail instead of hang if the server doesn't reply.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(20);
 
     private readonly TcpClient _client;
     private readonly RespReader _reader = new();
@@ -17,26 +17,26 @@ internal sealed class TestConnection : IDisposable
 
     /// <summary>Connects to a server on the loopback address.</summary>
     /// <param name="port">The server's port.</param>
-    /// <param name="deadline">
+    /// <param name="timeout">
     /// The receive timeout, or <see langword="null"/> to use the default. Specify a longer timeout for slow commands.
     /// </param>
-    public TestConnection(int port, TimeSpan? deadline = null) =>
-        _client = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = (int)(deadline ?? Deadline).TotalMilliseconds };
+    public TestConnection(int port, TimeSpan? timeout = null) =>
+        _client = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = (int)(timeout ?? DefaultTimeout).TotalMilliseconds };
 
     /// <summary>Sets a fixed size for the socket's receive buffer, so that unread replies accumulate on the server.</summary>
     public void LimitReceiveBuffer(int bytes) => _client.ReceiveBufferSize = bytes;
 
     /// <summary>Sends a command line and returns the reply. The line is split into arguments as in redis-cli.</summary>
-    public RespValue Ask(string line) => Ask(Commands.CommandRunner.Words(line));
+    public RespValue Execute(string line) => Execute(Commands.CommandRunner.Words(line));
 
-    public RespValue Ask(IReadOnlyList<byte[]> words)
+    public RespValue Execute(IReadOnlyList<byte[]> words)
     {
         Send(words);
         return Receive();
     }
 
     /// <summary>Sends the requests as one pipeline and returns their replies.</summary>
-    public IReadOnlyList<RespValue> AskAll(IReadOnlyList<IReadOnlyList<byte[]>> requests)
+    public IReadOnlyList<RespValue> ExecuteAll(IReadOnlyList<IReadOnlyList<byte[]>> requests)
     {
         SendAll(requests);
         return [.. requests.Select(_ => Receive())];
@@ -69,10 +69,10 @@ internal sealed class TestConnection : IDisposable
         while (true)
         {
             ReadOnlySpan<byte> unread = _buffer.AsSpan(0, _end);
-            var isWhole = _reader.TryRead(ref unread, out var value);
+            var isComplete = _reader.TryRead(ref unread, out var value);
             unread.CopyTo(_buffer);
             _end = unread.Length;
-            if (isWhole)
+            if (isComplete)
             {
                 return value;
             }

@@ -9,7 +9,7 @@ internal sealed class TextClient : IAsyncDisposable
 {
     private const int ReadBytes = 32 * 1024;
 
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan IoTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Socket _socket;
     private readonly StreamReader _reader;
@@ -28,7 +28,7 @@ internal sealed class TextClient : IAsyncDisposable
 
     public async Task SendAsync(string text)
     {
-        using var deadline = new CancellationTokenSource(Deadline);
+        using var deadline = new CancellationTokenSource(IoTimeout);
         var left = (ReadOnlyMemory<byte>)Encoding.Latin1.GetBytes(text);
         while (left.Length > 0)
         {
@@ -37,16 +37,16 @@ internal sealed class TextClient : IAsyncDisposable
     }
 
     /// <summary>Sends a command and returns the first line of the reply.</summary>
-    public async Task<string?> AskAsync(string command)
+    public async Task<string?> ExecuteAsync(string command)
     {
         await SendAsync(command + "\r\n");
-        return await LineAsync();
+        return await ReadLineAsync();
     }
 
     /// <summary>Reads the next line, or returns <see langword="null"/> if the server has closed the connection.</summary>
-    public async Task<string?> LineAsync()
+    public async Task<string?> ReadLineAsync()
     {
-        using var deadline = new CancellationTokenSource(Deadline);
+        using var deadline = new CancellationTokenSource(IoTimeout);
         try
         {
             return await _reader.ReadLineAsync(deadline.Token);
@@ -58,10 +58,10 @@ internal sealed class TextClient : IAsyncDisposable
     }
 
     /// <summary>Reads all lines until the server closes the connection.</summary>
-    public async Task<List<string>> LinesToEndAsync()
+    public async Task<List<string>> ReadAllLinesAsync()
     {
         var lines = new List<string>();
-        while (await LineAsync() is { } line)
+        while (await ReadLineAsync() is { } line)
         {
             lines.Add(line);
         }
@@ -70,10 +70,10 @@ internal sealed class TextClient : IAsyncDisposable
     }
 
     /// <summary>Sends a command and returns the content of its bulk string or verbatim string reply.</summary>
-    public async Task<string> TextAsync(string command)
+    public async Task<string> GetTextAsync(string command)
     {
-        var header = await AskAsync(command);
-        using var deadline = new CancellationTokenSource(Deadline);
+        var header = await ExecuteAsync(command);
+        using var deadline = new CancellationTokenSource(IoTimeout);
         var text = new char[int.Parse(header![1..]) + 2];
         await _reader.ReadBlockAsync(text, deadline.Token);
         return new string(text, 0, text.Length - 2);

@@ -26,53 +26,53 @@ public sealed class DistributedCacheTests
     public async Task Entries_are_written_read_and_removed(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
         var cache = new RedisDistributedCache(connection, "shop:", TimeProvider.System);
-        var parts = new ArrayBufferWriter<byte>();
+        var buffer = new ArrayBufferWriter<byte>();
 
         await cache.SetAsync("key", Value, new DistributedCacheEntryOptions());
         Assert.Equal(Value, await cache.GetAsync("key"));
         Assert.Equal(Value, cache.Get("key"));
-        Assert.True(await cache.TryGetAsync("key", parts));
-        Assert.Equal(Value, parts.WrittenSpan);
+        Assert.True(await cache.TryGetAsync("key", buffer));
+        Assert.Equal(Value, buffer.WrittenSpan);
         Assert.True((await connection.QueryAsync(RedisCommand.Create("EXISTS", "shop:key"))).AsBoolean());
 
         await cache.RemoveAsync("key");
         Assert.Null(await cache.GetAsync("key"));
-        Assert.False(await cache.TryGetAsync("key", parts));
+        Assert.False(await cache.TryGetAsync("key", buffer));
     }
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task An_entry_ends_at_its_time_and_one_that_is_asked_for_begins_its_sliding_time_anew(RedisMode mode)
+    public async Task An_entry_expires_on_time_and_access_resets_its_sliding_expiration(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
         var cache = new RedisDistributedCache(connection, "", TimeProvider.System);
 
         await cache.SetAsync("short", Value, new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromMilliseconds(50) });
         await Eventually.Is(async () => await cache.GetAsync("short") is null);
 
         await cache.SetAsync("sliding", Value, new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromHours(1) });
-        Assert.InRange(await RemainingAsync("sliding"), 3_500_000, 3_600_000);
+        Assert.InRange(await GetTtlAsync("sliding"), 3_500_000, 3_600_000);
         await ShortenAsync("sliding");
         await cache.GetAsync("sliding");
-        Assert.InRange(await RemainingAsync("sliding"), 3_500_000, 3_600_000);
+        Assert.InRange(await GetTtlAsync("sliding"), 3_500_000, 3_600_000);
         await ShortenAsync("sliding");
         await cache.RefreshAsync("sliding");
-        Assert.InRange(await RemainingAsync("sliding"), 3_500_000, 3_600_000);
+        Assert.InRange(await GetTtlAsync("sliding"), 3_500_000, 3_600_000);
 
         await cache.SetAsync("sliding", Value, new DistributedCacheEntryOptions());
-        Assert.Equal(-1, await RemainingAsync("sliding"));
+        Assert.Equal(-1, await GetTtlAsync("sliding"));
 
-        async Task<long> RemainingAsync(string key) => (await connection.ExecuteAsync(RedisCommand.Create("PTTL", key))).AsInt64();
+        async Task<long> GetTtlAsync(string key) => (await connection.ExecuteAsync(RedisCommand.Create("PTTL", key))).AsInt64();
 
         async Task ShortenAsync(string key) => await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", key, 60_000));
     }
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task HybridCache_goes_on_while_the_master_is_lost_and_shares_its_entries_again_afterwards(RedisMode mode)
+    public async Task HybridCache_keeps_working_during_a_failover_and_shares_entries_again_afterward(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
         using var first = Host(topology);
@@ -80,7 +80,7 @@ public sealed class DistributedCacheTests
         var requests = 0;
         await Eventually.Is(IsSharedAsync);
 
-        var losing = topology.LoseMasterAsync("key");
+        var losing = topology.KillMasterAsync("key");
         await Eventually.Is(async () => await IsSharedAsync() && losing.IsCompletedSuccessfully, FailoverDeadline);
         await losing;
 
@@ -88,33 +88,33 @@ public sealed class DistributedCacheTests
         async Task<bool> IsSharedAsync()
         {
             var key = $"key:{requests++}";
-            return await AskAsync(first, key, "first") == "first" && await AskAsync(second, key, "second") == "first";
+            return await GetOrCreateAsync(first, key, "first") == "first" && await GetOrCreateAsync(second, key, "second") == "first";
         }
 
-        static async Task<string> AskAsync(IHost host, string key, string answer) =>
-            await host.Services.GetRequiredService<HybridCache>().GetOrCreateAsync(key, _ => ValueTask.FromResult(answer));
+        static async Task<string> GetOrCreateAsync(IHost host, string key, string value) =>
+            await host.Services.GetRequiredService<HybridCache>().GetOrCreateAsync(key, _ => ValueTask.FromResult(value));
     }
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task A_write_and_a_read_follow_to_the_new_master_when_the_old_one_is_killed(RedisMode mode)
+    public async Task Writes_and_reads_move_to_the_new_master_after_the_old_master_is_killed(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
         var cache = new RedisDistributedCache(connection, "", TimeProvider.System);
         await cache.SetAsync("key", Value, new DistributedCacheEntryOptions());
 
-        await topology.LoseMasterAsync("key-of-the-test:{key}");
+        await topology.KillMasterAsync("key-of-the-test:{key}");
 
         await cache.SetAsync("key", [7], new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromHours(1) });
         Assert.Equal([7], await cache.GetAsync("key"));
     }
 
     [Fact]
-    public async Task Either_reads_the_entries_of_the_cache_of_StackExchange_Redis()
+    public async Task Entries_are_interchangeable_with_the_StackExchange_Redis_cache()
     {
         await using var server = await RedisProcess.StartAsync();
-        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.Patiently());
+        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
         using var theirs = new RedisCache(Options.Create(new RedisCacheOptions { Configuration = server.Endpoint.ToString(), InstanceName = "shop:" }));
         var ours = new RedisDistributedCache(connection, "shop:", TimeProvider.System);
         var options = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromMinutes(10), AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(5) };
@@ -134,18 +134,18 @@ public sealed class DistributedCacheTests
     }
 
     [Fact]
-    public async Task Either_reads_the_entries_of_the_other_whatever_their_clocks_and_time_zones()
+    public async Task Entries_are_interchangeable_with_StackExchange_Redis_despite_clock_skew_and_time_zones()
     {
         await using var server = await RedisProcess.StartAsync();
-        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.Patiently());
+        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
         using var theirs = new RedisCache(Options.Create(new RedisCacheOptions { Configuration = server.Endpoint.ToString() }));
-        var situations =
+        var cases =
             from minutesAhead in new[] { -20, 0, 9, 20 }
             from zone in new[] { -8, 0, 5.5 }
             from sliding in new TimeSpan?[] { null, TimeSpan.FromMinutes(5) }
-            select (new LaterClock(TimeSpan.FromMinutes(minutesAhead)), TimeSpan.FromHours(zone), sliding);
+            select (new SkewedClock(TimeSpan.FromMinutes(minutesAhead)), TimeSpan.FromHours(zone), sliding);
 
-        foreach (var (clock, zone, sliding) in situations)
+        foreach (var (clock, zone, sliding) in cases)
         {
             var ours = new RedisDistributedCache(connection, "", clock);
             await theirs.SetAsync("theirs", Value, TenMinutesBy(TimeProvider.System));

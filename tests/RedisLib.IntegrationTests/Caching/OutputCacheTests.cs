@@ -22,10 +22,10 @@ public sealed class OutputCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task Responses_are_kept_until_their_time_or_one_of_their_tags_ends_them(RedisMode mode)
+    public async Task Responses_are_cached_until_they_expire_or_are_evicted_by_tag(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
         var store = new RedisOutputCacheStore(connection, "shop:", TimeProvider.System);
         await store.SetAsync("apples", [1], ["fruit", "red"], Hour, CancellationToken.None);
         await store.SetAsync("pears", [2], ["fruit"], Hour, CancellationToken.None);
@@ -49,12 +49,12 @@ public sealed class OutputCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task A_tag_forgets_responses_that_have_ended_and_ends_after_the_last(RedisMode mode)
+    public async Task A_tag_drops_expired_responses_and_outlives_its_last_response(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
         var store = new RedisOutputCacheStore(connection, "", TimeProvider.System);
-        var tomorrow = new RedisOutputCacheStore(connection, "", new LaterClock(TimeSpan.FromDays(1)));
+        var tomorrow = new RedisOutputCacheStore(connection, "", new SkewedClock(TimeSpan.FromDays(1)));
 
         await store.SetAsync("long", [1], ["tag"], Hour, CancellationToken.None);
         await store.SetAsync("short", [1], ["tag"], TimeSpan.FromSeconds(1), CancellationToken.None);
@@ -62,8 +62,8 @@ public sealed class OutputCacheTests
         Assert.Equal(2, (await connection.ExecuteAsync(RedisCommand.Create("ZCARD", "output-tag:tag"))).AsInt64());
 
         // A web server whose clock is ahead must remove only the expired response from the tag.
-        var ended = TimeProvider.System.GetUtcNow().AddSeconds(-30).ToUnixTimeMilliseconds();
-        await connection.ExecuteAsync(RedisCommand.Create("ZADD", "output-tag:tag", ended, "short"));
+        var expired = TimeProvider.System.GetUtcNow().AddSeconds(-30).ToUnixTimeMilliseconds();
+        await connection.ExecuteAsync(RedisCommand.Create("ZADD", "output-tag:tag", expired, "short"));
         await tomorrow.SetAsync("new", [1], ["tag"], 2 * Hour, CancellationToken.None);
         var known = await connection.ExecuteAsync(RedisCommand.Create("ZRANGE", "output-tag:tag", 0, -1));
         Assert.Equal(["long", "new"], known.AsArray().Select(key => key.AsString()));
@@ -71,7 +71,7 @@ public sealed class OutputCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task Pages_are_served_while_the_master_is_lost_and_shared_again_afterwards(RedisMode mode)
+    public async Task Pages_are_served_during_a_failover_and_shared_again_afterward(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
         await using var first = await StartAsync(topology, "first");
@@ -80,7 +80,7 @@ public sealed class OutputCacheTests
         var requests = 0;
         await Eventually.Is(IsSharedAsync);
 
-        var losing = topology.LoseMasterAsync("page");
+        var losing = topology.KillMasterAsync("page");
         await Eventually.Is(async () => await IsSharedAsync() && losing.IsCompletedSuccessfully, FailoverDeadline);
         await losing;
 

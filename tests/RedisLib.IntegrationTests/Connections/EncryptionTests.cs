@@ -14,7 +14,7 @@ public sealed class EncryptionTests : IDisposable
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task Every_mode_writes_and_reads(RedisMode mode)
+    public async Task Every_mode_writes_and_reads_over_TLS(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode switch
         {
@@ -29,7 +29,7 @@ public sealed class EncryptionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_URL_is_enough()
+    public async Task A_rediss_URL_enables_TLS()
     {
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Certificates = _certificates, Password = "p@ss" });
         var options = RedisConnectionString.Parse(RedisMode.MasterReplica, $"rediss://:p@ss@{server.Endpoint}");
@@ -41,7 +41,7 @@ public sealed class EncryptionTests : IDisposable
     }
 
     [Fact]
-    public async Task Large_values_go_both_ways_beside_small_ones()
+    public async Task Large_values_round_trip_alongside_small_commands()
     {
         await using var server = await StartAsync();
         await using var connection = Connect(server);
@@ -58,38 +58,38 @@ public sealed class EncryptionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_of_an_unknown_authority_is_refused()
+    public async Task A_certificate_from_an_untrusted_CA_is_rejected()
     {
         await using var server = await StartAsync();
         await using var connection = Connect(server, new RedisTls());
 
-        Assert.Contains("issued by an untrusted certificate authority", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("issued by an untrusted certificate authority", await GetConnectErrorAsync(connection), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_certificate_for_another_host_is_refused_unless_its_name_is_expected()
+    public async Task A_certificate_for_another_host_is_rejected_unless_that_host_name_is_configured()
     {
         var (file, keyFile) = _certificates.Issue("other", "redis.example");
         await using var server = await StartAsync($"tls-cert-file {file}", $"tls-key-file {keyFile}");
         await using var connection = Connect(server);
         await using var expecting = Connect(server, _certificates.Tls with { Host = "redis.example" });
 
-        Assert.Contains("issued for 'redis.example', not '127.0.0.1'", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("issued for 'redis.example', not '127.0.0.1'", await GetConnectErrorAsync(connection), StringComparison.Ordinal);
         await expecting.WaitUntilConnectedAsync();
     }
 
     [Fact]
-    public async Task An_expired_certificate_is_refused()
+    public async Task An_expired_certificate_is_rejected()
     {
         var (file, keyFile) = _certificates.Issue("old", "127.0.0.1", hasExpired: true);
         await using var server = await StartAsync($"tls-cert-file {file}", $"tls-key-file {keyFile}");
         await using var connection = Connect(server);
 
-        Assert.Contains("is expired or not yet valid", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("is expired or not yet valid", await GetConnectErrorAsync(connection), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_server_that_asks_for_a_certificate_of_its_clients_gets_it()
+    public async Task A_client_certificate_is_sent_to_a_server_that_requires_one()
     {
         var (file, keyFile) = _certificates.Issue("client", "client");
         await using var server = await StartAsync("tls-auth-clients yes");
@@ -97,7 +97,7 @@ public sealed class EncryptionTests : IDisposable
         await using var with = Connect(server, _certificates.Tls with { CertificateFile = file, KeyFile = keyFile });
 
         await with.WaitUntilConnectedAsync();
-        Assert.Contains("Redis:TlsCertificateFile", await RefusalAsync(without), StringComparison.Ordinal);
+        Assert.Contains("Redis:TlsCertificateFile", await GetConnectErrorAsync(without), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -131,17 +131,17 @@ public sealed class EncryptionTests : IDisposable
             $"tls-port {port}", $"tls-cert-file {file}", $"tls-key-file {keyFile}", "tls-auth-clients no");
         await using var connection = new NodeConnection(new() { Endpoint = new("127.0.0.1", port), Tls = new() { AuthorityFile = file } });
 
-        Assert.Contains("certificate failed validation", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("certificate failed validation", await GetConnectErrorAsync(connection), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_port_without_TLS_is_told_as_such()
+    public async Task Connecting_with_TLS_to_a_plaintext_port_suggests_checking_the_port()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = new NodeConnection(
             new NodeConnectionOptions { Endpoint = server.Endpoint, Tls = _certificates.Tls, ConnectTimeout = TimeSpan.FromMilliseconds(300) });
 
-        Assert.Contains("Check that the port uses TLS", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("Check that the port uses TLS", await GetConnectErrorAsync(connection), StringComparison.Ordinal);
     }
 
     /// <summary>Starts a TLS server. The startup readiness check accepts any server certificate.</summary>
@@ -151,7 +151,7 @@ public sealed class EncryptionTests : IDisposable
     private NodeConnection Connect(RedisProcess server, RedisTls? tls = null) =>
         new(new NodeConnectionOptions { Endpoint = server.Endpoint, Tls = tls ?? _certificates.Tls, ConnectTimeout = Eventually.DefaultDeadline });
 
-    private static async Task<string> RefusalAsync(NodeConnection connection)
+    private static async Task<string> GetConnectErrorAsync(NodeConnection connection)
     {
         var reason = "";
         await Eventually.Is(async () =>

@@ -6,7 +6,7 @@ namespace RedisLib.IntegrationTests.Connections;
 
 public sealed class NodeConnectionTests
 {
-    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(400);
 
     [Fact]
     public async Task Speaks_RESP3_and_runs_commands()
@@ -39,16 +39,16 @@ public sealed class NodeConnectionTests
 
         await Task.WhenAll(Enumerable.Range(0, 500).Select(caller => Task.Run(async () =>
         {
-            for (var round = 0; round < 50; round++)
+            for (var iteration = 0; iteration < 50; iteration++)
             {
-                var text = $"{caller}:{round}";
+                var text = $"{caller}:{iteration}";
                 Assert.Equal(text, (await connection.ExecuteAsync(RedisCommand.Create("ECHO", text))).AsString());
             }
         })));
     }
 
     [Fact]
-    public async Task An_error_reply_is_a_value_to_Send_and_an_exception_to_Execute()
+    public async Task SendAsync_returns_an_error_reply_and_ExecuteAsync_throws()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
@@ -62,7 +62,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_batch_runs_with_nothing_in_between()
+    public async Task A_batch_is_not_interleaved_with_other_commands()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
@@ -79,7 +79,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task Cancelling_a_caller_frees_it_at_once_and_leaves_the_replies_in_step()
+    public async Task Canceling_a_call_returns_immediately_and_keeps_later_replies_in_order()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
@@ -95,10 +95,10 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_paused_server_is_found_within_the_command_timeout_and_used_again_when_it_goes_on()
+    public async Task A_paused_server_is_detected_by_the_command_timeout_and_used_again_after_it_resumes()
     {
         await using var server = await RedisProcess.StartAsync();
-        await using var connection = await ConnectAsync(server, options => options with { CommandTimeout = Short, ConnectTimeout = Short });
+        await using var connection = await ConnectAsync(server, options => options with { CommandTimeout = ShortTimeout, ConnectTimeout = ShortTimeout });
 
         server.Pause();
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(async () => await connection.SendAsync(Ping));
@@ -113,11 +113,11 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_paused_server_is_found_by_the_heartbeat_of_an_idle_connection()
+    public async Task The_heartbeat_detects_a_paused_server_on_an_idle_connection()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(
-            server, options => options with { CommandTimeout = Short, HeartbeatInterval = Short, ConnectTimeout = Short });
+            server, options => options with { CommandTimeout = ShortTimeout, HeartbeatInterval = ShortTimeout, ConnectTimeout = ShortTimeout });
 
         server.Pause();
 
@@ -125,7 +125,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_killed_server_fails_what_is_in_flight_and_is_found_again_after_its_restart()
+    public async Task Killing_the_server_fails_pending_commands_and_the_client_reconnects_after_a_restart()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
@@ -135,8 +135,8 @@ public sealed class NodeConnectionTests
         var broken = await Assert.ThrowsAsync<RedisConnectionException>(() => inFlight);
         Assert.True(broken.MayHaveBeenApplied);
         await Eventually.Is(() => !connection.IsConnected);
-        var refused = await Assert.ThrowsAsync<RedisConnectionException>(async () => await connection.SendAsync(Ping));
-        Assert.False(refused.MayHaveBeenApplied);
+        var rejected = await Assert.ThrowsAsync<RedisConnectionException>(async () => await connection.SendAsync(Ping));
+        Assert.False(rejected.MayHaveBeenApplied);
 
         await server.RestartAsync();
         await Eventually.Is(() => connection.IsConnected);
@@ -144,24 +144,24 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task Drop_fails_what_is_in_flight_and_connects_again()
+    public async Task Drop_fails_pending_commands_and_reconnects()
     {
         await using var server = await RedisProcess.StartAsync();
-        var ups = 0;
+        var connects = 0;
         await using var connection = await ConnectAsync(
-            server, options => options with { StateChanged = (_, state) => Interlocked.Add(ref ups, state.IsConnected ? 1 : 0) });
+            server, options => options with { StateChanged = (_, state) => Interlocked.Add(ref connects, state.IsConnected ? 1 : 0) });
         var inFlight = connection.SendAsync(RedisCommand.Create("DEBUG", "SLEEP", 0.3)).AsTask();
 
         connection.Drop("it was demoted");
 
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(() => inFlight);
         Assert.Contains("it was demoted", exception.Message, StringComparison.Ordinal);
-        await Eventually.Is(() => ups == 2);
+        await Eventually.Is(() => connects == 2);
         Assert.Equal("PONG", (await connection.ExecuteAsync(Ping)).AsString());
     }
 
     [Fact]
-    public async Task Disposing_fails_what_is_in_flight_and_refuses_what_comes_later()
+    public async Task Disposing_fails_pending_commands_and_rejects_new_ones()
     {
         await using var server = await RedisProcess.StartAsync();
         var connection = await ConnectAsync(server);
@@ -179,7 +179,7 @@ public sealed class NodeConnectionTests
     [InlineData("wrong", RespVersion.Resp3, "rejected the user name or password")]
     [InlineData(null, RespVersion.Resp2, "requires a password, but none is configured")]
     [InlineData("wrong", RespVersion.Resp2, "rejected the user name or password")]
-    public async Task A_wrong_password_is_told_as_such_and_at_once(string? password, RespVersion protocol, string reason)
+    public async Task A_wrong_or_missing_password_is_reported_immediately(string? password, RespVersion protocol, string reason)
     {
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Password = "right" });
         await using var connection = new NodeConnection(
@@ -195,7 +195,7 @@ public sealed class NodeConnectionTests
     [Theory]
     [InlineData(RespVersion.Resp2)]
     [InlineData(RespVersion.Resp3)]
-    public async Task Password_name_and_setup_commands_are_given_on_every_connect(RespVersion protocol)
+    public async Task The_password_client_name_and_setup_commands_are_sent_on_every_connect(RespVersion protocol)
     {
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Password = "secret" });
         await using var connection = await ConnectAsync(server, options => options with
@@ -216,7 +216,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_value_of_64_MB_goes_both_ways_while_small_commands_go_on()
+    public async Task A_64_MB_value_round_trips_alongside_a_small_command()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
@@ -232,7 +232,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_sender_is_not_held_when_the_server_does_not_take_its_bytes()
+    public async Task Sending_does_not_block_the_caller_if_the_server_stops_reading()
     {
         await using var server = await RedisProcess.StartAsync();
 
@@ -280,7 +280,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task Callers_beyond_the_limit_wait_for_room()
+    public async Task Callers_wait_when_the_pending_command_limit_is_reached()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server, options => options with { MaxPendingCommands = 4 });
@@ -294,11 +294,11 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_caller_that_finds_no_room_in_time_is_told_that_its_command_was_not_sent()
+    public async Task A_command_that_times_out_waiting_for_a_free_slot_is_reported_as_not_applied()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(
-            server, options => options with { MaxPendingCommands = 1, CommandTimeout = Short });
+            server, options => options with { MaxPendingCommands = 1, CommandTimeout = ShortTimeout });
         server.Pause();
         var inFlight = connection.SendAsync(Ping).AsTask();
 
@@ -309,7 +309,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_caller_that_blocks_the_thread_it_is_given_does_not_stop_the_connection()
+    public async Task A_continuation_that_blocks_the_reader_thread_does_not_stall_the_connection()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(server);

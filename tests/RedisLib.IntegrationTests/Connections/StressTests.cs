@@ -7,13 +7,13 @@ public sealed class StressTests
 {
     private const int Seed = 42;
     private const int Callers = 100;
-    private const int EnoughDrops = 4;
-    private const int EnoughReplies = 1000;
+    private const int MinDrops = 4;
+    private const int MinReplies = 1000;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Under_drops_cancellations_and_blocked_callers_every_call_ends_and_no_reply_goes_astray()
+    public async Task Every_call_completes_and_no_reply_is_misrouted_despite_drops_cancellations_and_blocking()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = new NodeConnection(new NodeConnectionOptions
@@ -23,13 +23,13 @@ public sealed class StressTests
             CommandTimeout = TimeSpan.FromSeconds(5),
         });
         await connection.WaitUntilConnectedAsync();
-        using var over = new CancellationTokenSource();
+        using var stop = new CancellationTokenSource();
         var drops = 0;
         var replies = 0;
 
         var dropper = Task.Run(async () =>
         {
-            while (!over.IsCancellationRequested)
+            while (!stop.IsCancellationRequested)
             {
                 await Eventually.Is(() => connection.IsConnected);
                 await connection.SendAsync(RedisCommand.Create("PING"), CancellationToken.None).AsTask().ContinueWith(_ => { }, TaskScheduler.Default);
@@ -37,10 +37,10 @@ public sealed class StressTests
             }
         });
         var callers = Task.WhenAll(Enumerable.Range(0, Callers).Select(caller =>
-            Task.Run(() => CallAsync(connection, caller, () => Interlocked.Increment(ref replies), over.Token))));
+            Task.Run(() => CallAsync(connection, caller, () => Interlocked.Increment(ref replies), stop.Token))));
 
-        await Eventually.Is(() => Volatile.Read(ref drops) >= EnoughDrops && Volatile.Read(ref replies) >= EnoughReplies, Timeout, $"enough drops and replies, seed {Seed}");
-        await over.CancelAsync();
+        await Eventually.Is(() => Volatile.Read(ref drops) >= MinDrops && Volatile.Read(ref replies) >= MinReplies, Timeout, $"enough drops and replies, seed {Seed}");
+        await stop.CancelAsync();
         await callers.WaitAsync(Timeout);
         await dropper.WaitAsync(Timeout);
 
@@ -48,12 +48,12 @@ public sealed class StressTests
         await Eventually.Is(() => connection.PendingCommands == 0);
     }
 
-    private static async Task CallAsync(NodeConnection connection, int caller, Action onReply, CancellationToken over)
+    private static async Task CallAsync(NodeConnection connection, int caller, Action onReply, CancellationToken stop)
     {
         var random = new Random(Seed + caller);
-        for (var round = 0; !over.IsCancellationRequested; round++)
+        for (var iteration = 0; !stop.IsCancellationRequested; iteration++)
         {
-            var text = $"{caller}:{round}:{new string('x', random.Next(2000))}";
+            var text = $"{caller}:{iteration}:{new string('x', random.Next(2000))}";
             using var cancellation = new CancellationTokenSource();
             try
             {

@@ -10,7 +10,7 @@ namespace RedisLib.IntegrationTests.Connections;
 public sealed class TelemetryTests
 {
     [Fact]
-    public async Task A_command_makes_a_span_and_a_duration_that_name_it_and_its_node_and_hold_no_argument()
+    public async Task A_command_records_a_span_and_a_duration_with_its_name_and_node_but_no_arguments()
     {
         await using var server = await RedisProcess.StartAsync();
         var topology = $"topology-{server.Endpoint.Port}";
@@ -48,7 +48,7 @@ public sealed class TelemetryTests
     }
 
     [Fact]
-    public async Task A_broken_connection_is_told_as_the_type_of_the_error_and_the_reconnect_is_counted()
+    public async Task A_broken_connection_sets_the_error_type_and_increments_the_reconnect_counter()
     {
         await using var server = await RedisProcess.StartAsync();
         var topology = $"topology-{server.Endpoint.Port}";
@@ -65,7 +65,7 @@ public sealed class TelemetryTests
     }
 
     [Fact]
-    public async Task Commands_in_flight_are_gauged()
+    public async Task The_pending_commands_gauge_counts_commands_in_flight()
     {
         await using var server = await RedisProcess.StartAsync();
         var topology = $"topology-{server.Endpoint.Port}";

@@ -12,86 +12,86 @@ public sealed class LeaderDeathTests
 
     private static readonly TimeSpan Lease = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Before_the_lock_is_asked_for()
+    public async Task A_lock_can_be_acquired_after_the_leader_dies()
     {
-        await using var group = await RaftGroup.CreateAsync(Patiently);
+        await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
         await KillLeaderAsync(group);
 
-        await using var held = await new RedisLocks(group.Connection).TryAcquireAsync("orders", Lease, Patience);
+        await using var held = await new RedisLocks(group.Connection).TryAcquireAsync("orders", Lease, WaitTimeout);
 
         Assert.NotNull(held);
     }
 
     [Fact]
-    public async Task After_it_was_taken_and_before_the_owner_was_told()
+    public async Task An_owner_reacquires_its_lock_if_the_leader_dies_before_replying()
     {
-        await using var group = await RaftGroup.CreateAsync(Patiently);
+        await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
         var claim = new LockClaim(group.Connection, "orders", Lease);
-        var unheard = await claim.TakeAsync(CancellationToken.None);
+        var lostToken = await claim.TryAcquireAsync(CancellationToken.None);
         await KillLeaderAsync(group);
 
         // The owner retries and acquires the lock with a greater fencing token than the one in the lost reply.
-        Assert.True(await claim.TakeAsync(CancellationToken.None) > unheard);
-        Assert.Null(await new LockClaim(group.Connection, "orders", Lease).TakeAsync(CancellationToken.None));
+        Assert.True(await claim.TryAcquireAsync(CancellationToken.None) > lostToken);
+        Assert.Null(await new LockClaim(group.Connection, "orders", Lease).TryAcquireAsync(CancellationToken.None));
     }
 
     [Fact]
-    public async Task While_it_is_held_and_kept()
+    public async Task A_held_lock_survives_the_death_of_the_leader()
     {
-        await using var group = await RaftGroup.CreateAsync(Patiently);
+        await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
         var locks = new RedisLocks(group.Connection);
-        var held = await locks.TryAcquireAsync("orders", TimeSpan.FromSeconds(15), Patience);
+        var held = await locks.TryAcquireAsync("orders", TimeSpan.FromSeconds(15), WaitTimeout);
         await KillLeaderAsync(group);
 
         Assert.Null(await locks.TryAcquireAsync("orders", Lease, TimeSpan.FromSeconds(5)));
         Assert.False(held!.Lost.IsCancellationRequested);
 
         await held.DisposeAsync();
-        await using var next = await locks.TryAcquireAsync("orders", Lease, Patience);
+        await using var next = await locks.TryAcquireAsync("orders", Lease, WaitTimeout);
         Assert.True(next!.Token > held.Token);
     }
 
     [Fact]
-    public async Task While_it_is_renewed()
+    public async Task A_lock_is_renewed_even_if_the_leader_dies_during_the_renewal()
     {
-        await using var group = await RaftGroup.CreateAsync(Patiently);
+        await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
         var claim = new LockClaim(group.Connection, "orders", Lease);
-        var token = await claim.TakeAsync(CancellationToken.None);
+        var token = await claim.TryAcquireAsync(CancellationToken.None);
 
         var killing = KillLeaderAsync(group);
-        Assert.True(await claim.KeepAsync(CancellationToken.None));
+        Assert.True(await claim.RenewAsync(CancellationToken.None));
         await killing;
 
-        Assert.True(await claim.KeepAsync(CancellationToken.None));
-        Assert.True(await claim.TakeAsync(CancellationToken.None) > token);
+        Assert.True(await claim.RenewAsync(CancellationToken.None));
+        Assert.True(await claim.TryAcquireAsync(CancellationToken.None) > token);
     }
 
     [Fact]
-    public async Task While_it_is_released()
+    public async Task A_lock_becomes_free_even_if_the_leader_dies_during_the_release()
     {
-        await using var group = await RaftGroup.CreateAsync(Patiently);
+        await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
         var lease = TimeSpan.FromSeconds(5);
         var locks = new RedisLocks(group.Connection);
-        var held = await locks.TryAcquireAsync("orders", lease, Patience);
+        var held = await locks.TryAcquireAsync("orders", lease, WaitTimeout);
 
         var killing = KillLeaderAsync(group);
         await held!.DisposeAsync();
         await killing;
 
         // The lock becomes available no later than when the lease expires.
-        await using var next = await locks.TryAcquireAsync("orders", Lease, Patience);
+        await using var next = await locks.TryAcquireAsync("orders", Lease, WaitTimeout);
         Assert.True(next!.Token > held.Token);
     }
 
     [Fact]
-    public async Task No_two_owners_have_a_lock_at_the_same_time_or_the_same_token()
+    public async Task Locks_stay_exclusive_and_tokens_stay_unique_when_the_leader_dies()
     {
-        await using var group = await RaftGroup.CreateAsync(Patiently);
-        await using var second = RedisConnection.Create(Patiently(RaftGroup.OptionsFor(group.Servers)));
-        using var ending = new CancellationTokenSource();
+        await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
+        await using var second = RedisConnection.Create(WithLongTimeout(RaftGroup.OptionsFor(group.Servers)));
+        using var stop = new CancellationTokenSource();
         var tokens = new ConcurrentQueue<long>();
         var inside = 0;
         var owners = Enumerable.Range(0, Owners).Select(owner => OwnAsync(owner % 2 == 0 ? group.Connection : second)).ToList();
@@ -100,7 +100,7 @@ public sealed class LeaderDeathTests
         await KillLeaderAsync(group);
         var before = tokens.Count;
         await Eventually.Is(() => tokens.Count > before + 10, TimeSpan.FromSeconds(60));
-        await ending.CancelAsync();
+        await stop.CancelAsync();
         await Task.WhenAll(owners);
 
         Assert.Equal(tokens.Order(), tokens);
@@ -109,9 +109,9 @@ public sealed class LeaderDeathTests
         async Task OwnAsync(IRedisConnection connection)
         {
             var locks = new RedisLocks(connection);
-            while (!ending.IsCancellationRequested)
+            while (!stop.IsCancellationRequested)
             {
-                if (await locks.TryAcquireAsync("orders", TimeSpan.FromSeconds(10), Patience, CancellationToken.None) is { } held)
+                if (await locks.TryAcquireAsync("orders", TimeSpan.FromSeconds(10), WaitTimeout, CancellationToken.None) is { } held)
                 {
                     Assert.Equal(1, Interlocked.Increment(ref inside));
                     tokens.Enqueue(held.Token);
@@ -124,7 +124,7 @@ public sealed class LeaderDeathTests
     }
 
     /// <summary>Extends the operation timeout so that calls succeed on a busy machine.</summary>
-    private static RedisOptions Patiently(RedisOptions options) => options with { OperationTimeout = Patience };
+    private static RedisOptions WithLongTimeout(RedisOptions options) => options with { OperationTimeout = WaitTimeout };
 
     private static async Task KillLeaderAsync(RaftGroup group) => await (await group.Servers.LeaderAsync()).KillAsync();
 }

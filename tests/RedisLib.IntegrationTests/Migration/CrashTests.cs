@@ -13,7 +13,7 @@ public sealed class CrashTests
     private const string Follow = "REPLICAOF\r\n$9\r\n127.0.0.1";
     private const string Promote = "NO\r\n$3\r\nONE";
 
-    public enum Way
+    public enum Direction
     {
         IntoGroup,
         OutOfGroup,
@@ -27,7 +27,7 @@ public sealed class CrashTests
         Migrator,
     }
 
-    public enum Moment
+    public enum CrashPoint
     {
         BeforePointing,
         AfterPointing,
@@ -46,86 +46,86 @@ public sealed class CrashTests
     /// covered by <see cref="RestartedSourceTests"/>.
     /// </remarks>
     public static IEnumerable<object[]> Cases =>
-        from way in Enum.GetValues<Way>()
+        from direction in Enum.GetValues<Direction>()
         from party in Enum.GetValues<Party>()
-        from moment in Enum.GetValues<Moment>()
-        where (way, moment) != (Way.OutOfGroup, Moment.BeforeSavingRole) && (way != Way.BetweenServers || party != Party.Source)
-        select new object[] { way, party, moment };
+        from crashPoint in Enum.GetValues<CrashPoint>()
+        where (direction, crashPoint) != (Direction.OutOfGroup, CrashPoint.BeforeSavingRole) && (direction != Direction.BetweenServers || party != Party.Source)
+        select new object[] { direction, party, crashPoint };
 
     [Theory]
     [MemberData(nameof(Cases))]
     [Trait("Duration", "Long")]
-    public Task A_migration_survives_any_crash(Way way, Party party, Moment moment) => SurviveAsync(way, party, moment);
+    public Task A_migration_survives_any_crash(Direction direction, Party party, CrashPoint crashPoint) => SurviveAsync(direction, party, crashPoint);
 
     [Theory]
-    [InlineData(Way.IntoGroup, Party.Source, Moment.AfterRetirement)]
-    [InlineData(Way.OutOfGroup, Party.Target, Moment.AfterPromotion)]
-    public Task A_migration_survives_a_crash_during_the_switch(Way way, Party party, Moment moment) => SurviveAsync(way, party, moment);
+    [InlineData(Direction.IntoGroup, Party.Source, CrashPoint.AfterRetirement)]
+    [InlineData(Direction.OutOfGroup, Party.Target, CrashPoint.AfterPromotion)]
+    public Task A_migration_survives_a_crash_during_the_switch(Direction direction, Party party, CrashPoint crashPoint) => SurviveAsync(direction, party, crashPoint);
 
-    private static async Task SurviveAsync(Way way, Party party, Moment moment)
+    private static async Task SurviveAsync(Direction direction, Party party, CrashPoint crashPoint)
     {
-        await using var source = await Side.StartAsync(isGroup: way == Way.OutOfGroup);
-        await using var target = await Side.StartAsync(isGroup: way == Way.IntoGroup);
+        await using var source = await Side.StartAsync(isGroup: direction == Direction.OutOfGroup);
+        await using var target = await Side.StartAsync(isGroup: direction == Direction.IntoGroup);
         await using var migration = new RedisMigration(source.Options.To(target.Options));
-        await source.AskAsync("SET early 1");
-        await source.AskAsync("SAVE");
-        var isCopied = moment >= Moment.Following;
+        await source.SendAsync("SET early 1");
+        await source.SendAsync("SAVE");
+        var isCopied = crashPoint >= CrashPoint.Following;
         if (isCopied)
         {
             await migration.PointAsync();
             await migration.WaitUntilCaughtUpAsync();
-            await source.AskAsync("SET late 1");
-            await Eventually.Is(async () => await target.AskAsync("GET late") == "1");
+            await source.SendAsync("SET late 1");
+            await Eventually.Is(async () => await target.SendAsync("GET late") == "1");
         }
 
-        await RunWithCrashAsync(source, target, party, moment);
+        await RunWithCrashAsync(source, target, party, crashPoint);
 
-        if (party == Party.Source && way == Way.IntoGroup && isCopied && moment <= Moment.BeforeSavingRole)
+        if (party == Party.Source && direction == Direction.IntoGroup && isCopied && crashPoint <= CrashPoint.BeforeSavingRole)
         {
-            await AssertRefusedAsync("keep the target", migration.RunAsync(overwrite: true));
+            await AssertRejectedAsync("keep the target", migration.RunAsync(overwrite: true));
             await migration.KeepTargetAsync();
         }
 
         await migration.RunAsync();
-        Assert.Equal(("1", isCopied ? "1" : null), (await target.AskAsync("GET early"), await target.AskAsync("GET late")));
-        Assert.Equal(("OK", "READONLY"), (await target.AskAsync("SET probe 1"), await source.AskAsync("SET probe 1")));
+        Assert.Equal(("1", isCopied ? "1" : null), (await target.SendAsync("GET early"), await target.SendAsync("GET late")));
+        Assert.Equal(("OK", "READONLY"), (await target.SendAsync("SET probe 1"), await source.SendAsync("SET probe 1")));
     }
 
-    private static async Task RunWithCrashAsync(Side source, Side target, Party party, Moment moment)
+    private static async Task RunWithCrashAsync(Side source, Side target, Party party, CrashPoint crashPoint)
     {
-        await using var toSource = new Tripwire(source.Endpoint);
-        await using var toTarget = new Tripwire(target.Endpoint);
-        var brief = TimeSpan.FromSeconds(party == Party.Migrator ? 1 : 10);
+        await using var toSource = new FaultProxy(source.Endpoint);
+        await using var toTarget = new FaultProxy(target.Endpoint);
+        var timeout = TimeSpan.FromSeconds(party == Party.Migrator ? 1 : 10);
         await using var migration = new RedisMigration(new MigrationOptions
         {
-            Source = source.Options with { Endpoints = [toSource.Endpoint], OperationTimeout = brief },
-            Target = target.Options with { Endpoints = [toTarget.Endpoint], OperationTimeout = brief },
+            Source = source.Options with { Endpoints = [toSource.Endpoint], OperationTimeout = timeout },
+            Target = target.Options with { Endpoints = [toTarget.Endpoint], OperationTimeout = timeout },
             AddressForTarget = _ => source.Endpoint,
             MaxPause = TimeSpan.FromSeconds(1),
         });
-        var (wire, request, afterReply) = moment switch
+        var (proxy, request, afterReply) = crashPoint switch
         {
-            Moment.BeforePointing or Moment.AfterPointing => (toTarget, Follow, moment == Moment.AfterPointing),
-            Moment.Following => (toTarget, "masterauth", true),
-            Moment.AfterPause => (toSource, "PAUSE\r\n$4", true),
-            Moment.BeforeRetirement or Moment.AfterRetirement => (toSource, Follow, moment == Moment.AfterRetirement),
-            Moment.BeforeSavingRole => (toSource, "REWRITE", false),
-            _ => (toTarget, Promote, moment == Moment.AfterPromotion),
+            CrashPoint.BeforePointing or CrashPoint.AfterPointing => (toTarget, Follow, crashPoint == CrashPoint.AfterPointing),
+            CrashPoint.Following => (toTarget, "masterauth", true),
+            CrashPoint.AfterPause => (toSource, "PAUSE\r\n$4", true),
+            CrashPoint.BeforeRetirement or CrashPoint.AfterRetirement => (toSource, Follow, crashPoint == CrashPoint.AfterRetirement),
+            CrashPoint.BeforeSavingRole => (toSource, "REWRITE", false),
+            _ => (toTarget, Promote, crashPoint == CrashPoint.AfterPromotion),
         };
-        using var death = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
         var crashed = new TaskCompletionSource();
-        wire.Arm(request, afterReply, async () =>
+        proxy.Arm(request, afterReply, async () =>
         {
             await (party switch
             {
                 Party.Source => source.CrashAsync(),
                 Party.Target => target.CrashAsync(),
-                _ => Task.WhenAll(toSource.CutAsync(), toTarget.CutAsync(), death.CancelAsync()),
+                _ => Task.WhenAll(toSource.CutAsync(), toTarget.CutAsync(), cancellation.CancelAsync()),
             });
             crashed.SetResult();
         });
 
-        var failure = await Record.ExceptionAsync(() => migration.RunAsync(overwrite: false, death.Token));
+        var failure = await Record.ExceptionAsync(() => migration.RunAsync(overwrite: false, cancellation.Token));
 
         await crashed.Task.WaitAsync(Eventually.DefaultDeadline);
         Assert.True(failure is null or RedisAdministrationException or OperationCanceledException, failure?.ToString());

@@ -13,12 +13,12 @@ public sealed class InterruptedSwitchTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Reads_go_on_and_waiting_writes_go_to_the_side_that_takes_over(bool intoGroup)
+    public async Task Reads_continue_and_waiting_writes_go_to_the_side_that_becomes_writable(bool intoGroup)
     {
         await using var source = await Side.StartAsync(isGroup: !intoGroup);
         await using var target = await Side.StartAsync(isGroup: intoGroup);
         await using var migration = await CatchUpAsync(source, target);
-        await target.AskAsync("ACL SETUSER app on >secret ~* +@all -@admin");
+        await target.SendAsync("ACL SETUSER app on >secret ~* +@all -@admin");
         await RedisMigration.RetireAsync(source.Options);
         await using var application = Connect(source, target.Options with { User = "app", Password = "secret" });
 
@@ -29,7 +29,7 @@ public sealed class InterruptedSwitchTests
         Assert.False(writing.IsCompleted);
         await (intoGroup ? migration.CancelAsync() : migration.RunAsync());
         Assert.Equal(2, (await writing).AsInt64());
-        Assert.Equal("2", await (intoGroup ? source : target).AskAsync("GET key"));
+        Assert.Equal("2", await (intoGroup ? source : target).SendAsync("GET key"));
     }
 
     [Theory]
@@ -44,9 +44,9 @@ public sealed class InterruptedSwitchTests
         await using var migration = await CatchUpAsync(source, target);
         if (!hasAll)
         {
-            await source.AskAsync("ACL SETUSER default -psync -sync");
-            await source.AskAsync("CLIENT KILL TYPE replica");
-            await source.AskAsync("SET late 1");
+            await source.SendAsync("ACL SETUSER default -psync -sync");
+            await source.SendAsync("CLIENT KILL TYPE replica");
+            await source.SendAsync("SET late 1");
         }
 
         await RedisMigration.RetireAsync(source.Options);
@@ -56,7 +56,7 @@ public sealed class InterruptedSwitchTests
         await Task.WhenAll(first.ExecuteAsync(Increment).AsTask(), second.ExecuteAsync(Increment).AsTask());
 
         var (master, other) = hasAll ? (target, source) : (source, target);
-        Assert.Equal(("4", "READONLY"), (await master.AskAsync("INCR key"), await other.AskAsync("INCR key")));
+        Assert.Equal(("4", "READONLY"), (await master.SendAsync("INCR key"), await other.SendAsync("INCR key")));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class InterruptedSwitchTests
         await using var target = await Side.StartAsync(isGroup: false);
         await using var migration = await CatchUpAsync(source, target);
         await RedisMigration.RetireAsync(source.Options);
-        await using var toSource = new Tripwire(source.Endpoint);
+        await using var toSource = new FaultProxy(source.Endpoint);
         await using var from = new MigrationSide(source.Options with { Endpoints = [toSource.Endpoint] });
         await using var to = new MigrationSide(target.Options);
         var recovery = new SwitchRecovery(from, to);
@@ -74,32 +74,32 @@ public sealed class InterruptedSwitchTests
 
         await Assert.ThrowsAsync<RedisAdministrationException>(() => recovery.RecoverAsync(recovery.IsInterrupted, default));
 
-        Assert.Equal(("2", "READONLY"), (await source.AskAsync("INCR key"), await target.AskAsync("INCR key")));
+        Assert.Equal(("2", "READONLY"), (await source.SendAsync("INCR key"), await target.SendAsync("INCR key")));
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_rollback_gives_way_to_a_promotion_that_came_first(bool intoGroup)
+    public async Task A_rollback_fails_if_the_target_was_promoted_first(bool intoGroup)
     {
         await using var source = await Side.StartAsync(isGroup: !intoGroup);
         await using var target = await Side.StartAsync(isGroup: intoGroup);
         await using var migration = await CatchUpAsync(source, target);
         await RedisMigration.RetireAsync(source.Options);
-        await using var toTarget = new Tripwire(target.Endpoint);
+        await using var toTarget = new FaultProxy(target.Endpoint);
         await using var late = new RedisMigration(source.Options.To(target.Options with { Endpoints = [toTarget.Endpoint] }));
         toTarget.Arm("REPLICAOF", afterReply: false, () => migration.RunAsync());
 
-        await AssertRefusedAsync("promoted in the meantime", late.CancelAsync());
+        await AssertRejectedAsync("promoted in the meantime", late.CancelAsync());
 
-        Assert.Equal(("2", "READONLY"), (await target.AskAsync("INCR key"), await source.AskAsync("INCR key")));
+        Assert.Equal(("2", "READONLY"), (await target.SendAsync("INCR key"), await source.SendAsync("INCR key")));
     }
 
     [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]
-    public async Task A_delayed_rollback_gives_way_to_the_promotion_of_a_later_switch(bool fromGroup, bool intoGroup)
+    public async Task A_delayed_rollback_fails_if_a_later_switchover_promoted_the_target(bool fromGroup, bool intoGroup)
     {
         await using var source = await Side.StartAsync(fromGroup);
         await using var target = await Side.StartAsync(intoGroup);
@@ -107,32 +107,32 @@ public sealed class InterruptedSwitchTests
         await RedisMigration.RetireAsync(source.Options);
         await using var from = new MigrationSide(source.Options);
         await using var to = new MigrationSide(target.Options);
-        var (staleSource, staleTarget) = (await from.HeadAsync(default), await to.HeadAsync(default));
+        var (staleSource, staleTarget) = (await from.WaitForMasterAsync(default), await to.WaitForMasterAsync(default));
         await migration.CancelAsync();
         await migration.RunAsync(overwrite: true);
-        await target.AskAsync("INCR key");
+        await target.SendAsync("INCR key");
 
-        await AssertRefusedAsync("promoted in the meantime", new SwitchRecovery(from, to).RollBackAsync(staleSource, staleTarget));
+        await AssertRejectedAsync("promoted in the meantime", new SwitchRecovery(from, to).RollBackAsync(staleSource, staleTarget));
 
-        Assert.Equal(("3", "READONLY"), (await target.AskAsync("INCR key"), await source.AskAsync("INCR key")));
+        Assert.Equal(("3", "READONLY"), (await target.SendAsync("INCR key"), await source.SendAsync("INCR key")));
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_target_that_restarted_from_an_older_file_is_not_followed(bool fromGroup)
+    public async Task Apps_do_not_switch_to_a_target_that_restarted_from_an_older_snapshot(bool fromGroup)
     {
         await using var source = await Side.StartAsync(fromGroup);
         await using var target = await Side.StartAsync(isGroup: false);
         await using var migration = await CatchUpAsync(source, target);
-        await source.AskAsync("INCR key");
+        await source.SendAsync("INCR key");
         await migration.RunAsync();
 
         await target.CrashAsync();
 
         await AssertNotFollowedAsync(source, target, "its copy ends");
         await migration.CancelAsync();
-        Assert.Equal(("3", "READONLY"), (await source.AskAsync("INCR key"), await target.AskAsync("INCR key")));
+        Assert.Equal(("3", "READONLY"), (await source.SendAsync("INCR key"), await target.SendAsync("INCR key")));
     }
 
     [Theory]
@@ -140,13 +140,13 @@ public sealed class InterruptedSwitchTests
     [InlineData(true, "SET stray 1")]
     [InlineData(false, "PING")]
     [InlineData(false, "SET stray 1")]
-    public async Task A_target_that_started_empty_is_not_followed(bool isGroup, string command)
+    public async Task Apps_do_not_switch_to_a_target_that_started_empty(bool isGroup, string command)
     {
         await using var source = await Side.StartAsync(isGroup: false);
         await using var target = await Side.StartAsync(isGroup);
-        await source.AskAsync("MSET key 1 other 1");
+        await source.SendAsync("MSET key 1 other 1");
         await RedisMigration.RetireAsync(source.Options);
-        await target.AskAsync(command);
+        await target.SendAsync(command);
 
         await AssertNotFollowedAsync(source, target, "is missing its data");
     }
@@ -154,14 +154,14 @@ public sealed class InterruptedSwitchTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_target_that_was_emptied_after_the_switch_is_followed(bool intoGroup)
+    public async Task Apps_switch_to_a_target_that_was_flushed_after_the_switchover(bool intoGroup)
     {
         await using var source = await Side.StartAsync(isGroup: !intoGroup);
         await using var target = await Side.StartAsync(isGroup: intoGroup);
         await using var migration = await CatchUpAsync(source, target);
         await migration.RunAsync();
-        await source.AskAsync("PUBLISH channel message");
-        await target.AskAsync("FLUSHALL");
+        await source.SendAsync("PUBLISH channel message");
+        await target.SendAsync("FLUSHALL");
         await using var application = Connect(source, target.Options);
 
         Assert.Equal(1, (await application.ExecuteAsync(Increment)).AsInt64());
@@ -184,7 +184,7 @@ public sealed class InterruptedSwitchTests
     private static async Task<RedisMigration> CatchUpAsync(Side source, Side target)
     {
         var migration = new RedisMigration(source.Options.To(target.Options));
-        await source.AskAsync("SET key 1");
+        await source.SendAsync("SET key 1");
         await migration.PointAsync();
         await migration.WaitUntilCaughtUpAsync();
         return migration;

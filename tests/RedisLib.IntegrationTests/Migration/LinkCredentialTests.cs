@@ -18,7 +18,7 @@ public sealed class LinkCredentialTests
     {
         await using var source = await StartWithAsync(SourcePassword);
         await using var target = await StartWithAsync(TargetPassword);
-        await using var toTarget = new Tripwire(target.Endpoint);
+        await using var toTarget = new FaultProxy(target.Endpoint);
         await using var migration = new RedisMigration(source.Options().To(target.Options() with { Endpoints = [toTarget.Endpoint] }));
         await CatchUpAsync(migration);
         var saved = "";
@@ -51,27 +51,27 @@ public sealed class LinkCredentialTests
 
         var saved = await ReadConfigurationAsync(target);
         Assert.Equal(password == SourcePassword, saved.Contains($"masterauth \"{SourcePassword}\"", StringComparison.Ordinal));
-        Assert.Equal("1", await target.AskAsync("INCR", "key"));
+        Assert.Equal("1", await target.SendAsync("INCR", "key"));
     }
 
     [Fact]
-    public async Task The_target_can_reconnect_after_a_switch_is_given_up()
+    public async Task The_target_can_reconnect_after_a_switchover_is_aborted()
     {
         await using var source = await StartWithAsync(SourcePassword);
         await using var target = await StartWithAsync(TargetPassword);
         await using var migration = new RedisMigration(source.Options().To(target.Options()));
         await CatchUpAsync(migration);
-        await source.AskAsync("ACL", "SETUSER", "default", "-client|pause");
+        await source.SendAsync("ACL", "SETUSER", "default", "-client|pause");
 
-        await AssertRefusedAsync("was aborted", migration.SwitchAsync());
-        await source.AskAsync("CLIENT", "KILL", "TYPE", "replica");
-        await source.AskAsync("SET", "key", 1);
+        await AssertRejectedAsync("was aborted", migration.SwitchAsync());
+        await source.SendAsync("CLIENT", "KILL", "TYPE", "replica");
+        await source.SendAsync("SET", "key", 1);
 
-        await Eventually.Is(async () => await target.AskAsync("EXISTS", "key") == "1");
+        await Eventually.Is(async () => await target.SendAsync("EXISTS", "key") == "1");
     }
 
     private static Task<RedisProcess> StartWithAsync(string password) =>
-        RedisProcess.StartAsync(new RedisProcessOptions { Password = password, ConfigLines = QuickCopy });
+        RedisProcess.StartAsync(new RedisProcessOptions { Password = password, ConfigLines = FastSyncConfig });
 
     private static async Task CatchUpAsync(RedisMigration migration)
     {
@@ -89,5 +89,5 @@ public sealed class LinkCredentialTests
     }
 
     private static async Task<string> ReadConfigurationAsync(RedisProcess server) =>
-        await File.ReadAllTextAsync(InfoReply.Parse(await server.AskAsync("INFO", "server"))["config_file"]);
+        await File.ReadAllTextAsync(InfoReply.Parse(await server.SendAsync("INFO", "server"))["config_file"]);
 }

@@ -17,13 +17,13 @@ public sealed class MigrationSettingsTests
     [InlineData("sentinel", "Redis:cache:MigrationTarget", "raft", "SENTINEL REMOVE")]
     [InlineData("raft", "Redis:cache:MigrationTarget", "new:1,password=secret", "name of an entry")]
     [InlineData("raft", "Redis:MigrationTarget", "raft", "Redis:cache:MigrationTarget")]
-    public void A_wrong_target_is_refused_at_the_start(string mode, string setting, string value, string words)
+    public void An_invalid_migration_target_is_rejected_at_startup(string mode, string setting, string value, string expected)
     {
-        var refusal = Assert.Throws<RedisConfigurationException>(() => Read(mode, setting, value));
+        var error = Assert.Throws<RedisConfigurationException>(() => Read(mode, setting, value));
 
-        Assert.Equal(setting, refusal.Setting);
-        Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("secret", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(setting, error.Setting);
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", error.Message, StringComparison.Ordinal);
     }
 
     private static RedisOptions Read(string mode, string setting, string value) => RedisSettings.Read(

@@ -13,7 +13,7 @@ public sealed class ProgressTests
         await using var target = await Side.StartAsync(isGroup: true);
         var progress = new LastProgress();
         await using var migration = new RedisMigration(source.Options.To(target.Options) with { Progress = progress });
-        await source.AskAsync("DEBUG POPULATE 1200");
+        await source.SendAsync("DEBUG POPULATE 1200");
 
         await migration.RunAsync();
 
@@ -33,40 +33,40 @@ public sealed class ProgressTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_target_that_cannot_load_the_snapshot_ends_the_migration()
+    public async Task The_migration_fails_if_the_target_cannot_load_the_snapshot()
     {
         await using var source = await Side.StartAsync(isGroup: true);
         await using var target = await Side.StartAsync(isGroup: false);
         await using var migration = new RedisMigration(source.Options.To(target.Options) with { MaxFullSyncs = 2 });
-        await source.AskAsync("HSET hash field 1");
+        await source.SendAsync("HSET hash field 1");
 
         // The redis-server on the PATH may support every data type, so force the load to fail by creating a directory at the snapshot's
         // path.
-        var file = InfoReply.Parse((await target.AskAsync("INFO server"))!)["config_file"];
+        var file = InfoReply.Parse((await target.SendAsync("INFO server"))!)["config_file"];
         Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(file)!, "dump.rdb"));
 
-        await AssertRefusedAsync("failed to load or keep the snapshot", migration.RunAsync());
+        await AssertRejectedAsync("failed to load or keep the snapshot", migration.RunAsync());
 
         Assert.Equal(MigrationPhase.TargetRetired, await migration.ReadPhaseAsync());
-        Assert.Equal("OK", await source.AskAsync("SET probe 1"));
+        Assert.Equal("OK", await source.SendAsync("SET probe 1"));
     }
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_target_that_is_too_old_for_a_key_fails_with_the_reason_of_the_source()
+    public async Task The_migration_fails_with_the_sources_error_if_the_target_is_too_old_for_a_key()
     {
         await using var source = await Side.StartAsync(isGroup: true);
         await using var target = await Side.StartAsync(isGroup: false);
         await using var migration = new RedisMigration(source.Options.To(target.Options) with { LinkTimeout = TimeSpan.FromSeconds(10) });
-        await source.AskAsync("XADD orders IDMPAUTO shop * item 1");
+        await source.SendAsync("XADD orders IDMPAUTO shop * item 1");
 
-        await AssertRefusedAsync("key 'orders' in database 0 has idempotent IDs", migration.RunAsync());
+        await AssertRejectedAsync("key 'orders' in database 0 has idempotent IDs", migration.RunAsync());
 
-        Assert.Equal("OK", await source.AskAsync("SET probe 1"));
+        Assert.Equal("OK", await source.SendAsync("SET probe 1"));
     }
 
     [Fact]
-    public void Full_syncs_of_other_replicas_are_not_counted_and_an_overflow_is_named()
+    public void Full_syncs_of_other_replicas_are_not_counted_and_a_buffer_overflow_is_reported()
     {
         var (counter, options) = (new FullSyncCounter(), new RedisOptions { Mode = default, Endpoints = [] });
         int Observe(int syncs, int received, int overflows = 0)

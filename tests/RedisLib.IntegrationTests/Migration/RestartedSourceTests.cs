@@ -15,17 +15,17 @@ public sealed class RestartedSourceTests
         await using var source = await StartAsync();
         await using var target = await StartAsync();
         await using var migration = new RedisMigration(source.Options().To(target.Options()));
-        await CopyAsync(migration, () => source.AskAsync("SET", "key", 1));
+        await CopyAsync(migration, () => source.SendAsync("SET", "key", 1));
 
         await source.KillAsync();
         var running = migration.RunAsync(overwrite: true);
-        await Eventually.Is(async () => (await target.AskAsync("INFO", "replication")).Contains("master_port:0", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await target.SendAsync("INFO", "replication")).Contains("master_port:0", StringComparison.Ordinal));
         await source.RestartAsync();
 
-        await AssertRefusedAsync("has restarted", running);
+        await AssertRejectedAsync("has restarted", running);
         Assert.Equal(MigrationPhase.SourceRestarted, await migration.ReadPhaseAsync());
         await migration.KeepTargetAsync();
-        Assert.Equal(("2", "READONLY"), (await target.AskAsync("INCR", "key"), await source.AskAsync("INCR", "key")));
+        Assert.Equal(("2", "READONLY"), (await target.SendAsync("INCR", "key"), await source.SendAsync("INCR", "key")));
     }
 
     /// <summary>Uses a proxy that reports Redis version 7 to simulate an older RaftNode without <c>replica-protect-data</c>.</summary>
@@ -38,20 +38,20 @@ public sealed class RestartedSourceTests
         await using var group = mode == RedisMode.Raft ? await InProcess.FormGroupAsync(1) : null;
         await using var server = group is null ? await InProcess.StartAsync() : null;
         var target = server ?? group!.Servers[0];
-        await using var proxy = new Tripwire(target.Endpoint) { EditReply = reply => reply.Replace("redis_version:8", "redis_version:7") };
-        var options = new RedisOptions { Mode = mode, Endpoints = [proxy.Endpoint] }.Patiently();
+        await using var proxy = new FaultProxy(target.Endpoint) { EditReply = reply => reply.Replace("redis_version:8", "redis_version:7") };
+        var options = new RedisOptions { Mode = mode, Endpoints = [proxy.Endpoint] }.WithLongTimeouts();
         await using var migration = new RedisMigration(source.Options().To(options));
-        await CopyAsync(migration, () => source.AskAsync("SET", "key", 1));
+        await CopyAsync(migration, () => source.SendAsync("SET", "key", 1));
 
         await source.KillAsync();
         var running = migration.RunAsync(overwrite: true);
-        await Eventually.Is(async () => (await RaftGroupServers.AskAsync(target, "INFO")).AsString().Contains("master_port:0"));
+        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(target, "INFO")).AsString().Contains("master_port:0"));
         await source.RestartAsync();
 
-        await AssertRefusedAsync("has restarted", running);
+        await AssertRejectedAsync("has restarted", running);
         Assert.Equal(MigrationPhase.SourceRestarted, await migration.ReadPhaseAsync());
         await migration.KeepTargetAsync();
-        Assert.Equal(("2", "READONLY"), (await RaftGroupServers.AskTextAsync(target, "INCR", "key"), await source.AskAsync("INCR", "key")));
+        Assert.Equal(("2", "READONLY"), (await RaftGroupServers.SendForTextAsync(target, "INCR", "key"), await source.SendAsync("INCR", "key")));
     }
 
     [Fact]
@@ -60,40 +60,40 @@ public sealed class RestartedSourceTests
         await using var source = await Side.StartAsync(isGroup: false);
         await using var target = await Side.StartAsync(isGroup: true);
         await using var migration = new RedisMigration(source.Options.To(target.Options));
-        await CopyAsync(migration, () => source.AskAsync("SET key old"));
+        await CopyAsync(migration, () => source.SendAsync("SET key old"));
 
         await source.CrashAsync();
-        await source.AskAsync("SET key new");
+        await source.SendAsync("SET key new");
 
-        await AssertRefusedAsync(nameof(MigrationPhase.SourceRestarted), migration.RunAsync(overwrite: true));
+        await AssertRejectedAsync(nameof(MigrationPhase.SourceRestarted), migration.RunAsync(overwrite: true));
         await migration.CancelAsync();
-        await AssertRefusedAsync("can be kept only", migration.KeepTargetAsync());
-        await AssertRefusedAsync("contains data", migration.RunAsync());
-        Assert.Equal("old", await target.AskAsync("GET key"));
+        await AssertRejectedAsync("can be kept only", migration.KeepTargetAsync());
+        await AssertRejectedAsync("contains data", migration.RunAsync());
+        Assert.Equal("old", await target.SendAsync("GET key"));
         await migration.RunAsync(overwrite: true);
-        Assert.Equal("new", await target.AskAsync("GET key"));
+        Assert.Equal("new", await target.SendAsync("GET key"));
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_target_is_pointed_at_another_master_only_if_that_was_a_replica_of_the_source(bool wasReplica)
+    public async Task The_target_replicates_from_a_new_master_only_if_that_master_was_a_replica_of_the_source(bool wasReplica)
     {
         await using var first = await StartAsync();
         await using var second = await StartAsync($"replicaof 127.0.0.1 {first.Endpoint.Port}");
         await using var target = await Side.StartAsync(isGroup: true);
         await using var migration = new RedisMigration(
             (first.Options() with { Endpoints = [first.Endpoint, second.Endpoint] }).To(target.Options));
-        await CopyAsync(migration, () => first.AskAsync("SET", "key", 1));
-        await Eventually.Is(async () => await second.AskAsync("EXISTS", "key") == "1");
+        await CopyAsync(migration, () => first.SendAsync("SET", "key", 1));
+        await Eventually.Is(async () => await second.SendAsync("EXISTS", "key") == "1");
 
         await first.KillAsync();
         await (wasReplica ? Task.CompletedTask : second.RestartAsync());
-        await second.AskAsync("REPLICAOF", "NO", "ONE");
+        await second.SendAsync("REPLICAOF", "NO", "ONE");
 
-        await (wasReplica ? migration.RunAsync() : AssertRefusedAsync("was replaced", migration.RunAsync()));
-        Assert.Equal(wasReplica ? "2" : "READONLY", await target.AskAsync("INCR key"));
-        Assert.Equal("1", await target.AskAsync("EXISTS key"));
+        await (wasReplica ? migration.RunAsync() : AssertRejectedAsync("was replaced", migration.RunAsync()));
+        Assert.Equal(wasReplica ? "2" : "READONLY", await target.SendAsync("INCR key"));
+        Assert.Equal("1", await target.SendAsync("EXISTS key"));
     }
 
     /// <summary>

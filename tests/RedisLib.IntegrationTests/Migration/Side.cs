@@ -14,7 +14,7 @@ internal sealed class Side(RedisProcess? redis, RaftGroupServers? group) : IAsyn
     public RedisEndpoint Endpoint => redis?.Endpoint ?? group!.Servers[0].Endpoint;
 
     public RedisOptions Options =>
-        new RedisOptions { Mode = group is null ? RedisMode.MasterReplica : RedisMode.Raft, Endpoints = [Endpoint] }.Patiently();
+        new RedisOptions { Mode = group is null ? RedisMode.MasterReplica : RedisMode.Raft, Endpoints = [Endpoint] }.WithLongTimeouts();
 
     public static async Task<Side> StartAsync(bool isGroup) => isGroup
         ? new Side(redis: null, await InProcess.FormGroupAsync(1, "--raft.election-timeout", "300"))
@@ -30,7 +30,7 @@ internal sealed class Side(RedisProcess? redis, RaftGroupServers? group) : IAsyn
     /// <summary>
     /// Sends a command and returns the reply as text, the error code of an error reply, or <see langword="null"/> for a null reply.
     /// </summary>
-    public async Task<string?> AskAsync(string line)
+    public async Task<string?> SendAsync(string line)
     {
         var words = line.Split(' ');
         await using var node = new NodeConnection(new() { Endpoint = Endpoint, CommandTimeout = Eventually.DefaultDeadline });

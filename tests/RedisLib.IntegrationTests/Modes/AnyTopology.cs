@@ -27,13 +27,13 @@ internal sealed class AnyTopology : IAsyncDisposable
         : new AnyTopology(await FormedTopology.CreateAsync(mode));
 
     /// <summary>Creates an additional connection with timeouts that are long enough for a busy machine.</summary>
-    public IRedisConnection ConnectPatiently() => RedisConnection.Create(Options.Patiently());
+    public IRedisConnection ConnectWithLongTimeouts() => RedisConnection.Create(Options.WithLongTimeouts());
 
     /// <summary>
     /// Kills the master that owns the specified key. In master-replica mode, which has no automatic failover, this method also promotes a
     /// replica.
     /// </summary>
-    public async Task LoseMasterAsync(string key)
+    public async Task KillMasterAsync(string key)
     {
         var master = (await Connection.WriteAsync(key, "1"u8.ToArray())).ServedBy;
         if (_topology is null)

@@ -32,14 +32,14 @@ internal sealed class FormedTopology : IAsyncDisposable
 
     /// <summary>Forms a topology from the specified servers and connects to it.</summary>
     /// <param name="servers">The servers, which are disposed with the topology.</param>
-    /// <param name="change">An optional callback that customizes the connection options.</param>
-    public static async Task<FormedTopology> CreateAsync(ServerGroup servers, Func<RedisOptions, RedisOptions>? change = null)
+    /// <param name="configure">An optional callback that customizes the connection options.</param>
+    public static async Task<FormedTopology> CreateAsync(ServerGroup servers, Func<RedisOptions, RedisOptions>? configure = null)
     {
         var specification = servers.Specification;
         var administrator = TopologyAdministrator.Create(specification);
         await administrator.FormAsync(CancellationToken.None);
         var options = OptionsFor(servers);
-        var topology = new FormedTopology(servers, administrator, RedisConnection.Create(change?.Invoke(options) ?? options));
+        var topology = new FormedTopology(servers, administrator, RedisConnection.Create(configure?.Invoke(options) ?? options));
         await Eventually.Is(() => topology.Connection.MasterEndpoint is not null && topology.Connection.ReplicaEndpoint is not null);
         await Eventually.Is(async () =>
         {
@@ -50,7 +50,7 @@ internal sealed class FormedTopology : IAsyncDisposable
     }
 
     /// <summary>Starts the default set of servers for the specified mode, forms the topology and connects to it.</summary>
-    public static async Task<FormedTopology> CreateAsync(RedisMode mode, Func<RedisOptions, RedisOptions>? change = null) =>
+    public static async Task<FormedTopology> CreateAsync(RedisMode mode, Func<RedisOptions, RedisOptions>? configure = null) =>
         await CreateAsync(
             mode switch
             {
@@ -58,7 +58,7 @@ internal sealed class FormedTopology : IAsyncDisposable
                 RedisMode.Cluster => await ClusterServers.StartAsync(),
                 _ => await MasterReplicaServers.StartAsync(),
             },
-            change);
+            configure);
 
     public static RedisOptions OptionsFor(ServerGroup servers) => new()
     {
@@ -96,7 +96,7 @@ internal sealed class FormedTopology : IAsyncDisposable
     /// Waits until every replica has received all writes. A replica that has just synchronized can receive its first writes up to a second
     /// late.
     /// </summary>
-    public async Task EveryReplicaHasAllAsync()
+    public async Task WaitForReplicationAsync()
     {
         var replicas = Servers.DataNodes.Count - 1;
         await using var master = new NodeConnection(new() { Endpoint = Connection.MasterEndpoint!.Value, Password = Servers.Password });

@@ -8,13 +8,13 @@ namespace RedisLib.IntegrationTests.Modes;
 /// </summary>
 public sealed class PausedMasterTests
 {
-    private static readonly TimeSpan FarAway = TimeSpan.FromHours(1);
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromHours(1);
 
     public static TheoryData<RedisMode> Modes => [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];
 
     [Theory]
     [MemberData(nameof(Modes))]
-    public Task A_write_on_its_way_to_a_paused_master_ends_when_another_one_has_taken_over(RedisMode mode) => CheckAsync(mode, goesOn: false);
+    public Task A_pending_write_to_a_paused_master_fails_after_a_failover(RedisMode mode) => CheckAsync(mode, resumes: false);
 
     /// <summary>
     /// Verifies that a late acknowledgment from a replaced master isn't reported as success. Cluster mode is excluded because a test can't
@@ -23,28 +23,28 @@ public sealed class PausedMasterTests
     [Theory]
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
-    public Task A_write_that_it_acknowledges_when_it_goes_on_is_not_taken_for_written(RedisMode mode) => CheckAsync(mode, goesOn: true);
+    public Task A_write_acknowledged_by_a_replaced_master_is_not_reported_as_successful(RedisMode mode) => CheckAsync(mode, resumes: true);
 
     /// <summary>Writes to a master that is paused while another server replaces it.</summary>
     /// <param name="mode">The topology mode.</param>
-    /// <param name="goesOn">Whether to resume the old master after the client has discovered the new master.</param>
-    private static async Task CheckAsync(RedisMode mode, bool goesOn)
+    /// <param name="resumes">Whether to resume the old master after the client has discovered the new master.</param>
+    private static async Task CheckAsync(RedisMode mode, bool resumes)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
-        await using var patient = RedisConnection.Create(
-            FormedTopology.OptionsFor(topology.Servers) with { CommandTimeout = FarAway, OperationTimeout = FarAway });
-        var old = (await patient.WriteAsync("after", "1"u8.ToArray())).ServedBy;
+        await using var client = RedisConnection.Create(
+            FormedTopology.OptionsFor(topology.Servers) with { CommandTimeout = LongTimeout, OperationTimeout = LongTimeout });
+        var old = (await client.WriteAsync("after", "1"u8.ToArray())).ServedBy;
 
         topology.Server(old).Pause();
-        var write = patient.WriteAsync("after", "3"u8.ToArray()).AsTask();
+        var write = client.WriteAsync("after", "3"u8.ToArray()).AsTask();
         if (mode == RedisMode.MasterReplica)
         {
-            await PromoteByHandAsync(topology);
+            await PromoteManuallyAsync(topology);
         }
 
-        if (goesOn)
+        if (resumes)
         {
-            await Eventually.Is(() => Task.FromResult(patient.MasterEndpoint is { } master && master != old));
+            await Eventually.Is(() => Task.FromResult(client.MasterEndpoint is { } master && master != old));
             topology.Server(old).Resume();
         }
         else
@@ -57,7 +57,7 @@ public sealed class PausedMasterTests
         Assert.True(exception.MayHaveBeenApplied);
     }
 
-    private static async Task PromoteByHandAsync(FormedTopology topology)
+    private static async Task PromoteManuallyAsync(FormedTopology topology)
     {
         var (now, other) = (topology.Servers.DataNodes[1].Endpoint, topology.Servers.DataNodes[2].Endpoint);
         await topology.RunAsync(now, RedisCommand.Create("REPLICAOF", "NO", "ONE"));

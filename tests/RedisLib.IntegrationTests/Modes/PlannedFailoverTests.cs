@@ -13,20 +13,20 @@ public sealed class PlannedFailoverTests
     [Theory]
     [MemberData(nameof(Modes))]
     [Trait("Duration", "Long")]
-    public async Task A_failover_by_command_loses_no_acknowledged_write(RedisMode mode)
+    public async Task A_manual_failover_loses_no_acknowledged_writes(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
-        using var ending = new CancellationTokenSource();
-        var writing = Enumerable.Range(0, Writers).Select(writer => WriteUntilAsync(topology, writer, ending.Token)).ToList();
+        using var stop = new CancellationTokenSource();
+        var writing = Enumerable.Range(0, Writers).Select(writer => WriteUntilAsync(topology, writer, stop.Token)).ToList();
 
-        for (var round = 0; round < Failovers; round++)
+        for (var iteration = 0; iteration < Failovers; iteration++)
         {
             await topology.Administrator.FailOverAsync(replica: null, CancellationToken.None);
         }
 
-        await ending.CancelAsync();
+        await stop.CancelAsync();
         var acknowledged = (await Task.WhenAll(writing)).SelectMany(keys => keys).ToList();
-        await using var checker = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).Patiently());
+        await using var checker = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts());
         var lost = new List<string>();
         foreach (var keys in acknowledged.Chunk(1000))
         {
@@ -45,22 +45,22 @@ public sealed class PlannedFailoverTests
     /// </remarks>
     [Theory]
     [MemberData(nameof(Modes))]
-    public async Task A_failover_by_command_leaves_nobody_in_doubt_about_a_write(RedisMode mode)
+    public async Task A_manual_failover_leaves_no_write_with_an_unknown_outcome(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
-        var options = FormedTopology.OptionsFor(topology.Servers).Patiently();
+        var options = FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts();
         await using var first = RedisConnection.Create(options);
         await using var second = RedisConnection.Create(options);
-        using var ending = new CancellationTokenSource();
+        using var stop = new CancellationTokenSource();
         IRedisConnection[] clients = [first, second];
-        var writing = Enumerable.Range(0, Writers).Select(writer => CountAsync(clients[writer % clients.Length], $"count:{writer}", ending.Token)).ToList();
+        var writing = Enumerable.Range(0, Writers).Select(writer => CountAsync(clients[writer % clients.Length], $"count:{writer}", stop.Token)).ToList();
 
-        for (var round = 0; round < Failovers; round++)
+        for (var iteration = 0; iteration < Failovers; iteration++)
         {
             await topology.Administrator.FailOverAsync(replica: null, CancellationToken.None);
         }
 
-        await ending.CancelAsync();
+        await stop.CancelAsync();
         var acknowledged = await Task.WhenAll(writing);
         for (var writer = 0; writer < Writers; writer++)
         {
@@ -69,7 +69,7 @@ public sealed class PlannedFailoverTests
     }
 
     [Fact]
-    public async Task A_replica_with_priority_0_is_left_out()
+    public async Task A_replica_with_priority_0_is_promoted_only_on_request()
     {
         await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync());
         var (first, second) = (topology.Servers.DataNodes[1].Endpoint, topology.Servers.DataNodes[2].Endpoint);
@@ -84,10 +84,10 @@ public sealed class PlannedFailoverTests
 
     /// <summary>Increments a counter until cancellation is requested.</summary>
     /// <returns>The number of acknowledged increments.</returns>
-    private static async Task<long> CountAsync(IRedisConnection client, string key, CancellationToken ending)
+    private static async Task<long> CountAsync(IRedisConnection client, string key, CancellationToken stop)
     {
         var count = 0L;
-        while (!ending.IsCancellationRequested)
+        while (!stop.IsCancellationRequested)
         {
             await client.ExecuteAsync(RedisCommand.Create("INCR", key), CancellationToken.None);
             count++;
@@ -96,10 +96,10 @@ public sealed class PlannedFailoverTests
         return count;
     }
 
-    private static async Task<List<string>> WriteUntilAsync(FormedTopology topology, int writer, CancellationToken ending)
+    private static async Task<List<string>> WriteUntilAsync(FormedTopology topology, int writer, CancellationToken stop)
     {
         var acknowledged = new List<string>();
-        for (var number = 0; !ending.IsCancellationRequested; number++)
+        for (var number = 0; !stop.IsCancellationRequested; number++)
         {
             var key = $"{writer}:{number}";
             try

@@ -15,8 +15,8 @@ public sealed class RandomReadTests
     public async Task Random_reads_are_spread_evenly_over_the_master_and_the_replicas_of_the_key(RedisMode mode)
     {
         await using var topology = mode == RedisMode.Cluster
-            ? await FormedTopology.CreateAsync(await ClusterServers.StartAsync(replicasPerMaster: 2), PatientOptions.Patiently)
-            : await FormedTopology.CreateAsync(mode, PatientOptions.Patiently);
+            ? await FormedTopology.CreateAsync(await ClusterServers.StartAsync(replicasPerMaster: 2), TestTimeouts.WithLongTimeouts)
+            : await FormedTopology.CreateAsync(mode, TestTimeouts.WithLongTimeouts);
         var master = (await topology.WriteAsync("key", "value")).ServedBy;
         var replicas = (await topology.Administrator.DescribeAsync(CancellationToken.None)).Nodes
             .Where(node => node.Role == NodeRole.Replica && node.MasterEndpoint == master)

@@ -38,7 +38,7 @@ public sealed class RenamedCommandsTests
 
     [Theory]
     [MemberData(nameof(Renamed))]
-    public async Task Writes_and_reads_go_on_and_the_log_says_once_what_is_missing(RedisMode mode, string command, bool isTold)
+    public async Task Writes_and_reads_succeed_and_the_renamed_command_is_logged_at_most_once(RedisMode mode, string command, bool isLogged)
     {
         await using var servers = await StartAsync(mode, command);
         using var logs = new RecordedLogs();
@@ -49,18 +49,18 @@ public sealed class RenamedCommandsTests
             await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy == connection.MasterEndpoint == (command == "READONLY"));
 
         // The client may still be connecting to a newly discovered replica when the master serves the read, so wait for the log entry.
-        int Told() => logs.Entries.Count(entry => Equals(entry.Fields.GetValueOrDefault("Command"), command));
-        await Eventually.Is(() => Told() > 0 || !isTold);
-        Assert.InRange(Told(), 0, 1);
+        int CountLogEntries() => logs.Entries.Count(entry => Equals(entry.Fields.GetValueOrDefault("Command"), command));
+        await Eventually.Is(() => CountLogEntries() > 0 || !isLogged);
+        Assert.InRange(CountLogEntries(), 0, 1);
     }
 
-    private static async Task<Running> StartAsync(RedisMode mode, string command)
+    private static async Task<RunningTopology> StartAsync(RedisMode mode, string command)
     {
         if (mode == RedisMode.Raft)
         {
-            var group = await InProcess.StartMembersAsync(3, "--rename-command", command, "");
+            var group = await InProcess.StartNodesAsync(3, "--rename-command", command, "");
             await FormAsync(group.Specification);
-            return new Running(Raft.RaftGroup.OptionsFor(group), group);
+            return new RunningTopology(Raft.RaftGroup.OptionsFor(group), group);
         }
 
         var rename = $"rename-command {command} {Hidden}{command}";
@@ -68,14 +68,14 @@ public sealed class RenamedCommandsTests
         {
             var cluster = await ClusterServers.StartAsync(masters: 1, configLines: rename);
             await FormAsync(cluster.Specification);
-            return new Running(FormedTopology.OptionsFor(cluster), cluster);
+            return new RunningTopology(FormedTopology.OptionsFor(cluster), cluster);
         }
 
         var master = await RedisProcess.StartAsync(rename);
         var replica = await RedisProcess.StartAsync(rename, $"replicaof {master.Endpoint.Host} {master.Endpoint.Port}");
         if (mode == RedisMode.MasterReplica)
         {
-            return new Running(new RedisOptions { Mode = mode, Endpoints = [master.Endpoint, replica.Endpoint] }, master, replica);
+            return new RunningTopology(new RedisOptions { Mode = mode, Endpoints = [master.Endpoint, replica.Endpoint] }, master, replica);
         }
 
         var sentinel = await RedisProcess.StartAsync(new RedisProcessOptions
@@ -87,7 +87,7 @@ public sealed class RenamedCommandsTests
                 $"sentinel rename-command {SentinelServers.ServiceName} {command} {Hidden}{command}",
             ],
         });
-        return new Running(
+        return new RunningTopology(
             new RedisOptions { Mode = mode, Endpoints = [sentinel.Endpoint], ServiceName = SentinelServers.ServiceName }, master, replica, sentinel);
     }
 
@@ -98,7 +98,7 @@ public sealed class RenamedCommandsTests
     }
 
     /// <summary>Holds the servers of a running topology and the options for connecting to it.</summary>
-    private sealed class Running(RedisOptions options, params IAsyncDisposable[] servers) : IAsyncDisposable
+    private sealed class RunningTopology(RedisOptions options, params IAsyncDisposable[] servers) : IAsyncDisposable
     {
         public RedisOptions Options { get; } = options;
 

@@ -5,14 +5,14 @@ namespace RedisLib.IntegrationTests.Modes;
 public sealed class RestartedReplicaTests
 {
     [Fact]
-    public async Task A_replica_that_comes_back_empty_is_not_read_while_a_silent_node_delays_the_next_look()
+    public async Task A_replica_that_restarts_empty_is_not_read_while_an_unresponsive_node_delays_the_refresh()
     {
         await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica);
-        await topology.EveryReplicaHasAllAsync();
-        await using var reader = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).Patiently());
-        var (master, silent, restarted) = (topology.Servers.DataNodes[0], topology.Servers.DataNodes[1], topology.Servers.DataNodes[2]);
-        await Eventually.Is(() => reader.ReplicaEndpoint == silent.Endpoint);
-        silent.Pause();
+        await topology.WaitForReplicationAsync();
+        await using var reader = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts());
+        var (master, paused, restarted) = (topology.Servers.DataNodes[0], topology.Servers.DataNodes[1], topology.Servers.DataNodes[2]);
+        await Eventually.Is(() => reader.ReplicaEndpoint == paused.Endpoint);
+        paused.Pause();
         await Eventually.Is(() => reader.ReplicaEndpoint == restarted.Endpoint && reader.MasterEndpoint == master.Endpoint);
 
         await restarted.KillAsync();

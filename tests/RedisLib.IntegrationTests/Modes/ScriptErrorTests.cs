@@ -13,9 +13,9 @@ public sealed class ScriptErrorTests
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task A_script_that_fails_with_an_error_like_a_servers_runs_once(RedisMode mode)
+    public async Task A_script_that_returns_a_server_error_code_is_not_retried(RedisMode mode)
     {
-        await using var topology = await FormedTopology.CreateAsync(mode, PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(mode, TestTimeouts.WithLongTimeouts);
         string[] errors =
         [
             "BUSY the lock is held", "LOADING the truck", "READONLY account", "MASTERDOWN by night", "CLUSTERDOWN for repairs", "TRYAGAIN later", "NOREPLICAS wanted",
@@ -32,9 +32,9 @@ public sealed class ScriptErrorTests
     }
 
     [Fact]
-    public async Task A_function_that_fails_with_an_error_like_a_servers_runs_once()
+    public async Task A_function_that_returns_a_server_error_code_is_not_retried()
     {
-        await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica, PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica, TestTimeouts.WithLongTimeouts);
         const string Library = "#!lua name=counting\nredis.register_function('count', function(keys) redis.call('INCR', keys[1]) return redis.error_reply('BUSY counting') end)";
         await topology.Connection.ExecuteAsync(RedisCommand.Create("FUNCTION", "LOAD", Library));
 
@@ -47,7 +47,7 @@ public sealed class ScriptErrorTests
     [InlineData("return redis.call('INCR', KEYS[1])")]
     [InlineData("return redis.pcall('INCR', KEYS[1])")]
     [InlineData("#!lua\nreturn redis.call('INCR', KEYS[1])")]
-    public async Task A_script_that_the_server_refuses_is_sent_again_and_runs_once(string script)
+    public async Task A_script_that_the_server_rejects_is_retried_and_runs_once(string script)
     {
         await using var topology = await FormedTopology.CreateAsync(
             await MasterReplicaServers.StartAsync(), options => options with { OperationTimeout = TimeSpan.FromSeconds(30) });

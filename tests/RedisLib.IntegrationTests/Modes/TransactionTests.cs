@@ -9,10 +9,10 @@ public sealed class TransactionTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task Commands_run_as_one_and_each_has_its_reply(RedisMode mode)
+    public async Task A_transaction_returns_a_reply_for_each_command(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
 
         var replies = await connection.ExecuteTransactionAsync([RedisCommand.Create("SET", "{cart}:text", "x"), RedisCommand.Create("INCR", "{cart}:text"), Count]);
 
@@ -24,25 +24,25 @@ public sealed class TransactionTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task None_runs_when_one_is_refused(RedisMode mode)
+    public async Task No_command_runs_if_one_is_rejected_while_queuing(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
 
-        var refusal = await Assert.ThrowsAsync<RedisServerException>(async () => await connection.ExecuteTransactionAsync([Count, RedisCommand.Create("SET", "{cart}:text")]));
+        var error = await Assert.ThrowsAsync<RedisServerException>(async () => await connection.ExecuteTransactionAsync([Count, RedisCommand.Create("SET", "{cart}:text")]));
 
-        Assert.Contains("wrong number of arguments", refusal.ServerMessage, StringComparison.Ordinal);
+        Assert.Contains("wrong number of arguments", error.ServerMessage, StringComparison.Ordinal);
         Assert.True((await connection.QueryAsync(RedisCommand.Create("GET", "{cart}:count"))).IsNull);
     }
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
-    public async Task One_that_may_be_repeated_follows_to_the_new_master_when_the_old_one_is_killed(RedisMode mode)
+    public async Task A_repeatable_transaction_runs_on_the_new_master_after_a_failover(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
-        await using var connection = topology.ConnectPatiently();
+        await using var connection = topology.ConnectWithLongTimeouts();
         await connection.ExecuteTransactionAsync([Count]);
-        await topology.LoseMasterAsync("{cart}");
+        await topology.KillMasterAsync("{cart}");
 
         var replies = await connection.ExecuteTransactionAsync([Count], isRepeatable: true);
 
@@ -50,9 +50,9 @@ public sealed class TransactionTests
     }
 
     [Fact]
-    public async Task They_follow_a_slot_that_is_being_moved()
+    public async Task A_transaction_is_redirected_while_its_slot_is_migrating()
     {
-        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster, PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster, TestTimeouts.WithLongTimeouts);
         var (_, target) = await ((ClusterServers)topology.Servers).OpenSlotAsync(HashSlot.Of("cart"));
 
         var replies = await topology.Connection.ExecuteTransactionAsync([Count, Count]);
@@ -62,9 +62,9 @@ public sealed class TransactionTests
     }
 
     [Fact]
-    public async Task Keys_of_several_slots_are_refused_before_anything_is_sent()
+    public async Task A_cross_slot_transaction_is_rejected_before_it_is_sent()
     {
-        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster, PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster, TestTimeouts.WithLongTimeouts);
 
         await Assert.ThrowsAsync<ArgumentException>(async () => await topology.Connection.ExecuteTransactionAsync([Count, RedisCommand.Create("INCR", "elsewhere")]));
     }

@@ -13,9 +13,9 @@ public sealed class ChangingTopologyTests
     public async Task The_cache_follows_a_failover(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
-        await using var reader = FormedTopology.OptionsFor(topology.Servers).ConnectCaching();
+        await using var reader = FormedTopology.OptionsFor(topology.Servers).ConnectWithNearCache();
         await reader.RunAsync("SET", "after", "1");
-        await reader.CachesAsync("after", "1");
+        await reader.WaitUntilCachedAsync("after", "1");
         var before = await reader.ReadAsync("after");
 
         if (mode == RedisMode.MasterReplica)
@@ -39,14 +39,14 @@ public sealed class ChangingTopologyTests
     }
 
     [Fact]
-    public async Task The_cache_follows_the_keys_of_a_slot_that_moves_and_those_made_meanwhile()
+    public async Task The_cache_sees_keys_that_are_moved_or_created_during_a_slot_migration()
     {
         var servers = await ClusterServers.StartAsync(configLines: "cluster-replica-no-failover yes");
-        await using var topology = await FormedTopology.CreateAsync(servers, options => options.Patiently());
-        await using var reader = FormedTopology.OptionsFor(servers).ConnectCaching();
+        await using var topology = await FormedTopology.CreateAsync(servers, options => options.WithLongTimeouts());
+        await using var reader = FormedTopology.OptionsFor(servers).ConnectWithNearCache();
         await topology.WriteAsync("{a}moved", "old");
-        await reader.CachesAsync("{a}moved", "old");
-        await reader.CachesAsync("{a}made", null);
+        await reader.WaitUntilCachedAsync("{a}moved", "old");
+        await reader.WaitUntilCachedAsync("{a}made", null);
 
         var slot = HashSlot.Of("{a}");
         var (source, target) = await servers.OpenSlotAsync(slot);
@@ -59,8 +59,8 @@ public sealed class ChangingTopologyTests
 
         var id = (await topology.RunAsync(target, RedisCommand.Create("CLUSTER", "MYID"))).AsString();
         await topology.RunAsync(target, RedisCommand.Create("CLUSTER", "SETSLOT", slot, "NODE", id));
-        await reader.CachesAsync("{a}moved", "new");
+        await reader.WaitUntilCachedAsync("{a}moved", "new");
         await topology.WriteAsync("{a}moved", "newest");
-        await reader.CachesAsync("{a}moved", "newest");
+        await reader.WaitUntilCachedAsync("{a}moved", "newest");
     }
 }

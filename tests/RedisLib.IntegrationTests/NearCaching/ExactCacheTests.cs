@@ -28,17 +28,17 @@ public sealed class ExactCacheTests
         AssertFreshReadAfterAsync(async (group, _) => (await group.Servers.LeaderAsync()).Pause());
 
     [Fact]
-    public async Task A_user_without_HPTTL_reads_only_hashes_from_the_server_until_the_right_is_given()
+    public async Task Only_hashes_bypass_the_cache_until_the_user_is_granted_HPTTL()
     {
         string[] fields = ["field"];
-        await using var group = await RaftGroup.CreateAsync(options => options.Patiently(), count: 1);
+        await using var group = await RaftGroup.CreateAsync(options => options.WithLongTimeouts(), count: 1);
         await SetUserAsync("on", ">p", "~*", "+@all", "-hpttl");
         await group.WriteAsync("key", "value");
         using var logs = new RecordedLogs();
-        var clock = new LeapingClock();
+        var clock = new SkippingClock();
         var options = RaftGroup.OptionsFor(group.Servers) with { User = "app", Password = "p", TimeProvider = clock };
-        await using var reader = options.ConnectCaching(logs);
-        await reader.CachesAsync("key", "value");
+        await using var reader = options.ConnectWithNearCache(logs);
+        await reader.WaitUntilCachedAsync("key", "value");
 
         foreach (var value in new[] { "old", "new" })
         {
@@ -48,27 +48,27 @@ public sealed class ExactCacheTests
         }
 
         await group.WriteAsync("key", "changed");
-        await reader.CachesAsync("key", "changed");
+        await reader.WaitUntilCachedAsync("key", "changed");
         Assert.Single(logs.Entries, line => line.Text.Contains("hashes are not cached", StringComparison.Ordinal));
 
         await SetUserAsync("+hpttl");
-        clock.Leap(TimeSpan.FromSeconds(10));
+        clock.Skip(TimeSpan.FromSeconds(10));
         await Eventually.Is(async () => (await reader.ReadFieldsAsync("hash", fields)).IsLocal);
 
         async Task SetUserAsync(params string[] rules) =>
-            Assert.Equal("OK", (await RaftGroupServers.AskAsync(group.Servers.Servers[0], ["ACL", "SETUSER", "app", .. rules])).AsString());
+            Assert.Equal("OK", (await RaftGroupServers.SendAsync(group.Servers.Servers[0], ["ACL", "SETUSER", "app", .. rules])).AsString());
     }
 
     /// <summary>Caches a key, injects a fault and overwrites the key, then asserts that the next read returns the new value.</summary>
     private static async Task AssertFreshReadAfterAsync(Func<RaftGroup, HangingLinks, Task> injectFault)
     {
-        await using var group = await RaftGroup.CreateAsync(options => options.Patiently());
+        await using var group = await RaftGroup.CreateAsync(options => options.WithLongTimeouts());
         var links = new HangingLinks();
-        await using var reader = (RaftGroup.OptionsFor(group.Servers) with { TimeProvider = links }).ConnectCaching();
-        await reader.CachesAsync("key", null);
+        await using var reader = (RaftGroup.OptionsFor(group.Servers) with { TimeProvider = links }).ConnectWithNearCache();
+        await reader.WaitUntilCachedAsync("key", null);
         await group.WriteAsync("key", "old");
         Assert.Equal("old", (await reader.ReadAsync("key")).Text);
-        await reader.CachesAsync("key", "old");
+        await reader.WaitUntilCachedAsync("key", "old");
 
         await injectFault(group, links);
         await group.WriteAsync("key", "new");
@@ -76,20 +76,20 @@ public sealed class ExactCacheTests
         links.Resume();
 
         Assert.Equal("new", (await reading).Text);
-        await reader.CachesAsync("key", "new");
+        await reader.WaitUntilCachedAsync("key", "new");
         Assert.True(reader.NearCacheStatistics!.IsExact);
     }
 
     private static Task SendToLeaderAsync(RaftGroup group, params string[] command) =>
-        Eventually.Is(async () => !(await RaftGroupServers.AskAsync(await group.Servers.LeaderAsync(), command)).IsError);
+        Eventually.Is(async () => !(await RaftGroupServers.SendAsync(await group.Servers.LeaderAsync(), command)).IsError);
 
     /// <summary>A system clock that a test can advance to skip a delay.</summary>
-    private sealed class LeapingClock : TimeProvider
+    private sealed class SkippingClock : TimeProvider
     {
-        private long _lead;
+        private long _offset;
 
-        public override long GetTimestamp() => System.GetTimestamp() + Volatile.Read(ref _lead);
+        public override long GetTimestamp() => System.GetTimestamp() + Volatile.Read(ref _offset);
 
-        public void Leap(TimeSpan time) => Interlocked.Add(ref _lead, (long)(time.TotalSeconds * TimestampFrequency));
+        public void Skip(TimeSpan time) => Interlocked.Add(ref _offset, (long)(time.TotalSeconds * TimestampFrequency));
     }
 }

@@ -16,10 +16,10 @@ public sealed class TrackingTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _server = await RedisProcess.StartAsync();
-        _writer = RedisConnection.Create(Options.Patiently());
-        _reader = Options.ConnectCaching();
+        _writer = RedisConnection.Create(Options.WithLongTimeouts());
+        _reader = Options.ConnectWithNearCache();
         await _writer.RunAsync("SET", "key", "old");
-        await _reader.CachesAsync("key", "old");
+        await _reader.WaitUntilCachedAsync("key", "old");
     }
 
     public async Task DisposeAsync()
@@ -30,7 +30,7 @@ public sealed class TrackingTests : IAsyncLifetime
     }
 
     [Fact]
-    public Task A_local_read_completes_at_once_and_allocates_nothing() => Eventually.Is(async () =>
+    public Task A_local_read_completes_synchronously_without_allocating() => Eventually.Is(async () =>
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         var reading = _reader.ReadAsync("key");
@@ -39,12 +39,12 @@ public sealed class TrackingTests : IAsyncLifetime
     });
 
     [Fact]
-    public async Task The_changes_of_other_clients_arrive_and_are_counted()
+    public async Task Changes_by_other_clients_invalidate_entries_and_update_the_metrics()
     {
         await _writer.RunAsync("FLUSHALL");
-        await _reader.CachesAsync("key", null);
+        await _reader.WaitUntilCachedAsync("key", null);
         await _writer.RunAsync("SET", "key", "new");
-        await _reader.CachesAsync("key", "new");
+        await _reader.WaitUntilCachedAsync("key", "new");
 
         var seen = new Dictionary<string, long>();
         using var listener = new MeterListener { InstrumentPublished = (instrument, self) => Enable(self, instrument) };
@@ -52,10 +52,10 @@ public sealed class TrackingTests : IAsyncLifetime
             seen[$"{tags[0].Value} {instrument.Name.Split('.')[^1]}"] = value);
         listener.Start();
         listener.RecordObservableInstruments();
-        var figures = _reader.NearCacheStatistics!;
-        Assert.True(figures is { Hits: >= 3, Misses: >= 3, Invalidations: >= 2, Entries: 1, IsExact: false });
+        var statistics = _reader.NearCacheStatistics!;
+        Assert.True(statistics is { Hits: >= 3, Misses: >= 3, Invalidations: >= 2, Entries: 1, IsExact: false });
         Assert.Equal(
-            [figures.Hits, figures.Misses, figures.Invalidations, 0, 1, figures.Bytes],
+            [statistics.Hits, statistics.Misses, statistics.Invalidations, 0, 1, statistics.Bytes],
             "hits misses invalidations evictions entries size".Split(' ').Select(name => seen[$"{_reader.Name} {name}"]));
         Assert.Null(_writer.NearCacheStatistics);
 
@@ -72,7 +72,7 @@ public sealed class TrackingTests : IAsyncLifetime
     [InlineData(false, "MSET other new key new")]
     [InlineData(true, "SET key new")]
     [InlineData(false, "EVAL redis.call('set','key','new') 0")]
-    public async Task A_read_behind_an_own_write_in_flight_sees_it(bool isTransaction, string line)
+    public async Task A_read_sees_an_earlier_pending_write_on_the_same_connection(bool isTransaction, string line)
     {
         var words = line.Split(' ');
         var write = RedisCommand.Create(words[0], [.. words[1..]]);
@@ -84,11 +84,11 @@ public sealed class TrackingTests : IAsyncLifetime
 
         Assert.Equal("new", (await reading).Text);
         await writing;
-        await _reader.CachesAsync("key", "new");
+        await _reader.WaitUntilCachedAsync("key", "new");
     }
 
     [Fact]
-    public async Task Fields_of_a_hash_are_cached_and_answer_no_other_read()
+    public async Task Cached_hash_fields_are_used_only_for_an_identical_read()
     {
         string[] fields = ["a", "b"];
         foreach (var value in new[] { "old", "new" })
@@ -105,38 +105,38 @@ public sealed class TrackingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_entry_ends_with_its_key_though_the_server_does_not_notice()
+    public async Task An_entry_expires_with_its_key_even_without_an_invalidation()
     {
         await _writer.RunAsync("DEBUG", "SET-ACTIVE-EXPIRE", 0);
         await _reader.RunAsync("SET", "key", "far", "PX", long.MaxValue / 2);
-        await _reader.CachesAsync("key", "far");
+        await _reader.WaitUntilCachedAsync("key", "far");
 
         await _reader.RunAsync("PEXPIRE", "key", 200);
 
-        await _reader.CachesAsync("key", null);
+        await _reader.WaitUntilCachedAsync("key", null);
     }
 
     [Fact]
-    public async Task A_change_while_the_links_are_down_is_seen()
+    public async Task A_change_made_while_disconnected_is_seen()
     {
         await _writer.ExecuteTransactionAsync(
             [RedisCommand.Create("CLIENT", "KILL", "TYPE", "NORMAL"), RedisCommand.Create("SET", "key", "new")]);
 
-        await _reader.CachesAsync("key", "new");
+        await _reader.WaitUntilCachedAsync("key", "new");
     }
 
     [Fact]
-    public async Task A_link_that_hangs_ends_local_reads_before_it_times_out()
+    public async Task Local_reads_stop_before_a_hung_connection_times_out()
     {
         _server.Pause();
         await Eventually.Is(() => !_reader.ReadAsync("key").AsTask().IsCompleted);
         _server.Resume();
 
-        await _reader.CachesAsync("key", "old");
+        await _reader.WaitUntilCachedAsync("key", "old");
     }
 
     [Fact]
-    public async Task A_closed_connection_answers_nothing_from_memory()
+    public async Task A_disposed_connection_does_not_serve_cached_reads()
     {
         await _reader.DisposeAsync();
 
@@ -147,38 +147,38 @@ public sealed class TrackingTests : IAsyncLifetime
     [InlineData("client|tracking")]
     [InlineData("pttl")]
     [InlineData("ping")]
-    public async Task A_user_without_a_right_reads_from_the_server(string right)
+    public async Task The_near_cache_is_bypassed_if_the_user_lacks_a_required_permission(string permission)
     {
-        await _writer.RunAsync("ACL", "SETUSER", "app", "on", ">p", "~*", "+@all", $"-{right}");
+        await _writer.RunAsync("ACL", "SETUSER", "app", "on", ">p", "~*", "+@all", $"-{permission}");
 
-        await (Options with { User = "app", Password = "p" }).CachesNothingAsync(_writer, right);
+        await (Options with { User = "app", Password = "p" }).AssertNotCachedAsync(_writer, permission);
     }
 
     [Fact]
-    public async Task A_server_without_RESP3_is_read_from_each_time()
+    public async Task The_near_cache_is_bypassed_if_the_server_lacks_RESP3()
     {
         await using var old = await RedisProcess.StartAsync("rename-command HELLO \"\"");
         var options = Options with { Endpoints = [old.Endpoint] };
-        await using var writer = RedisConnection.Create(options.Patiently());
+        await using var writer = RedisConnection.Create(options.WithLongTimeouts());
 
-        await options.CachesNothingAsync(writer, "RESP3");
+        await options.AssertNotCachedAsync(writer, "RESP3");
     }
 
     [Fact]
-    public async Task A_user_with_the_documented_rights_caches_over_TLS()
+    public async Task The_near_cache_works_over_TLS_with_the_documented_permissions()
     {
         using var certificates = new Certificates();
         string[] user = ["user app on >p ~app:* +get +set +pttl +ping +client|tracking"];
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Certificates = certificates, ConfigLines = user });
         var options = Options with { Endpoints = [server.Endpoint], Tls = certificates.Tls, User = "app", Password = "p" };
-        await using var reader = options.ConnectCaching();
-        await using var writer = options.ConnectCaching();
-        await reader.CachesAsync("app:key", null);
+        await using var reader = options.ConnectWithNearCache();
+        await using var writer = options.ConnectWithNearCache();
+        await reader.WaitUntilCachedAsync("app:key", null);
 
         await Assert.ThrowsAsync<RedisServerException>(async () => await reader.ReadAsync("foreign"));
         Assert.Equal(1, reader.NearCacheStatistics!.Entries);
         await writer.RunAsync("SET", "app:key", "new");
 
-        await reader.CachesAsync("app:key", "new");
+        await reader.WaitUntilCachedAsync("app:key", "new");
     }
 }

@@ -7,13 +7,13 @@ namespace RedisLib.Tests.Administration;
 
 public sealed class ReplyTests
 {
-    private static readonly RedisEndpoint Asked = new("asked", 7000);
+    private static readonly RedisEndpoint Queried = new("asked", 7000);
 
     [Fact]
-    public void A_line_of_cluster_nodes_is_read_with_its_slots_and_those_on_their_way()
+    public void A_CLUSTER_NODES_line_is_parsed_with_its_owned_and_migrating_slots()
     {
         var node = Assert.Single(ClusterNodesReply.Parse(
-            "07c3 127.0.0.1:30001@31001,host.name myself,master - 0 1426238317239 4 connected 0-5460 7 [7->-e7d1] [93-<-292f]\n", Asked));
+            "07c3 127.0.0.1:30001@31001,host.name myself,master - 0 1426238317239 4 connected 0-5460 7 [7->-e7d1] [93-<-292f]\n", Queried));
 
         Assert.Equal("07c3", node.Id);
         Assert.Equal(new RedisEndpoint("127.0.0.1", 30001), node.Endpoint);
@@ -27,9 +27,9 @@ public sealed class ReplyTests
     }
 
     [Fact]
-    public void A_node_without_an_address_has_no_endpoint_and_one_without_a_host_has_that_of_the_asked_one()
+    public void A_node_without_an_address_has_no_endpoint_and_an_empty_host_defaults_to_the_queried_host()
     {
-        var nodes = ClusterNodesReply.Parse("a :0@0 slave,noaddr b 0 0 1 disconnected\nb :7001@17001 myself,master - 0 0 1 connected\n", Asked);
+        var nodes = ClusterNodesReply.Parse("a :0@0 slave,noaddr b 0 0 1 disconnected\nb :7001@17001 myself,master - 0 0 1 connected\n", Queried);
 
         Assert.Null(nodes[0].Endpoint);
         Assert.Equal("b", nodes[0].MasterId);
@@ -43,7 +43,7 @@ public sealed class ReplyTests
         var master = RoleReply.ParseInfo("role:master\r\nslave0:ip=!/some/socket,port=0,state=online\r\n")!;
 
         Assert.Null(replica.Master!.Value.SocketPath);
-        Assert.Null(Assert.Single(master.Followers).SocketPath);
+        Assert.Null(Assert.Single(master.Replicas).SocketPath);
     }
 
     [Fact]
@@ -51,20 +51,20 @@ public sealed class ReplyTests
         ["cluster_state", "cluster_slots_assigned"], InfoReply.Parse("cluster_state:ok\r\ncluster_slots_assigned:16384\r\n").Keys);
 
     [Fact]
-    public void A_master_tells_its_followers()
+    public void ROLE_on_a_master_lists_its_replicas()
     {
         var role = RoleReply.Parse(Array(
             RespValue.BulkString("master"), RespValue.Integer(42), Array(Array(RespValue.BulkString("r"), RespValue.BulkString("1"), RespValue.BulkString("40")))));
 
         Assert.Equal((NodeRole.Master, 42), (role.Role, role.Offset));
-        Assert.Equal([new RedisEndpoint("r", 1)], role.Followers);
+        Assert.Equal([new RedisEndpoint("r", 1)], role.Replicas);
     }
 
     [Theory]
     [InlineData("connected", true, false)]
     [InlineData("sync", false, true)]
     [InlineData("connect", false, false)]
-    public void A_replica_tells_its_master_and_its_link(string state, bool isLinkUp, bool isCopying)
+    public void ROLE_on_a_replica_reports_its_master_and_link_state(string state, bool isLinkUp, bool isCopying)
     {
         var role = RoleReply.Parse(Array(
             RespValue.BulkString("slave"), RespValue.BulkString("m"), RespValue.Integer(1), RespValue.BulkString(state), RespValue.Integer(7)));
@@ -74,7 +74,7 @@ public sealed class ReplyTests
     }
 
     [Fact]
-    public void INFO_tells_the_role_like_ROLE()
+    public void INFO_reports_the_same_role_details_as_ROLE()
     {
         var master = RoleReply.ParseInfo(
             "# Replication\r\nrole:master\r\nconnected_slaves:2\r\nslave0:ip=r,port=1,state=online,offset=40,lag=0\r\n"
@@ -82,13 +82,13 @@ public sealed class ReplyTests
         var replica = RoleReply.ParseInfo("role:slave\r\nmaster_host:m\r\nmaster_port:1\r\nmaster_link_status:down\r\nmaster_sync_in_progress:1\r\nslave_repl_offset:7\r\n")!;
 
         Assert.Equal((NodeRole.Master, 42), (master.Role, master.Offset));
-        Assert.Equal([new RedisEndpoint("r", 1)], master.Followers);
+        Assert.Equal([new RedisEndpoint("r", 1)], master.Replicas);
         Assert.Equal((NodeRole.Replica, new RedisEndpoint("m", 1), false, true, 7), (replica.Role, replica.Master, replica.IsLinkUp, replica.IsCopying, replica.Offset));
         Assert.Null(RoleReply.ParseInfo("# Server\r\nredis_version:7.4.0\r\n"));
     }
 
     [Fact]
-    public void HELLO_tells_the_role_and_nothing_of_the_link()
+    public void HELLO_reports_the_role_but_not_the_link_state()
     {
         var role = RoleReply.ParseHello(Array(RespValue.BulkString("mode"), RespValue.BulkString("standalone"), RespValue.BulkString("role"), RespValue.BulkString("replica")))!;
 

@@ -8,17 +8,17 @@ internal static class Reports
 {
     public static RedisEndpoint At(int port) => new("h", port);
 
-    public static DataNodeReport Master(int port, params int[] followers) =>
-        new(At(port), new RoleReply(NodeRole.Master, null, IsLinkUp: true, IsCopying: false, 0, [.. followers.Select(At)]), null);
+    public static DataNodeReport Master(int port, params int[] replicas) =>
+        new(At(port), new RoleReply(NodeRole.Master, null, IsLinkUp: true, IsCopying: false, 0, [.. replicas.Select(At)]), null);
 
     public static DataNodeReport Replica(int port, int of, bool isLinkUp = true, long offset = 1) =>
         new(At(port), new RoleReply(NodeRole.Replica, At(of), isLinkUp, IsCopying: false, offset, []), null);
 
-    public static DataNodeReport Copying(int port, int of)
+    public static DataNodeReport SyncingReplica(int port, int of)
     {
         var report = Replica(port, of, isLinkUp: false);
         return report with { Role = report.Role! with { IsCopying = true } };
     }
 
-    public static DataNodeReport SilentNode(int port) => new(At(port), null, $"h:{port} is silent");
+    public static DataNodeReport UnresponsiveNode(int port) => new(At(port), null, $"h:{port} is silent");
 }

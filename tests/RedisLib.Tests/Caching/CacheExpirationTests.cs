@@ -9,18 +9,18 @@ public sealed class CacheExpirationTests
     private static readonly DateTimeOffset Now = new(2026, 12, 20, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void An_entry_without_times_stays()
+    public void An_entry_without_expiration_options_never_expires()
     {
-        var expiration = CacheExpiration.Of(new DistributedCacheEntryOptions(), Now);
+        var expiration = CacheExpiration.FromOptions(new DistributedCacheEntryOptions(), Now);
 
         Assert.Null(expiration.RemainingMilliseconds(Now));
         Assert.Equal((-1, -1), (expiration.AbsoluteTicks, expiration.SlidingTicks));
     }
 
     [Fact]
-    public void The_nearer_of_both_times_counts()
+    public void The_earlier_of_absolute_and_sliding_expiration_applies()
     {
-        var expiration = CacheExpiration.Of(
+        var expiration = CacheExpiration.FromOptions(
             new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(3), SlidingExpiration = TimeSpan.FromMinutes(2) }, Now);
 
         Assert.Equal(120_000, expiration.RemainingMilliseconds(Now));
@@ -29,20 +29,20 @@ public sealed class CacheExpirationTests
     }
 
     [Fact]
-    public void A_moment_in_another_time_zone_is_the_same_moment()
+    public void An_absolute_expiration_in_another_time_zone_is_converted_to_UTC()
     {
-        var expiration = CacheExpiration.Of(new DistributedCacheEntryOptions { AbsoluteExpiration = Now.AddMinutes(1).ToOffset(TimeSpan.FromHours(5)) }, Now);
+        var expiration = CacheExpiration.FromOptions(new DistributedCacheEntryOptions { AbsoluteExpiration = Now.AddMinutes(1).ToOffset(TimeSpan.FromHours(5)) }, Now);
 
         Assert.Equal(Now.AddMinutes(1).Ticks, expiration.AbsoluteTicks);
         Assert.Equal(60_000, expiration.RemainingMilliseconds(Now));
     }
 
     [Fact]
-    public void A_moment_that_has_passed_is_refused() =>
-        Assert.Throws<ArgumentOutOfRangeException>(() => CacheExpiration.Of(new DistributedCacheEntryOptions { AbsoluteExpiration = Now }, Now));
+    public void An_absolute_expiration_in_the_past_is_rejected() =>
+        Assert.Throws<ArgumentOutOfRangeException>(() => CacheExpiration.FromOptions(new DistributedCacheEntryOptions { AbsoluteExpiration = Now }, Now));
 
     [Fact]
-    public void What_an_entry_keeps_is_read_back()
+    public void A_stored_expiration_round_trips()
     {
         var expiration = new CacheExpiration(Now, TimeSpan.FromSeconds(5));
 

@@ -6,24 +6,24 @@ namespace RedisLib.Tests.Connections;
 public sealed class ConnectionsLogTests
 {
     [Fact]
-    public void A_server_that_is_still_starting_is_nothing_to_warn_of()
+    public void The_first_connection_failures_are_not_logged_as_warnings()
     {
-        Assert.Equal(LogLevel.Information, ConnectionsLog.LevelOf(1, isNews: true, isRefusal: false));
-        Assert.All(Enumerable.Range(2, 6), attempt => Assert.Equal(LogLevel.Debug, ConnectionsLog.LevelOf(attempt, isNews: false, isRefusal: false)));
+        Assert.Equal(LogLevel.Information, ConnectionsLog.GetLevel(1, isNewReason: true, isAuthFailure: false));
+        Assert.All(Enumerable.Range(2, 6), attempt => Assert.Equal(LogLevel.Debug, ConnectionsLog.GetLevel(attempt, isNewReason: false, isAuthFailure: false)));
     }
 
     [Fact]
-    public void A_server_that_stays_away_is_warned_of_ever_more_rarely()
+    public void Warnings_about_an_unreachable_server_become_less_frequent()
     {
-        var warned = Enumerable.Range(1, 100).Where(attempt => ConnectionsLog.LevelOf(attempt, isNews: false, isRefusal: false) == LogLevel.Warning);
+        var warned = Enumerable.Range(1, 100).Where(attempt => ConnectionsLog.GetLevel(attempt, isNewReason: false, isAuthFailure: false) == LogLevel.Warning);
 
         Assert.Equal([8, 16, 32, 64], warned);
     }
 
     [Fact]
-    public void A_refused_password_is_warned_of_at_once_and_not_each_time()
+    public void A_rejected_password_logs_a_warning_immediately_but_not_on_every_attempt()
     {
-        Assert.Equal(LogLevel.Warning, ConnectionsLog.LevelOf(1, isNews: true, isRefusal: true));
-        Assert.Equal(LogLevel.Debug, ConnectionsLog.LevelOf(2, isNews: false, isRefusal: true));
+        Assert.Equal(LogLevel.Warning, ConnectionsLog.GetLevel(1, isNewReason: true, isAuthFailure: true));
+        Assert.Equal(LogLevel.Debug, ConnectionsLog.GetLevel(2, isNewReason: false, isAuthFailure: true));
     }
 }

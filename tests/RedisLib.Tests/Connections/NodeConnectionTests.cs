@@ -8,18 +8,18 @@ namespace RedisLib.Tests.Connections;
 
 public sealed class NodeConnectionTests
 {
-    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
     /// A connect timeout that is long enough for the first attempt on a busy machine. Tests that expect the connection to fail wait for the
     /// full timeout.
     /// </summary>
-    private static readonly TimeSpan Enough = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(1);
 
     private static RedisCommand Get { get; } = RedisCommand.Create("GET", "k");
 
     [Fact]
-    public async Task A_server_without_HELLO_is_spoken_to_in_RESP2()
+    public async Task The_client_falls_back_to_RESP2_if_the_server_lacks_HELLO()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
@@ -33,7 +33,7 @@ public sealed class NodeConnectionTests
             await session.WriteAsync("+PONG\r\n");
             await session.ReadAsync("k\r\n");
             await session.WriteAsync("$-1\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = Connect(peer, options => options with { Password = "secret", ClientName = "me" });
 
@@ -46,31 +46,31 @@ public sealed class NodeConnectionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_server_that_hangs_up_in_the_handshake_or_soon_after_is_tried_again_with_pauses(bool isAfterHandshake)
+    public async Task A_disconnect_during_or_soon_after_the_handshake_is_retried_with_backoff(bool isAfterHandshake)
     {
         await using var peer = new ScriptedPeer(session => session.Number switch
         {
             < 4 when isAfterHandshake => session.AcceptHelloAsync(),
             < 4 => Task.CompletedTask,
-            _ => AnswerAsync(session),
+            _ => ServeAsync(session),
         });
         await using var connection = Connect(peer);
         var start = TimeProvider.System.GetTimestamp();
 
         await Eventually.Is(() => peer.Accepted == 4 && connection.IsConnected);
 
-        Assert.True(TimeProvider.System.GetElapsedTime(start) >= (BackOff.Shortest + (BackOff.Shortest * 2) + (BackOff.Shortest * 4)) / 2);
+        Assert.True(TimeProvider.System.GetElapsedTime(start) >= (BackOff.MinDelay + (BackOff.MinDelay * 2) + (BackOff.MinDelay * 4)) / 2);
     }
 
     [Fact]
-    public async Task A_refusal_in_the_handshake_is_told_to_those_who_wait()
+    public async Task A_handshake_error_is_reported_to_waiting_callers()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
             await session.WriteAsync("-ERR max number of clients reached\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
-        await using var connection = Connect(peer, options => options with { ConnectTimeout = Enough });
+        await using var connection = Connect(peer, options => options with { ConnectTimeout = LongTimeout });
 
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(() => connection.WaitUntilConnectedAsync());
 
@@ -79,17 +79,17 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_refused_setup_command_fails_the_attempt_and_is_named()
+    public async Task A_rejected_setup_command_fails_the_connection_attempt_with_the_server_error()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
             await session.AcceptHelloAsync();
             await session.ReadAsync("READONLY\r\n");
             await session.WriteAsync("-ERR This instance has cluster support disabled\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = Connect(
-            peer, options => options with { ConnectTimeout = Enough, SetupCommands = [RedisCommand.Create("READONLY")] });
+            peer, options => options with { ConnectTimeout = LongTimeout, SetupCommands = [RedisCommand.Create("READONLY")] });
 
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(() => connection.WaitUntilConnectedAsync());
 
@@ -100,24 +100,24 @@ public sealed class NodeConnectionTests
     [InlineData("-ERR unknown command 'RAFT.READS', with args beginning with: 'FOLLOWER' \r\n", true)]
     [InlineData("-NOPERM User app has no permissions to run the 'raft.reads' command\r\n", true)]
     [InlineData("-ERR wrong number of arguments for 'raft.reads' command\r\n", false)]
-    public async Task A_server_that_does_not_know_an_optional_setup_command_is_taken_as_it_is(string reply, bool isTaken)
+    public async Task An_unknown_or_denied_optional_setup_command_does_not_fail_the_connection(string reply, bool isAccepted)
     {
         await using var peer = new ScriptedPeer(async session =>
         {
             await session.AcceptHelloAsync();
             await session.ReadAsync("FOLLOWER\r\n");
             await session.WriteAsync(reply);
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = Connect(
-            peer, options => options with { ConnectTimeout = Enough, OptionalSetupCommands = [RedisCommand.Create("RAFT.READS", "FOLLOWER")] });
+            peer, options => options with { ConnectTimeout = LongTimeout, OptionalSetupCommands = [RedisCommand.Create("RAFT.READS", "FOLLOWER")] });
 
         var connecting = connection.WaitUntilConnectedAsync();
 
-        if (isTaken)
+        if (isAccepted)
         {
             await connecting;
-            Assert.Equal(["RAFT.READS"], connection.Withheld);
+            Assert.Equal(["RAFT.READS"], connection.UnavailableCommands);
         }
         else
         {
@@ -126,14 +126,14 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task What_does_not_speak_RESP_is_told_as_such()
+    public async Task A_server_that_does_not_speak_RESP_is_reported()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
             await session.WriteAsync("HTTP/1.1 400 Bad Request\r\n\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
-        await using var connection = Connect(peer, options => options with { ConnectTimeout = Enough });
+        await using var connection = Connect(peer, options => options with { ConnectTimeout = LongTimeout });
 
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(() => connection.WaitUntilConnectedAsync());
 
@@ -141,10 +141,10 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_peer_that_accepts_and_says_nothing_is_given_up_after_the_connect_timeout()
+    public async Task Connecting_times_out_if_the_server_accepts_but_never_replies()
     {
-        await using var peer = new ScriptedPeer(session => session.StayAsync());
-        await using var connection = Connect(peer, options => options with { ConnectTimeout = Short });
+        await using var peer = new ScriptedPeer(session => session.HoldOpenAsync());
+        await using var connection = Connect(peer, options => options with { ConnectTimeout = ShortTimeout });
 
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(
             () => connection.WaitUntilConnectedAsync().WaitAsync(Eventually.DefaultDeadline));
@@ -153,7 +153,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_peer_that_does_not_even_accept_is_given_up_after_the_connect_timeout()
+    public async Task Connecting_times_out_if_the_server_never_accepts()
     {
         // Linux drops connection requests when the accept queue is full, which simulates a firewall.
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -162,7 +162,7 @@ public sealed class NodeConnectionTests
         using var filler = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await filler.ConnectAsync(listener.LocalEndPoint!);
         var endpoint = new RedisEndpoint("127.0.0.1", ((IPEndPoint)listener.LocalEndPoint!).Port);
-        await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, ConnectTimeout = Short });
+        await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, ConnectTimeout = ShortTimeout });
         await Assert.ThrowsAsync<RedisConnectionException>(() => connection.WaitUntilConnectedAsync());
 
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(async () => await connection.SendAsync(Get));
@@ -174,7 +174,7 @@ public sealed class NodeConnectionTests
     [Fact]
     public async Task Closing_does_not_wait_for_a_connect_that_hangs()
     {
-        await using var peer = new ScriptedPeer(session => session.StayAsync());
+        await using var peer = new ScriptedPeer(session => session.HoldOpenAsync());
         var connection = Connect(peer, options => options with { ConnectTimeout = TimeSpan.FromMinutes(1) });
 
         await connection.DisposeAsync().AsTask().WaitAsync(Eventually.DefaultDeadline);
@@ -182,7 +182,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_name_that_is_not_known_is_told_as_such()
+    public async Task An_unknown_host_name_appears_in_the_error()
     {
         await using var connection = new NodeConnection(new NodeConnectionOptions
         {
@@ -196,7 +196,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_reply_that_nobody_asked_for_breaks_the_link()
+    public async Task An_unsolicited_reply_causes_a_reconnect()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
@@ -206,7 +206,7 @@ public sealed class NodeConnectionTests
                 await session.WriteAsync("+SURPRISE\r\n");
             }
 
-            await AnswerGetsAsync(session);
+            await ServeGetsAsync(session);
         });
         await using var connection = Connect(peer);
 
@@ -215,7 +215,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_malformed_reply_fails_its_caller_and_the_link_is_made_anew()
+    public async Task A_malformed_reply_fails_the_command_and_causes_a_reconnect()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
@@ -226,7 +226,7 @@ public sealed class NodeConnectionTests
                 await session.WriteAsync("$1\r\nvXX");
             }
 
-            await AnswerGetsAsync(session);
+            await ServeGetsAsync(session);
         });
         await using var connection = Connect(peer);
         await connection.WaitUntilConnectedAsync();
@@ -239,7 +239,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task Replies_that_come_whole_before_a_malformed_one_reach_their_callers()
+    public async Task Complete_replies_before_a_malformed_reply_are_delivered()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
@@ -248,7 +248,7 @@ public sealed class NodeConnectionTests
             await session.ReadAsync("k\r\n");
             await session.ReadAsync("k\r\n");
             await session.WriteAsync("$3\r\none\r\n$3\r\ntwo\r\n?\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = Connect(peer);
         await connection.WaitUntilConnectedAsync();
@@ -261,7 +261,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task Replies_in_small_pieces_with_pushes_between_them_reach_their_callers()
+    public async Task Fragmented_replies_interleaved_with_push_messages_are_delivered()
     {
         var pushes = 0;
         await using var peer = new ScriptedPeer(async session =>
@@ -274,7 +274,7 @@ public sealed class NodeConnectionTests
                 await session.WriteAsync($"{next}");
             }
 
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = Connect(peer, options => options with { PushHandler = _ => Interlocked.Increment(ref pushes) });
         await connection.WaitUntilConnectedAsync();
@@ -286,13 +286,13 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_handler_that_throws_harms_nobody()
+    public async Task A_handler_that_throws_does_not_break_the_connection()
     {
         await using var peer = new ScriptedPeer(async session =>
         {
             await session.AcceptHelloAsync();
             await session.WriteAsync(">1\r\n+boom\r\n");
-            await AnswerGetsAsync(session);
+            await ServeGetsAsync(session);
         });
         await using var connection = Connect(peer, options => options with
         {
@@ -306,7 +306,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_slow_reply_fails_its_caller_in_time_while_the_link_lives_on()
+    public async Task A_slow_command_times_out_without_closing_the_connection()
     {
         var clock = new ManualClock();
         var alive = new TaskCompletionSource();
@@ -319,11 +319,11 @@ public sealed class NodeConnectionTests
             await session.WriteAsync(">1\r\n+alive\r\n");
             await session.ReadAsync("k\r\n");
             await session.WriteAsync("$4\r\nlate\r\n$1\r\nv\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = Connect(peer, options => options with
         {
-            CommandTimeout = Short,
+            CommandTimeout = ShortTimeout,
             TimeProvider = clock,
             PushHandler = _ => alive.SetResult(),
         });
@@ -332,10 +332,10 @@ public sealed class NodeConnectionTests
         // The push message shows that the server is alive, so the connection stays open. The command still times out because its reply is
         // late.
         var slow = connection.ExecuteAsync(Get).AsTask();
-        clock.Advance(Short / 2);
+        clock.Advance(ShortTimeout / 2);
         isLate.SetResult();
         await alive.Task;
-        clock.Advance(Short / 2);
+        clock.Advance(ShortTimeout / 2);
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(() => slow);
 
         Assert.True(exception.MayHaveBeenApplied);
@@ -345,19 +345,19 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_server_silent_for_the_command_timeout_while_a_command_is_in_flight_is_given_up()
+    public async Task Pending_commands_fail_if_the_server_sends_nothing_for_the_command_timeout()
     {
         var clock = new ManualClock();
         await using var peer = new ScriptedPeer(async session =>
         {
             await session.AcceptHelloAsync();
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
-        await using var connection = Connect(peer, options => options with { CommandTimeout = Short, TimeProvider = clock });
+        await using var connection = Connect(peer, options => options with { CommandTimeout = ShortTimeout, TimeProvider = clock });
         await connection.WaitUntilConnectedAsync();
         var replies = Enumerable.Range(0, 3).Select(_ => connection.ExecuteAsync(Get).AsTask()).ToList();
 
-        clock.Advance(Short - TimeSpan.FromMilliseconds(1));
+        clock.Advance(ShortTimeout - TimeSpan.FromMilliseconds(1));
         Assert.True(connection.IsConnected);
         clock.Advance(TimeSpan.FromMilliseconds(25));
 
@@ -367,7 +367,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task A_silent_connection_is_kept_alive_by_a_PING_each_heartbeat()
+    public async Task An_idle_connection_sends_a_PING_every_heartbeat_interval()
     {
         var clock = new ManualClock();
         var pings = 0;
@@ -381,14 +381,14 @@ public sealed class NodeConnectionTests
                 await session.WriteAsync("+PONG\r\n");
             }
         });
-        await using var connection = Connect(peer, options => options with { HeartbeatInterval = Short, TimeProvider = clock });
+        await using var connection = Connect(peer, options => options with { HeartbeatInterval = ShortTimeout, TimeProvider = clock });
         await connection.WaitUntilConnectedAsync();
 
-        clock.Advance(Short - TimeSpan.FromMilliseconds(1));
+        clock.Advance(ShortTimeout - TimeSpan.FromMilliseconds(1));
         Assert.Equal(0, connection.PendingCommands);
         for (var beat = 1; beat <= 3; beat++)
         {
-            clock.Advance(Short);
+            clock.Advance(ShortTimeout);
             await Eventually.Is(() => pings == beat && connection.PendingCommands == 0);
         }
 
@@ -396,9 +396,9 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task An_unsubscribe_from_everything_is_refused_since_its_replies_cannot_be_counted()
+    public async Task Subscription_commands_whose_replies_cannot_be_counted_are_rejected()
     {
-        await using var peer = new ScriptedPeer(AnswerAsync);
+        await using var peer = new ScriptedPeer(ServeAsync);
         await using var connection = Connect(peer);
 
         await Assert.ThrowsAsync<ArgumentException>(async () => await connection.SendAsync(RedisCommand.Create("UNSUBSCRIBE")));
@@ -409,7 +409,7 @@ public sealed class NodeConnectionTests
     [InlineData("", 6379, 1, "Endpoint")]
     [InlineData("host", 0, 1, "Endpoint")]
     [InlineData("host", 6379, 0, "CommandTimeout")]
-    public void Settings_out_of_range_are_refused_by_name(string host, int port, int commandSeconds, string setting)
+    public void An_out_of_range_setting_is_rejected_with_its_name(string host, int port, int commandSeconds, string setting)
     {
         var options = new NodeConnectionOptions
         {
@@ -426,13 +426,13 @@ public sealed class NodeConnectionTests
         return new NodeConnection(change?.Invoke(options) ?? options);
     }
 
-    private static async Task AnswerAsync(ScriptedPeer.Session session)
+    private static async Task ServeAsync(ScriptedPeer.Session session)
     {
         await session.AcceptHelloAsync();
-        await AnswerGetsAsync(session);
+        await ServeGetsAsync(session);
     }
 
-    private static async Task AnswerGetsAsync(ScriptedPeer.Session session)
+    private static async Task ServeGetsAsync(ScriptedPeer.Session session)
     {
         while (true)
         {

@@ -11,7 +11,7 @@ namespace RedisLib.Tests.Connections;
 internal sealed class ScriptedPeer : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _shutdown = new();
     private readonly Task _serving;
     private int _accepted;
 
@@ -27,10 +27,10 @@ internal sealed class ScriptedPeer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync();
+        await _shutdown.CancelAsync();
         await _serving;
         _listener.Stop();
-        _ending.Dispose();
+        _shutdown.Dispose();
     }
 
     private async Task ServeAsync(Func<Session, Task> script)
@@ -40,7 +40,7 @@ internal sealed class ScriptedPeer : IAsyncDisposable
         {
             while (true)
             {
-                var client = await _listener.AcceptTcpClientAsync(_ending.Token);
+                var client = await _listener.AcceptTcpClientAsync(_shutdown.Token);
                 sessions.Add(RunAsync(client, Interlocked.Increment(ref _accepted)));
             }
         }
@@ -55,7 +55,7 @@ internal sealed class ScriptedPeer : IAsyncDisposable
             {
                 using (client)
                 {
-                    await script(new Session(client, number, _ending.Token));
+                    await script(new Session(client, number, _shutdown.Token));
                 }
             }
             catch (Exception exception) when (exception is IOException or OperationCanceledException)
@@ -68,15 +68,15 @@ internal sealed class ScriptedPeer : IAsyncDisposable
     /// <summary>Represents a client connection to the fake server.</summary>
     /// <param name="client">The accepted connection.</param>
     /// <param name="number">The connection's sequence number, starting at 1.</param>
-    /// <param name="ending">A token that is canceled when the server is disposed.</param>
-    internal sealed class Session(TcpClient client, int number, CancellationToken ending)
+    /// <param name="shutdownToken">A token that is canceled when the server is disposed.</param>
+    internal sealed class Session(TcpClient client, int number, CancellationToken shutdownToken)
     {
         private readonly List<byte> _read = [];
 
         public int Number => number;
 
         /// <summary>Gets a token that is canceled when the server is disposed.</summary>
-        public CancellationToken Ending => ending;
+        public CancellationToken ShutdownToken => shutdownToken;
 
         /// <summary>Reads until one of the specified strings arrives, and returns the text up to and including that string.</summary>
         public async Task<string> ReadAsync(params string[] texts)
@@ -94,26 +94,26 @@ internal sealed class ScriptedPeer : IAsyncDisposable
                     return taken;
                 }
 
-                var count = await client.GetStream().ReadAsync(buffer, ending);
+                var count = await client.GetStream().ReadAsync(buffer, shutdownToken);
                 _read.AddRange(count > 0 ? buffer.AsSpan(0, count) : throw new IOException("closed"));
             }
         }
 
         /// <summary>Reads and discards the specified number of bytes.</summary>
-        public async Task TakeAsync(int bytes)
+        public async Task SkipAsync(int bytes)
         {
             var taken = Math.Min(bytes, _read.Count);
             _read.RemoveRange(0, taken);
-            await client.GetStream().ReadExactlyAsync(new byte[bytes - taken], ending);
+            await client.GetStream().ReadExactlyAsync(new byte[bytes - taken], shutdownToken);
         }
 
-        public async Task WriteAsync(string resp) => await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(resp), ending);
+        public async Task WriteAsync(string resp) => await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(resp), shutdownToken);
 
         /// <summary>Keeps the connection open without sending anything until the server is disposed.</summary>
-        public Task StayAsync() => new TaskCompletionSource().Task.WaitAsync(ending);
+        public Task HoldOpenAsync() => new TaskCompletionSource().Task.WaitAsync(shutdownToken);
 
         /// <summary>Rejects <c>HELLO</c> as an unknown command, then replies to the <c>PING</c> that the client sends next.</summary>
-        public async Task RefuseHelloAsync()
+        public async Task RejectHelloAsync()
         {
             await ReadAsync("HELLO\r\n$1\r\n3\r\n");
             await WriteAsync("-ERR unknown command `HELLO`, with args beginning with: `3`, \r\n");

@@ -7,10 +7,10 @@ namespace RedisLib.Tests.Connections;
 internal sealed class ScriptedTopology : IRedisConnection
 {
     /// <summary>Gets or sets whether the caller owns the lock. Set to <see langword="null"/> to simulate an unavailable server.</summary>
-    public bool? IsOwners { get; set; } = true;
+    public bool? IsOwner { get; set; } = true;
 
     /// <summary>Gets the callback that produces the reply to a single command.</summary>
-    public Func<RedisCommand, RespValue> Answer { get; init; } = _ => throw new NotSupportedException();
+    public Func<RedisCommand, RespValue> Respond { get; init; } = _ => throw new NotSupportedException();
 
     public string Name => "locks";
 
@@ -21,14 +21,14 @@ internal sealed class ScriptedTopology : IRedisConnection
     public RedisEndpoint? ReplicaEndpoint => null;
 
     /// <summary>Gets or sets a task that delays the replies to writes and transactions until it completes.</summary>
-    public Task Answering { get; set; } = Task.CompletedTask;
+    public Task ReplyGate { get; set; } = Task.CompletedTask;
 
     public async ValueTask<IReadOnlyList<RespValue>> ExecuteTransactionAsync(
         IReadOnlyList<RedisCommand> commands, bool isRepeatable = false, CancellationToken cancellationToken = default)
     {
-        await Answering;
-        return IsOwners is { } isOwners
-            ? [.. commands.Select(_ => RespValue.Integer(isOwners ? 1 : 0))]
+        await ReplyGate;
+        return IsOwner is { } isOwner
+            ? [.. commands.Select(_ => RespValue.Integer(isOwner ? 1 : 0))]
             : throw new RedisUnavailableException("nobody answers", TimeSpan.Zero, mayHaveBeenApplied: true);
     }
 
@@ -38,12 +38,12 @@ internal sealed class ScriptedTopology : IRedisConnection
 
     public ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
-    public ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) => new(Answer(command));
+    public ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) => new(Respond(command));
 
     public async ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default)
     {
-        var reply = Answer(command);
-        await Answering.ConfigureAwait(false);
+        var reply = Respond(command);
+        await ReplyGate.ConfigureAwait(false);
         return reply;
     }
 

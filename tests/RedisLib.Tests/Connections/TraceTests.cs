@@ -36,7 +36,7 @@ public sealed class TraceTests : IDisposable
     [Theory]
     [InlineData("+OK\r\n")]
     [InlineData("-ERR unknown command 'RAFT.TRACE', with args beginning with: \r\n")]
-    public async Task A_server_that_takes_traces_is_told_the_span_before_a_sampled_request_whatever_it_answers_to_that(string answer)
+    public async Task RAFT_TRACE_precedes_a_sampled_request_and_its_reply_is_ignored(string traceReply)
     {
         _request.ActivityTraceFlags = ActivityTraceFlags.Recorded;
         var sent = "";
@@ -44,8 +44,8 @@ public sealed class TraceTests : IDisposable
         {
             await AcceptHelloAsync(session, "raftnode");
             sent = await session.ReadAsync(Get);
-            await session.WriteAsync($"{answer}$1\r\nv\r\n");
-            await session.StayAsync();
+            await session.WriteAsync($"{traceReply}$1\r\nv\r\n");
+            await session.HoldOpenAsync();
         });
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = peer.Endpoint });
         await connection.WaitUntilConnectedAsync();
@@ -60,7 +60,7 @@ public sealed class TraceTests : IDisposable
     [Theory]
     [InlineData(false, "raftnode")]
     [InlineData(true, "search")]
-    public async Task A_request_that_is_not_sampled_and_one_to_another_server_are_sent_as_they_are(bool isSampled, string module)
+    public async Task Unsampled_requests_and_requests_to_other_servers_have_no_trace_context(bool isSampled, string module)
     {
         _request.ActivityTraceFlags = isSampled ? ActivityTraceFlags.Recorded : ActivityTraceFlags.None;
         var sent = "";
@@ -69,7 +69,7 @@ public sealed class TraceTests : IDisposable
             await AcceptHelloAsync(session, module);
             sent = await session.ReadAsync(Get);
             await session.WriteAsync("$1\r\nv\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = peer.Endpoint });
         await connection.WaitUntilConnectedAsync();
@@ -81,7 +81,7 @@ public sealed class TraceTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_a_transaction_the_last_command_is_the_traced_one()
+    public async Task A_transaction_sends_its_trace_context_before_EXEC()
     {
         _request.ActivityTraceFlags = ActivityTraceFlags.Recorded;
         var sent = "";
@@ -90,7 +90,7 @@ public sealed class TraceTests : IDisposable
             await AcceptHelloAsync(session, "raftnode");
             sent = await session.ReadAsync("EXEC\r\n");
             await session.WriteAsync("+OK\r\n+QUEUED\r\n+OK\r\n*1\r\n$1\r\nv\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = peer.Endpoint });
         await connection.WaitUntilConnectedAsync();

@@ -7,30 +7,30 @@ namespace RedisLib.Tests.Connections;
 /// <summary>Tests transfers of large values, which may exceed the command timeout as long as they keep making progress.</summary>
 public sealed class TransferTests
 {
-    private const int Pieces = 4;
+    private const int Chunks = 4;
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMilliseconds(300);
 
     [Fact]
-    public async Task A_long_reply_arrives_as_long_as_its_bytes_keep_coming()
+    public async Task A_large_reply_does_not_hit_the_command_timeout_while_data_keeps_arriving()
     {
-        await using var test = await Transfer.BeginAsync(transferTimeout: CommandTimeout * Pieces * 2);
+        await using var test = await Transfer.BeginAsync(transferTimeout: CommandTimeout * Chunks * 2);
 
-        for (var piece = 0; piece < Pieces; piece++)
+        for (var chunk = 0; chunk < Chunks; chunk++)
         {
-            await test.LetPieceArriveAsync();
+            await test.SendChunkAsync();
             test.Clock.Advance(CommandTimeout * 0.9);
         }
 
-        test.LetRestArrive();
+        test.SendLastChunk();
 
         Assert.Equal("....!", (await test.Reply.WaitAsync(Eventually.DefaultDeadline)).AsString());
     }
 
     [Fact]
-    public async Task A_long_reply_whose_bytes_stop_coming_is_given_up_after_the_command_timeout()
+    public async Task A_stalled_large_reply_fails_after_the_command_timeout()
     {
         await using var test = await Transfer.BeginAsync(transferTimeout: TimeSpan.FromHours(1));
-        await test.LetPieceArriveAsync();
+        await test.SendChunkAsync();
 
         test.Clock.Advance(CommandTimeout * 1.1);
 
@@ -39,13 +39,13 @@ public sealed class TransferTests
     }
 
     [Fact]
-    public async Task A_long_reply_is_given_up_after_the_transfer_timeout_even_when_its_bytes_keep_coming()
+    public async Task A_large_reply_fails_after_the_transfer_timeout_even_if_data_keeps_arriving()
     {
         await using var test = await Transfer.BeginAsync(transferTimeout: CommandTimeout * 2);
 
-        for (var piece = 0; piece < Pieces; piece++)
+        for (var chunk = 0; chunk < Chunks; chunk++)
         {
-            await test.LetPieceArriveAsync();
+            await test.SendChunkAsync();
             test.Clock.Advance(CommandTimeout * 0.9);
         }
 
@@ -55,7 +55,7 @@ public sealed class TransferTests
     }
 
     [Fact]
-    public async Task A_long_value_that_the_peer_stops_taking_half_way_is_given_up_and_the_connection_made_anew()
+    public async Task A_large_write_fails_and_the_client_reconnects_if_the_server_stops_reading()
     {
         const string HalfWay = "half way";
         const int TakenBytes = 64 * 1024;
@@ -66,12 +66,12 @@ public sealed class TransferTests
             if (session.Number == 1)
             {
                 await session.ReadAsync(HalfWay);
-                await session.StayAsync();
+                await session.HoldOpenAsync();
             }
 
             await session.ReadAsync("PING\r\n");
             await session.WriteAsync("+PONG\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = new NodeConnection(new NodeConnectionOptions
         {
@@ -95,23 +95,23 @@ public sealed class TransferTests
     }
 
     [Fact]
-    public async Task A_command_that_is_given_up_behind_a_long_value_may_still_be_applied_and_says_so()
+    public async Task A_command_that_times_out_behind_a_large_write_reports_that_it_may_have_been_applied()
     {
-        const int PieceBytes = 8 * 1024 * 1024;
-        using var pieces = new SemaphoreSlim(0);
+        const int ChunkBytes = 8 * 1024 * 1024;
+        using var chunks = new SemaphoreSlim(0);
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var peer = new ScriptedPeer(async session =>
         {
             await session.AcceptHelloAsync();
-            for (var piece = 0; piece < Pieces; piece++)
+            for (var chunk = 0; chunk < Chunks; chunk++)
             {
-                await pieces.WaitAsync(session.Ending);
-                await session.TakeAsync(PieceBytes);
+                await chunks.WaitAsync(session.ShutdownToken);
+                await session.SkipAsync(ChunkBytes);
             }
 
             await session.ReadAsync("behind");
             arrived.SetResult();
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         var clock = new ManualClock();
         await using var connection = new NodeConnection(new NodeConnectionOptions
@@ -123,34 +123,34 @@ public sealed class TransferTests
             TimeProvider = clock,
         });
         await connection.WaitUntilConnectedAsync();
-        var value = new byte[Pieces * PieceBytes];
+        var value = new byte[Chunks * ChunkBytes];
 
         var sending = connection.SendAsync(RedisCommand.Create("SET", "k", value)).AsTask();
         var waiting = connection.SendAsync(RedisCommand.Create("SET", "behind", "1")).AsTask();
-        for (var piece = 1; piece < Pieces; piece++)
+        for (var chunk = 1; chunk < Chunks; chunk++)
         {
             clock.Advance(CommandTimeout * 0.9);
-            pieces.Release();
-            await Eventually.Is(() => connection.SinceTransfer == TimeSpan.Zero);
+            chunks.Release();
+            await Eventually.Is(() => connection.TimeSinceTransfer == TimeSpan.Zero);
         }
 
         var failure = await Assert.ThrowsAsync<RedisConnectionException>(() => waiting.WaitAsync(Eventually.DefaultDeadline));
         Assert.True(failure.MayHaveBeenApplied);
         await Assert.ThrowsAsync<RedisConnectionException>(() => sending.WaitAsync(Eventually.DefaultDeadline));
         Assert.True(connection.IsConnected);
-        pieces.Release();
+        chunks.Release();
         await arrived.Task.WaitAsync(Eventually.DefaultDeadline);
     }
 
     /// <summary>Runs a <c>GET</c> command whose reply arrives in chunks. The test controls the clock and when each chunk is sent.</summary>
     private sealed class Transfer : IAsyncDisposable
     {
-        private readonly SemaphoreSlim _pieces = new(0);
+        private readonly SemaphoreSlim _chunks = new(0);
         private readonly ScriptedPeer _peer;
 
         private Transfer(TimeSpan transferTimeout)
         {
-            _peer = new ScriptedPeer(AnswerInPiecesAsync);
+            _peer = new ScriptedPeer(ReplyInChunksAsync);
             Connection = new NodeConnection(new NodeConnectionOptions
             {
                 Endpoint = _peer.Endpoint,
@@ -176,34 +176,34 @@ public sealed class TransferTests
             return transfer;
         }
 
-        public Task LetPieceArriveAsync()
+        public Task SendChunkAsync()
         {
-            _pieces.Release();
-            return Eventually.Is(() => Connection.SinceTransfer == TimeSpan.Zero);
+            _chunks.Release();
+            return Eventually.Is(() => Connection.TimeSinceTransfer == TimeSpan.Zero);
         }
 
-        public void LetRestArrive() => _pieces.Release();
+        public void SendLastChunk() => _chunks.Release();
 
         public async ValueTask DisposeAsync()
         {
             await Connection.DisposeAsync();
             await _peer.DisposeAsync();
-            _pieces.Dispose();
+            _chunks.Dispose();
         }
 
-        private async Task AnswerInPiecesAsync(ScriptedPeer.Session session)
+        private async Task ReplyInChunksAsync(ScriptedPeer.Session session)
         {
             await session.AcceptHelloAsync();
             await session.ReadAsync("k\r\n");
-            for (var piece = 0; piece < Pieces; piece++)
+            for (var chunk = 0; chunk < Chunks; chunk++)
             {
-                await _pieces.WaitAsync(session.Ending);
-                await session.WriteAsync(piece == 0 ? $"${Pieces + 1}\r\n." : ".");
+                await _chunks.WaitAsync(session.ShutdownToken);
+                await session.WriteAsync(chunk == 0 ? $"${Chunks + 1}\r\n." : ".");
             }
 
-            await _pieces.WaitAsync(session.Ending);
+            await _chunks.WaitAsync(session.ShutdownToken);
             await session.WriteAsync("!\r\n");
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         }
     }
 }

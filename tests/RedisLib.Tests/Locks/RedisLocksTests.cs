@@ -12,10 +12,10 @@ public sealed class RedisLocksTests
     private readonly ManualClock _clock = new();
 
     [Fact]
-    public async Task A_lock_counts_as_lost_before_its_lease_ends_when_nobody_answers()
+    public async Task A_lock_is_lost_before_its_lease_expires_if_the_server_is_unavailable()
     {
         await using var held = await AcquireAsync();
-        _server.IsOwners = null;
+        _server.IsOwner = null;
 
         _clock.Advance(TimeSpan.FromSeconds(8.9));
         Assert.False(held.Lost.IsCancellationRequested);
@@ -28,7 +28,7 @@ public sealed class RedisLocksTests
     public async Task A_lock_is_lost_as_soon_as_a_renewal_finds_another_owner()
     {
         await using var held = await AcquireAsync();
-        _server.IsOwners = false;
+        _server.IsOwner = false;
 
         _clock.Advance(TimeSpan.FromSeconds(3.4));
 
@@ -36,10 +36,10 @@ public sealed class RedisLocksTests
     }
 
     [Fact]
-    public async Task A_lock_that_has_waited_for_a_failover_has_its_whole_lease()
+    public async Task A_lock_acquired_after_a_failover_gets_its_full_lease()
     {
         var failover = new TaskCompletionSource();
-        _server.Answering = failover.Task;
+        _server.ReplyGate = failover.Task;
         var acquiring = AcquireAsync();
         _clock.Advance(Lease);
         failover.SetResult();
@@ -63,12 +63,12 @@ public sealed class RedisLocksTests
     }
 
     [Fact]
-    public async Task Who_does_not_wait_is_told_at_once_that_another_has_it_or_that_nobody_answers()
+    public async Task Acquiring_without_waiting_fails_immediately_if_the_lock_is_held_or_the_server_is_unavailable()
     {
-        _server.IsOwners = false;
+        _server.IsOwner = false;
         Assert.Null(await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero));
 
-        _server.IsOwners = null;
+        _server.IsOwner = null;
         await Assert.ThrowsAsync<RedisUnavailableException>(async () => await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero));
     }
 
@@ -77,7 +77,7 @@ public sealed class RedisLocksTests
     [InlineData("name", 99, 0)]
     [InlineData("name", 86_400_001, 0)]
     [InlineData("name", 1000, -1)]
-    public async Task A_lock_without_a_name_or_with_impossible_times_is_refused(string name, int lease, int wait) => await Assert.ThrowsAnyAsync<ArgumentException>(
+    public async Task An_empty_name_or_an_invalid_lease_or_wait_time_is_rejected(string name, int lease, int wait) => await Assert.ThrowsAnyAsync<ArgumentException>(
         async () => await new RedisLocks(_server, _clock).TryAcquireAsync(name, TimeSpan.FromMilliseconds(lease), TimeSpan.FromMilliseconds(wait)));
 
     private async Task<RedisLock> AcquireAsync() =>

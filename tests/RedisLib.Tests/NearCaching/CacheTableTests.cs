@@ -26,7 +26,7 @@ public sealed class CacheTableTests
     }
 
     [Fact]
-    public void A_reply_that_its_invalidation_has_overtaken_is_not_stored_and_does_not_replace_a_later_one()
+    public void A_reply_that_arrives_after_its_invalidation_does_not_replace_a_newer_entry()
     {
         var overtaken = Begin("kéy")!;
         Assert.Null(Read("kéy"));
@@ -40,7 +40,7 @@ public sealed class CacheTableTests
     }
 
     [Fact]
-    public void A_lost_connection_takes_its_own_entries_and_fills_with_it()
+    public void A_lost_connection_drops_only_its_own_entries_and_pending_fills()
     {
         Store("stored");
         var fill = Begin("asked")!;
@@ -54,7 +54,7 @@ public sealed class CacheTableTests
     }
 
     [Fact]
-    public void A_key_stays_out_until_the_last_own_write_has_ended()
+    public void A_key_is_not_cached_until_all_local_writes_to_it_complete()
     {
         Store("key");
         _table.BeginWrite("key"u8);
@@ -83,7 +83,7 @@ public sealed class CacheTableTests
     }
 
     [Fact]
-    public void A_key_that_no_invalidation_would_find_is_not_stored()
+    public void A_malformed_or_oversized_key_is_not_cached()
     {
         Assert.Null(Begin("half\ud83d"));
         Assert.Null(Begin(new string('é', (CacheTable.MaxKeyBytes / 2) + 1)));
@@ -93,7 +93,7 @@ public sealed class CacheTableTests
     [Theory]
     [InlineData(10, long.MaxValue)]
     [InlineData(int.MaxValue, 3000)]
-    public void A_scan_keeps_the_limits_and_the_hot_key(int entries, long bytes)
+    public void A_scan_stays_within_the_limits_and_does_not_evict_the_hot_key(int entries, long bytes)
     {
         _table = new(new NearCacheOptions { MaxEntries = entries, MaxBytes = bytes });
         Store("hot");

@@ -23,7 +23,7 @@ public sealed class NearCacheSettingTests
     [InlineData("3000000000")]
     [InlineData("99999999999999GB")]
     [InlineData("1000", "Redis:NearCache:MaxEntries")]
-    public void Any_other_text_is_refused_with_the_name_of_the_setting(string text, string key = "Redis:NearCache") => Assert.Contains(
+    public void An_invalid_limit_is_rejected_with_the_setting_name(string text, string key = "Redis:NearCache") => Assert.Contains(
         "Redis:NearCache", Assert.Throws<RedisConfigurationException>(() => Read(text, key)).Message, StringComparison.Ordinal);
 
     private static NearCacheOptions? Read(string? text, string key = "Redis:NearCache") => RedisSettings.Read(

@@ -26,15 +26,15 @@ public sealed class RedisConnectionStringTests
     [InlineData(RedisMode.Cluster, "[::1]", 6379)]
     [InlineData(RedisMode.Cluster, "[::1]:7000", 7000)]
     [InlineData(RedisMode.Cluster, "2001:db8::1", 6379)]
-    public void A_missing_port_is_the_usual_one(RedisMode mode, string text, int port) =>
+    public void A_missing_port_uses_the_default(RedisMode mode, string text, int port) =>
         Assert.Equal(port, RedisConnectionString.Parse(mode, text).Endpoints[0].Port);
 
     [Theory]
     [InlineData("host,ssl=true", "default port is 6380")]
     [InlineData("a.redis.azure.net:10000", "ssl=false")]
     [InlineData("host:6380,ssl=true", "^$")]
-    public void Implied_TLS_and_its_implied_port_come_with_advice_for_errors(string text, string advice) =>
-        Assert.Matches(advice, RedisConnectionString.Parse(RedisMode.Cluster, text).ImpliedTlsAdvice ?? "");
+    public void Implied_TLS_and_an_implied_TLS_port_add_a_hint_to_errors(string text, string hint) =>
+        Assert.Matches(hint, RedisConnectionString.Parse(RedisMode.Cluster, text).ImpliedTlsHint ?? "");
 
     [Theory]
     [InlineData("a:1,ssl=maybe", "ssl")]
@@ -49,7 +49,7 @@ public sealed class RedisConnectionStringTests
     [InlineData("a:0", "a:0")]
     [InlineData(":6379", ":6379")]
     [InlineData("a:1,connectTimeout=soon", "connectTimeout")]
-    public void What_cannot_be_done_is_refused_with_the_setting_and_the_option(string text, string named)
+    public void An_invalid_or_unsupported_option_is_rejected_with_the_setting_and_option_name(string text, string named)
     {
         var exception = Assert.Throws<RedisConfigurationException>(() => RedisConnectionString.Parse(RedisMode.Cluster, text, "ConnectionStrings:cluster"));
         Assert.Equal("ConnectionStrings:cluster", exception.Setting);
@@ -62,7 +62,7 @@ public sealed class RedisConnectionStringTests
     [InlineData("a:1,SSL=True,SslHost=redis.example,Password=SECRET,sentinelPassword=watch,tcpKeepAlive=true,$CLIENT=,$config=")]
     [InlineData("rediss://:SECRET@a:1?sslHost=redis.example&sentinelPassword=watch")]
     [InlineData("REDISS://:S%45CRET@a:1/0?sslHost=redis.example&sentinelPassword=watch")]
-    public void Encryption_and_passwords_are_read_in_every_form(string text)
+    public void TLS_options_and_passwords_are_parsed_in_every_format(string text)
     {
         var options = RedisConnectionString.Parse(RedisMode.Sentinel, text);
 
@@ -93,15 +93,15 @@ public sealed class RedisConnectionStringTests
     [Theory]
     [InlineData("a:1,password=x,b:2", "a:1 b:2")]
     [InlineData("password=x,a,b", "a:6379 b:6379")]
-    public void Servers_may_stand_behind_the_password(string text, string endpoints) =>
+    public void Endpoints_can_follow_the_password(string text, string endpoints) =>
         Assert.Equal(endpoints, string.Join(' ', RedisConnectionString.Parse(RedisMode.Cluster, text).Endpoints));
 
     [Fact]
-    public void A_name_loses_the_characters_that_servers_refuse() =>
+    public void Invalid_characters_are_removed_from_the_client_name() =>
         Assert.Equal("MyShop", RedisConnectionString.Parse(RedisMode.Cluster, "a:1,name=My Shop").ClientName);
 
     [Fact]
-    public void Options_in_a_log_have_no_password()
+    public void Formatted_options_do_not_contain_the_password()
     {
         var options = RedisConnectionString.Parse(RedisMode.Sentinel, "a:1,password=SECRET,sentinelPassword=SECRET");
         var node = new RedisLib.Connections.NodeConnectionOptions { Endpoint = options.Endpoints[0], Password = options.Password };
@@ -131,11 +131,11 @@ public sealed class RedisConnectionStringTests
     [InlineData("redis://:SECRET@host:no")]
     [InlineData("rediss://user:SECRET@a:1/7")]
     [InlineData("redis+socket://:SECRET@/tmp/redis.sock")]
-    public void No_part_of_a_password_is_in_an_error(string text)
+    public void Errors_do_not_contain_any_part_of_the_password(string text)
     {
-        var problem = Record.Exception(() => RedisConnectionString.Parse(RedisMode.Cluster, text));
+        var error = Record.Exception(() => RedisConnectionString.Parse(RedisMode.Cluster, text));
 
-        Assert.DoesNotContain("SECRET", problem?.ToString() ?? "", StringComparison.Ordinal);
-        Assert.True(problem is RedisConfigurationException || text.EndsWith('@'));
+        Assert.DoesNotContain("SECRET", error?.ToString() ?? "", StringComparison.Ordinal);
+        Assert.True(error is RedisConfigurationException || text.EndsWith('@'));
     }
 }

@@ -7,7 +7,7 @@ public sealed class RedisEndpointTests
     [InlineData("127.0.0.1:1", "127.0.0.1", 1)]
     [InlineData("[::1]:6379", "::1", 6379)]
     [InlineData("[fe80::1%eth0]:65535", "fe80::1%eth0", 65535)]
-    public void Host_and_port_are_read_and_written_in_the_same_form(string text, string host, int port)
+    public void An_endpoint_round_trips_through_Parse_and_ToString(string text, string host, int port)
     {
         var endpoint = RedisEndpoint.Parse(text);
 
@@ -29,7 +29,7 @@ public sealed class RedisEndpointTests
     [InlineData("[::1:6379")]
     [InlineData("[localhost]:6379")]
     [InlineData("local host:6379")]
-    public void Anything_else_is_no_endpoint(string text)
+    public void An_invalid_endpoint_is_rejected(string text)
     {
         Assert.False(RedisEndpoint.TryParse(text, out _));
         Assert.Contains(text, Assert.Throws<FormatException>(() => RedisEndpoint.Parse(text)).Message, StringComparison.Ordinal);

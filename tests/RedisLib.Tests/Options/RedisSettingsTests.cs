@@ -8,7 +8,7 @@ public sealed class RedisSettingsTests
     [Theory]
     [InlineData("Sentinel")]
     [InlineData("sentinel")]
-    public void The_connection_string_named_like_the_mode_is_used(string mode)
+    public void The_connection_string_named_after_the_mode_is_used(string mode)
     {
         var options = RedisSettings.Read(Settings(("Redis:Mode", mode), ("ConnectionStrings:sentinel", "a:1,serviceName=m")));
         Assert.Equal(RedisMode.Sentinel, options.Mode);
@@ -17,7 +17,7 @@ public sealed class RedisSettingsTests
     }
 
     [Fact]
-    public void A_connection_string_of_its_own_goes_before_a_named_one()
+    public void The_ConnectionString_setting_overrides_a_named_connection_string()
     {
         var options = RedisSettings.Read(Settings(
             ("Redis:Mode", "master-replica"), ("Redis:ConnectionString", "own:1"), ("ConnectionStrings:master-replica", "named:2")));
@@ -37,7 +37,7 @@ public sealed class RedisSettingsTests
     }
 
     [Fact]
-    public void What_files_of_environment_variables_leave_around_values_does_not_count()
+    public void Quotes_and_line_endings_from_env_files_are_trimmed()
     {
         var options = RedisSettings.Read(Settings(
             ("Redis:Mode", "Sentinel\r"), ("ConnectionStrings:sentinel", "\"a:1,password=old\"\r\n"), ("Redis:ServiceName", "'m'"), ("Redis:Password", " p\"w \r"),
@@ -51,7 +51,7 @@ public sealed class RedisSettingsTests
     }
 
     [Fact]
-    public void Encryption_is_set_beside_the_connection_string_too()
+    public void TLS_can_be_configured_outside_the_connection_string()
     {
         var options = RedisSettings.Read(Settings(("Redis:Mode", "cluster"), ("Redis:ConnectionString", "10.0.0.1:6380"), ("Redis:Tls", "true"), ("Redis:TlsHost", "redis.example")));
         Assert.Equal(new RedisTls { Host = "redis.example" }, options.Tls);
@@ -60,7 +60,7 @@ public sealed class RedisSettingsTests
     [Theory]
     [InlineData("Redis:TlsAuthorityFile")]
     [InlineData("Redis:TlsCertificateFile")]
-    public void A_certificate_that_is_missing_is_named_at_registration(string setting)
+    public void A_missing_certificate_is_reported_at_registration(string setting)
     {
         var settings = Settings(("Redis:Mode", "cluster"), ("Redis:ConnectionString", "a:1,ssl=true"), (setting, "/nowhere.pem"));
         var exception = Assert.Throws<RedisConfigurationException>(() => new ServiceCollection().AddRedisService(settings));
@@ -69,7 +69,7 @@ public sealed class RedisSettingsTests
     }
 
     [Fact]
-    public void A_connection_among_several_has_its_own_settings_and_falls_back_to_the_common_ones()
+    public void A_named_connection_uses_its_own_settings_and_falls_back_to_the_shared_settings()
     {
         var options = RedisSettings.Read(
             Settings(("Redis:orders:Mode", "cluster"), ("ConnectionStrings:orders", "a:1"), ("Redis:Password", "p"), ("Redis:orders:CommandTimeout", "100")),
@@ -83,7 +83,7 @@ public sealed class RedisSettingsTests
     [Theory]
     [InlineData("my-cache", "MY_CACHE_MODE")]
     [InlineData("2nd", "_2ND_MODE")]
-    public async Task The_mode_that_an_AppHost_sets_beside_the_connection_string_is_used(string name, string variable)
+    public async Task The_mode_variable_set_by_the_AppHost_is_used(string name, string variable)
     {
         var settings = Settings(($"ConnectionStrings:{name}", "a:1,serviceName=m"), (variable, "sentinel"));
         await using var provider = new ServiceCollection().AddRedisService(settings, name).BuildServiceProvider();
@@ -98,7 +98,7 @@ public sealed class RedisSettingsTests
     [InlineData("Redis:ConnectionString", "cluster", "password=x")]
     [InlineData("Redis:ServiceName", "sentinel", "a:1")]
     [InlineData("Redis:Password", "cluster", "a:1,user=u")]
-    public void A_bad_setting_is_named_at_registration(string setting, string mode, string connectionString)
+    public void An_invalid_setting_is_reported_at_registration(string setting, string mode, string connectionString)
     {
         var settings = Settings(("Redis:Mode", mode), ("Redis:ConnectionString", connectionString));
         var exception = Assert.Throws<RedisConfigurationException>(() => new ServiceCollection().AddRedisService(settings));
@@ -109,7 +109,7 @@ public sealed class RedisSettingsTests
     [InlineData("-5")]
     [InlineData("0")]
     [InlineData("soon")]
-    public void A_bad_time_is_named_at_registration(string time)
+    public void An_invalid_timeout_is_reported_at_registration(string time)
     {
         var settings = Settings(("Redis:Mode", "cluster"), ("Redis:ConnectionString", "a:1"), ("Redis:OperationTimeout", time));
         var exception = Assert.Throws<RedisConfigurationException>(() => new ServiceCollection().AddRedisService(settings));
@@ -117,7 +117,7 @@ public sealed class RedisSettingsTests
     }
 
     [Fact]
-    public async Task Keyed_connections_live_side_by_side()
+    public async Task Multiple_keyed_connections_can_be_registered()
     {
         var settings = Settings(("ConnectionStrings:cluster", "127.0.0.1:1"), ("ConnectionStrings:sentinel", "127.0.0.1:1,serviceName=m"));
         await using var provider = new ServiceCollection()
@@ -129,7 +129,7 @@ public sealed class RedisSettingsTests
     }
 
     [Fact]
-    public void A_connection_string_that_aspire_gives_twice_is_one_connection() => Assert.Equal(
+    public void A_connection_string_that_Aspire_injects_under_two_names_is_one_connection() => Assert.Equal(
         ["master-replica", "order-cache"],
         RedisSettings.Names(Settings(
             ("ConnectionStrings:master-replica", "a:1"), ("ConnectionStrings:master_replica", "a:1"), ("MASTER_REPLICA_MODE", "master-replica"),
@@ -138,7 +138,7 @@ public sealed class RedisSettingsTests
     [Theory]
     [InlineData("a,ssl=true", "off", false)]
     [InlineData("a", "on", true)]
-    public void The_setting_of_TLS_wins_and_keeps_the_usual_port(string text, string tls, bool isEncrypted)
+    public void The_Tls_setting_overrides_the_connection_string_and_keeps_the_default_port(string text, string tls, bool isEncrypted)
     {
         var options = RedisSettings.Read(Settings(("ConnectionStrings:cluster", text), ("Redis:Tls", tls)), "cluster");
 
@@ -148,7 +148,7 @@ public sealed class RedisSettingsTests
     [Theory]
     [InlineData("", 15, 1)]
     [InlineData("3000", 3, 3)]
-    public void Only_the_default_deadline_is_shorter_in_an_outage(string given, int seconds, int secondsInOutage)
+    public void Only_the_default_operation_timeout_is_shortened_during_an_outage(string given, int seconds, int secondsInOutage)
     {
         var options = RedisSettings.Read(Settings(("ConnectionStrings:raft", "a"), ("Redis:raft:OperationTimeout", given)), "raft");
 

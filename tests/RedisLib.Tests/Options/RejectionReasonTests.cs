@@ -11,14 +11,14 @@ public sealed class RejectionReasonTests
     [InlineData("app\n", "a line break at position 4")]
     [InlineData("a\tb", "a control character at position 2")]
     [InlineData("café", "a non-ASCII character at position 4")]
-    public void A_client_name_is_rejected_for_the_character_that_it_has(string name, string reason) =>
+    public void The_error_for_a_client_name_identifies_the_invalid_character(string name, string reason) =>
         AssertRejected(reason, new NodeConnectionOptions { Endpoint = new("localhost", 1), ClientName = name }.Validate);
 
     [Theory]
     [InlineData("localhost", 0, "an invalid port")]
     [InlineData("!redis", 0, "relative Unix socket path")]
     [InlineData("!/", 104, "longer than 103 bytes")]
-    public void An_endpoint_is_rejected_for_the_part_that_is_wrong(string host, int padding, string reason)
+    public void The_error_for_an_endpoint_identifies_the_invalid_part(string host, int padding, string reason)
     {
         var endpoint = new RedisEndpoint(host + new string('x', padding), 0);
 
@@ -34,7 +34,7 @@ public sealed class RejectionReasonTests
     [InlineData("Redis:raft:ConnectTimeout", "-1", "Redis:raft:ConnectTimeout: '-1' is not a valid timeout")]
     [InlineData("Redis:NearCache", "3000000000", "too large")]
     [InlineData("Redis:NearCache", "99999999999GB", "too large")]
-    public void A_setting_is_rejected_for_a_reason_that_applies(string setting, string value, string reason)
+    public void The_error_for_a_setting_gives_the_correct_reason(string setting, string value, string reason)
     {
         using var settings = new ConfigurationManager { ["ConnectionStrings:raft"] = "host:1", [setting] = value };
 

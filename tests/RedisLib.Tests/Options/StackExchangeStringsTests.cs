@@ -45,10 +45,10 @@ public sealed class StackExchangeStringsTests
     [InlineData("host,asyncTimeout=100,syncTimeout=200")]
     [InlineData("host,,host, password = a b ,")]
     [InlineData("host,pasword=x")]
-    public void A_string_means_the_same_to_both(string text) => Assert.Equal(Theirs(text), Ours(text));
+    public void Both_clients_parse_a_connection_string_the_same_way(string text) => Assert.Equal(ParseWithStackExchange(text), ParseWithRedisLib(text));
 
     [Fact]
-    public void Random_strings_mean_the_same_to_both()
+    public void Both_clients_parse_random_connection_strings_the_same_way()
     {
         var random = new Random(22);
         for (var i = 0; i < 5000; i++)
@@ -58,13 +58,13 @@ public sealed class StackExchangeStringsTests
                 $"{Any([option.Name, option.Name.ToUpperInvariant()])}{Any(Blanks)}={Any(Blanks)}{Any(option.Values)}");
             var text = string.Join(',', endpoints.Concat(options).Select(part => Any(Blanks) + part + Any(Blanks)));
 
-            Assert.True(Theirs(text) == Ours(text), $"{text}\ntheirs: {Theirs(text)}\nours: {Ours(text)}");
+            Assert.True(ParseWithStackExchange(text) == ParseWithRedisLib(text), $"{text}\ntheirs: {ParseWithStackExchange(text)}\nours: {ParseWithRedisLib(text)}");
         }
 
         string Any(string[] choices) => choices[random.Next(choices.Length)];
     }
 
-    private static string Ours(string text)
+    private static string ParseWithRedisLib(string text)
     {
         try
         {
@@ -79,7 +79,7 @@ public sealed class StackExchangeStringsTests
         }
     }
 
-    private static string Theirs(string text)
+    private static string ParseWithStackExchange(string text)
     {
         try
         {

@@ -6,7 +6,7 @@ namespace RedisLib.Tests.Options;
 public sealed class TlsAuthorityTests
 {
     [Fact]
-    public void The_authority_of_a_connection_counts_before_the_file_of_all_connections()
+    public void A_per_connection_CA_overrides_the_shared_CA_file()
     {
         using Certificates own = new(), common = new();
         using var settings = new ConfigurationManager
@@ -17,9 +17,9 @@ public sealed class TlsAuthorityTests
             ["Redis:raft:TlsAuthority"] = File.ReadAllText(own.AuthorityFile),
         };
 
-        Assert.Equal(Trusted(own.Tls), Trusted(RedisSettings.Read(settings, "raft").Tls!));
-        Assert.Equal(Trusted(common.Tls), Trusted(RedisSettings.Read(settings, "cluster").Tls!));
+        Assert.Equal(GetTrustedPems(own.Tls), GetTrustedPems(RedisSettings.Read(settings, "raft").Tls!));
+        Assert.Equal(GetTrustedPems(common.Tls), GetTrustedPems(RedisSettings.Read(settings, "cluster").Tls!));
     }
 
-    private static string Trusted(RedisTls tls) => tls.CreateChainPolicy()!.CustomTrustStore.ExportCertificatePems();
+    private static string GetTrustedPems(RedisTls tls) => tls.CreateChainPolicy()!.CustomTrustStore.ExportCertificatePems();
 }

@@ -148,13 +148,13 @@ public sealed class TlsFileFormatTests : IDisposable
         using var settings = new ConfigurationManager
         {
             ["ConnectionStrings:raft"] = "localhost:1,ssl=true",
-            ["Redis:TlsAuthorityFile"] = PathOf(authority),
-            ["Redis:TlsCertificateFile"] = PathOf(certificate),
-            ["Redis:TlsKeyFile"] = PathOf(key),
+            ["Redis:TlsAuthorityFile"] = GetPath(authority),
+            ["Redis:TlsCertificateFile"] = GetPath(certificate),
+            ["Redis:TlsKeyFile"] = GetPath(key),
             ["Redis:TlsKeyPassword"] = password,
         };
         return RedisSettings.Read(settings, "raft").Tls!;
 
-        string? PathOf(string? name) => name is null ? null : Path.Combine(Folder, name);
+        string? GetPath(string? name) => name is null ? null : Path.Combine(Folder, name);
     }
 }

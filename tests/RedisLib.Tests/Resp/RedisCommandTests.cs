@@ -31,10 +31,10 @@ public sealed class RedisCommandTests
     }
 
     [Fact]
-    public void Bytes_in_parts_are_one_argument()
+    public void A_multi_segment_sequence_is_one_argument()
     {
-        var first = new Part("ab"u8.ToArray(), 0);
-        var last = new Part("cde"u8.ToArray(), 2);
+        var first = new Segment("ab"u8.ToArray(), 0);
+        var last = new Segment("cde"u8.ToArray(), 2);
         first.Link(last);
 
         Assert.Equal("bcd"u8, RedisCommand.Create("ECHO", new ReadOnlySequence<byte>(first, 1, last, 2)).Argument(0));
@@ -46,20 +46,20 @@ public sealed class RedisCommandTests
     [InlineData("CLUSTER INFO")]
     [InlineData("GET\r\n")]
     [InlineData("ÉCHO")]
-    public void A_name_is_one_word_of_ASCII(string name) => Assert.ThrowsAny<ArgumentException>(() => RedisCommand.Create(name));
+    public void A_command_name_must_be_a_single_ASCII_word(string name) => Assert.ThrowsAny<ArgumentException>(() => RedisCommand.Create(name));
 
     [Fact]
-    public void Its_text_does_not_show_arguments() =>
+    public void ToString_does_not_include_arguments() =>
         Assert.DoesNotContain("secret", RedisCommand.Create("AUTH", "secret").ToString(), StringComparison.Ordinal);
 
-    private sealed class Part : ReadOnlySequenceSegment<byte>
+    private sealed class Segment : ReadOnlySequenceSegment<byte>
     {
-        public Part(byte[] bytes, long start)
+        public Segment(byte[] bytes, long start)
         {
             Memory = bytes;
             RunningIndex = start;
         }
 
-        public void Link(Part next) => Next = next;
+        public void Link(Segment next) => Next = next;
     }
 }

@@ -14,7 +14,7 @@ public sealed class RespLogReaderTests
     [InlineData("#TS:1234|*1|$4|PING|", "PING")]
     [InlineData("#|#TS:1234|*1|$4|a|b|", "a\r\nb")]
     [InlineData("*1|$6|*1|$4|*1", "*1\r\n$4")]
-    public void A_request_is_read_and_comments_before_it_are_passed_over(string log, string expected)
+    public void Comments_before_a_request_are_skipped(string log, string expected)
     {
         var bytes = Bytes(log);
 
@@ -24,7 +24,7 @@ public sealed class RespLogReaderTests
     }
 
     [Fact]
-    public void More_strings_than_ever_before_are_read()
+    public void A_request_with_many_arguments_is_read()
     {
         var bytes = Bytes("*100|" + string.Concat(Enumerable.Range(0, 100).Select(_ => "$2|ab|")));
 
@@ -34,7 +34,7 @@ public sealed class RespLogReaderTests
     }
 
     [Fact]
-    public void What_ends_too_early_is_no_request_yet_wherever_it_ends()
+    public void A_request_truncated_at_any_offset_is_incomplete()
     {
         var bytes = Bytes("#TS:12|*3|$3|SET|$1|k|$12|a value that|");
         for (var length = 0; length < bytes.Length; length++)
@@ -57,21 +57,21 @@ public sealed class RespLogReaderTests
     [InlineData("*1|$3|PING|", 11)]
     [InlineData("*1|$4|PINGx|", 12)]
     [InlineData("#TS:1|*1|$4|PING|x", 21)]
-    public void What_is_no_request_is_refused_with_its_place(string log, long offset)
+    public void A_malformed_request_is_rejected_with_its_offset(string log, long offset)
     {
         var bytes = Bytes(log);
 
-        var problem = Assert.Throws<RespProtocolException>(() =>
+        var error = Assert.Throws<RespProtocolException>(() =>
         {
             for (var at = 0; _reader.TryRead(bytes, at, bytes.Length, out _, out at);)
             {
             }
         });
-        Assert.Equal(offset, problem.Offset);
+        Assert.Equal(offset, error.Offset);
     }
 
     [Fact]
-    public void A_line_feed_alone_ends_no_line()
+    public void A_bare_line_feed_is_rejected()
     {
         var bytes = "*1\n$4\r\nPING\r\n"u8.ToArray();
 
@@ -79,7 +79,7 @@ public sealed class RespLogReaderTests
     }
 
     [Fact]
-    public void A_line_that_does_not_end_is_refused_and_not_waited_for()
+    public void An_overlong_unterminated_line_is_rejected()
     {
         var bytes = Bytes("#" + new string('x', 2000));
 

@@ -13,7 +13,7 @@ public sealed class RespReaderTests
     [MemberData(nameof(Samples))]
     public void Every_kind_of_value_is_read(string text)
     {
-        var value = ReadOnly(text);
+        var value = ReadSingle(text);
 
         Assert.True(RespSamples.AreSame(RespSamples.All.Single(sample => sample.Key == text).Value, value), $"read {value}");
     }
@@ -23,7 +23,7 @@ public sealed class RespReaderTests
     public void A_value_may_be_split_anywhere(string text)
     {
         var bytes = RespSamples.Bytes(text);
-        var expected = ReadOnly(text);
+        var expected = ReadSingle(text);
         for (var split = 1; split < bytes.Length; split++)
         {
             var reader = new RespReader();
@@ -40,7 +40,7 @@ public sealed class RespReaderTests
     }
 
     [Fact]
-    public void Values_that_come_together_byte_by_byte_are_read_one_after_the_other()
+    public void Consecutive_values_fed_byte_by_byte_are_read_in_order()
     {
         var reader = new RespReader();
         var values = new List<RespValue>();
@@ -58,7 +58,7 @@ public sealed class RespReaderTests
     }
 
     [Fact]
-    public void What_belongs_to_the_next_value_is_left_unread()
+    public void The_bytes_of_the_next_value_are_left_unread()
     {
         ReadOnlySpan<byte> unread = "+one\r\n+two\r\n"u8;
 
@@ -95,7 +95,7 @@ public sealed class RespReaderTests
     [InlineData("$?\r\n+x\r\n", 4)]
     [InlineData("*1\r\n>1\r\n", 4)]
     [InlineData("+fine\r\n:x\r\n", 7)]
-    public void Bytes_that_are_not_RESP_are_refused_with_their_place(string text, long offset)
+    public void Invalid_RESP_is_rejected_with_its_offset(string text, long offset)
     {
         var reader = new RespReader();
 
@@ -119,7 +119,7 @@ public sealed class RespReaderTests
     [InlineData("*1\r\n*1\r\n*1\r\n*1\r\n")]
     [InlineData("+a line that is longer than it may be, with no end in sight so far")]
     [InlineData("*3\r\n$90\r\n123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890\r\n$90\r\n")]
-    public void What_exceeds_a_limit_is_refused_before_it_is_taken_in(string text)
+    public void A_value_that_exceeds_a_limit_is_rejected_before_it_is_buffered(string text)
     {
         var limits = new RespLimits { MaxBulkBytes = 100, MaxAggregateItems = 10, MaxDepth = 3, MaxLineBytes = 60, MaxValueBytes = 150 };
 
@@ -135,7 +135,7 @@ public sealed class RespReaderTests
     [InlineData("*16777216\r\n")]
     [InlineData("*16777216\r\n*16777216\r\n*16777216\r\n*16777216\r\n")]
     [InlineData("%8388608\r\n")]
-    public void A_great_length_alone_allocates_little(string text)
+    public void A_large_length_prefix_does_not_cause_a_large_allocation(string text)
     {
         var bytes = RespSamples.Bytes(text);
         var reader = new RespReader();
@@ -148,35 +148,35 @@ public sealed class RespReaderTests
     }
 
     [Fact]
-    public void Random_bytes_give_values_or_the_protocol_error_and_nothing_else()
+    public void Random_bytes_produce_only_values_or_protocol_errors()
     {
         var random = new Random(Seed);
         var alphabet = RespSamples.Bytes("+-:$*%~>|#_,(!=;.?0123456789\r\n\r\n\r\n\r\naft");
         var limits = new RespLimits { MaxBulkBytes = 1000, MaxAggregateItems = 1000, MaxValueBytes = 10_000 };
-        for (var round = 0; round < 20_000; round++)
+        for (var iteration = 0; iteration < 20_000; iteration++)
         {
             var bytes = Enumerable.Range(0, random.Next(1, 60)).Select(_ => alphabet[random.Next(alphabet.Length)]).ToArray();
-            ReadAllOrRefuse(new RespReader(limits), bytes, round);
+            ReadAllOrReject(new RespReader(limits), bytes, iteration);
         }
     }
 
     [Fact]
-    public void Samples_with_a_byte_changed_give_values_or_the_protocol_error_and_nothing_else()
+    public void Corrupted_samples_produce_only_values_or_protocol_errors()
     {
         var random = new Random(Seed);
         foreach (var (text, _) in RespSamples.All)
         {
-            for (var round = 0; round < 500; round++)
+            for (var iteration = 0; iteration < 500; iteration++)
             {
                 var bytes = RespSamples.Bytes(text);
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-                ReadAllOrRefuse(new RespReader(), bytes, round);
+                ReadAllOrReject(new RespReader(), bytes, iteration);
             }
         }
     }
 
     [Fact]
-    public void A_large_value_in_many_pieces_costs_linear_time()
+    public void A_large_value_in_many_chunks_is_read_in_linear_time()
     {
         // Feed one million items in 7-byte chunks. This would take hours if the reader started over for each chunk.
         const int Items = 1_000_000;
@@ -186,15 +186,15 @@ public sealed class RespReaderTests
         var isComplete = false;
         for (var at = 0; at < bytes.Length; at += 7)
         {
-            ReadOnlySpan<byte> piece = bytes.AsSpan(at, Math.Min(7, bytes.Length - at));
-            isComplete = reader.TryRead(ref piece, out value);
+            ReadOnlySpan<byte> chunk = bytes.AsSpan(at, Math.Min(7, bytes.Length - at));
+            isComplete = reader.TryRead(ref chunk, out value);
         }
 
         Assert.True(isComplete);
         Assert.Equal(Items, value.AsArray().Count);
     }
 
-    private static void ReadAllOrRefuse(RespReader reader, byte[] bytes, int round)
+    private static void ReadAllOrReject(RespReader reader, byte[] bytes, int iteration)
     {
         try
         {
@@ -210,11 +210,11 @@ public sealed class RespReaderTests
         }
         catch (Exception exception)
         {
-            Assert.Fail($"seed {Seed}, round {round}, '{Convert.ToHexString(bytes)}': {exception}");
+            Assert.Fail($"seed {Seed}, round {iteration}, '{Convert.ToHexString(bytes)}': {exception}");
         }
     }
 
-    private static RespValue ReadOnly(string text)
+    private static RespValue ReadSingle(string text)
     {
         var reader = new RespReader();
         ReadOnlySpan<byte> unread = RespSamples.Bytes(text);

@@ -45,14 +45,14 @@ public sealed class RespRequestReaderTests
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(100_000)]
-    public void Pipelined_requests_are_read_one_after_the_other(int pieceBytes)
+    public void Pipelined_requests_are_read_one_after_the_other(int chunkBytes)
     {
         var bytes = Encoding.UTF8.GetBytes(string.Concat(Samples.Select(sample => (string)sample[0])));
         var reader = new RespRequestReader();
         var requests = new List<string[]>();
-        for (var at = 0; at < bytes.Length; at += pieceBytes)
+        for (var at = 0; at < bytes.Length; at += chunkBytes)
         {
-            Receive(reader, bytes.AsSpan(at, Math.Min(pieceBytes, bytes.Length - at)));
+            Receive(reader, bytes.AsSpan(at, Math.Min(chunkBytes, bytes.Length - at)));
             while (TryRead(reader, out var request))
             {
                 requests.Add(request);
@@ -72,18 +72,18 @@ public sealed class RespRequestReaderTests
     [InlineData("*1\r\n$1\r\nabc\r\n", "expected CRLF after bulk string")]
     [InlineData("SET k \"open\r\n", "unbalanced quotes in request")]
     [InlineData("SET k 'a'b\r\n", "unbalanced quotes in request")]
-    public void What_is_no_request_is_refused(string text, string problem)
+    public void A_malformed_request_is_rejected(string text, string error)
     {
         var reader = new RespRequestReader();
         Receive(reader, Encoding.UTF8.GetBytes(text));
 
         var exception = Assert.Throws<RespProtocolException>(() => reader.TryRead(out _));
 
-        Assert.Contains(problem, exception.Message, StringComparison.Ordinal);
+        Assert.Contains(error, exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_endless_line_is_refused()
+    public void An_overlong_line_is_rejected()
     {
         var reader = new RespRequestReader();
         Receive(reader, new byte[70_000]);
@@ -92,7 +92,7 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void A_great_length_alone_allocates_little()
+    public void A_large_length_prefix_does_not_cause_a_large_allocation()
     {
         var reader = new RespRequestReader();
         Receive(reader, "*1000000\r\n$536870912\r\n"u8);
@@ -105,7 +105,7 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void A_large_argument_comes_through_and_its_memory_is_given_back()
+    public void A_large_argument_is_read_and_its_buffer_is_released()
     {
         var value = new string('x', 5_000_000);
         var reader = new RespRequestReader();
@@ -117,7 +117,7 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void The_room_for_many_arguments_is_given_back()
+    public void The_memory_for_a_large_argument_list_is_released()
     {
         const int Count = 4000;
         var bytes = Encoding.UTF8.GetBytes($"*{Count}\r\n" + string.Concat(Enumerable.Repeat("$0\r\n\r\n", Count)));
@@ -134,14 +134,14 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void A_buffer_can_be_given_back_wherever_a_request_is_cut()
+    public void The_buffer_can_be_released_at_any_point_in_a_request()
     {
         var bytes = Encoding.UTF8.GetBytes(string.Concat(Samples.Select(sample => (string)sample[0])));
         var reader = new RespRequestReader();
         var requests = new List<string[]>();
-        foreach (var piece in bytes.Chunk(1))
+        foreach (var chunk in bytes.Chunk(1))
         {
-            Receive(reader, piece);
+            Receive(reader, chunk);
             reader.Release();
             while (TryRead(reader, out var request))
             {
@@ -157,7 +157,7 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void A_request_that_was_put_back_survives_the_buffer()
+    public void An_unread_request_survives_releasing_the_buffer()
     {
         var reader = new RespRequestReader();
         Receive(reader, "*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*2\r\n$3\r\nGET\r\n$1\r\nl\r\n"u8);
@@ -173,7 +173,7 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void It_knows_how_much_has_come_and_how_much_of_it_was_read()
+    public void The_reader_counts_bytes_received_and_bytes_read()
     {
         var reader = new RespRequestReader();
         var request = "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"u8;
@@ -212,12 +212,12 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void Random_bytes_give_requests_or_the_protocol_error_and_nothing_else()
+    public void Random_bytes_produce_only_requests_or_protocol_errors()
     {
         const int Seed = 7;
         var random = new Random(Seed);
         var alphabet = "*$0123456789\r\n\r\n\r\n\"'\\x ab-"u8.ToArray();
-        for (var round = 0; round < 20_000; round++)
+        for (var iteration = 0; iteration < 20_000; iteration++)
         {
             var reader = new RespRequestReader(new RespLimits { MaxBulkBytes = 1000, MaxAggregateItems = 1000, MaxLineBytes = 50 });
             try
@@ -235,7 +235,7 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void Looking_ahead_finds_the_first_argument_of_each_request_and_reads_nothing()
+    public void Lookahead_returns_the_first_argument_of_each_request_without_consuming_input()
     {
         var reader = new RespRequestReader();
         Receive(reader, "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nGET\r\n$3\r\nkey\r"u8);
@@ -251,7 +251,7 @@ public sealed class RespRequestReaderTests
     }
 
     [Fact]
-    public void A_request_with_a_wrong_byte_is_read_the_same_as_a_whole_and_byte_by_byte()
+    public void A_corrupted_request_has_the_same_outcome_when_read_whole_or_byte_by_byte()
     {
         var intact = "*3\r\n$3\r\nSET\r\n$12\r\n123456789012\r\n$2\r\nvv\r\n"u8;
         for (var at = 0; at < intact.Length; at++)
@@ -259,19 +259,19 @@ public sealed class RespRequestReaderTests
             foreach (var wrong in "*$019/:-\r\n\0é"u8)
             {
                 byte[] bytes = [.. intact[..at], wrong, .. intact[(at + 1)..]];
-                Assert.Equal(OutcomeOf(bytes.Chunk(1)), OutcomeOf([bytes]));
+                Assert.Equal(GetOutcome(bytes.Chunk(1)), GetOutcome([bytes]));
             }
         }
     }
 
-    private static string[] OutcomeOf(IEnumerable<byte[]> pieces)
+    private static string[] GetOutcome(IEnumerable<byte[]> chunks)
     {
         var reader = new RespRequestReader();
         try
         {
-            foreach (var piece in pieces)
+            foreach (var chunk in chunks)
             {
-                Receive(reader, piece);
+                Receive(reader, chunk);
                 if (TryRead(reader, out var request))
                 {
                     return request;

@@ -9,16 +9,16 @@ public sealed class RespSplitterTests
     private static readonly string[] Values = [.. RespSamples.All.Select(sample => sample.Key).Where(text => !text.Contains('?', StringComparison.Ordinal))];
 
     [Fact]
-    public void It_ends_values_where_they_end_however_they_are_split()
+    public void Value_boundaries_are_found_for_any_chunk_size()
     {
         var bytes = RespSamples.Bytes(string.Concat(Values));
         for (var size = 1; size <= bytes.Length; size++)
         {
             var splitter = new RespSplitter();
             var (found, value) = (new List<string>(), new List<byte>());
-            foreach (var piece in bytes.Chunk(size))
+            foreach (var chunk in bytes.Chunk(size))
             {
-                ReadOnlySpan<byte> unread = piece;
+                ReadOnlySpan<byte> unread = chunk;
                 while (!unread.IsEmpty)
                 {
                     var before = unread;
@@ -45,14 +45,14 @@ public sealed class RespSplitterTests
     [InlineData("$a\r\n")]
     [InlineData("*99999999999\r\n")]
     [InlineData("*?\r\n")]
-    public void What_is_no_value_is_refused(string text) => Assert.Throws<RespProtocolException>(() =>
+    public void A_malformed_value_is_rejected(string text) => Assert.Throws<RespProtocolException>(() =>
     {
         ReadOnlySpan<byte> unread = Encoding.UTF8.GetBytes(text);
         new RespSplitter().TryEnd(ref unread);
     });
 
     [Fact]
-    public void A_line_that_never_ends_is_refused() => Assert.Throws<RespProtocolException>(() =>
+    public void An_overlong_line_is_rejected() => Assert.Throws<RespProtocolException>(() =>
     {
         var splitter = new RespSplitter();
         for (var i = 0; i < 100; i++)

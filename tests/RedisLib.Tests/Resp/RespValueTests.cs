@@ -39,7 +39,7 @@ public sealed class RespValueTests
     }
 
     [Fact]
-    public void The_wrong_type_is_refused_and_an_error_reply_is_quoted()
+    public void An_invalid_conversion_throws_and_includes_the_text_of_an_error_reply()
     {
         Assert.Throws<InvalidCastException>(() => RespValue.BulkString("x").AsInt64());
         Assert.Throws<InvalidCastException>(() => RespValue.Null.AsString());
@@ -50,14 +50,14 @@ public sealed class RespValueTests
     }
 
     [Fact]
-    public void A_missing_array_is_empty()
+    public void A_null_array_is_empty()
     {
         Assert.Empty(RespValue.NullArray.AsArray());
         Assert.True(RespValue.NullArray.IsNull);
     }
 
     [Fact]
-    public void The_numbers_of_types_are_frozen()
+    public void RespVersion_values_match_the_protocol_versions()
     {
         Assert.Equal(2, (int)RespVersion.Resp2);
         Assert.Equal(3, (int)RespVersion.Resp3);

@@ -10,7 +10,7 @@ public sealed class RespWriterTests
 
     [Theory]
     [MemberData(nameof(Samples))]
-    public void Every_value_is_written_as_it_is_read(string text)
+    public void Every_value_is_written_in_its_canonical_encoding(string text)
     {
         var writer = new RespWriter();
 
@@ -24,7 +24,7 @@ public sealed class RespWriterTests
     [InlineData(2 << 20, 10_000, false)]
     [InlineData(2 << 20, 4 << 20, false)]
     [InlineData(9 << 20, 100_000, false)]
-    public void A_long_reply_reuses_the_buffer_of_the_last_one_if_that_suits_it(int firstBytes, int nextBytes, bool isReused)
+    public void A_large_reply_reuses_the_previous_buffer_if_its_size_is_suitable(int firstBytes, int nextBytes, bool isReused)
     {
         var writer = new RespWriter();
         writer.WriteBulkString(new byte[firstBytes]);
@@ -39,7 +39,7 @@ public sealed class RespWriterTests
     }
 
     [Fact]
-    public void RESP2_gets_its_own_form_of_what_only_RESP3_has()
+    public void RESP3_types_are_written_as_their_RESP2_equivalents()
     {
         var writer = new RespWriter(RespVersion.Resp2);
 
@@ -59,7 +59,7 @@ public sealed class RespWriterTests
     }
 
     [Fact]
-    public void An_error_stays_one_line_whatever_its_text()
+    public void Line_breaks_in_an_error_are_replaced_with_spaces()
     {
         var writer = new RespWriter();
 
@@ -69,7 +69,7 @@ public sealed class RespWriterTests
     }
 
     [Fact]
-    public void The_buffer_grows_and_is_used_again()
+    public void The_buffer_grows_and_is_reused()
     {
         var writer = new RespWriter();
         var large = new string('x', 3_000_000);
@@ -83,7 +83,7 @@ public sealed class RespWriterTests
     }
 
     [Fact]
-    public void An_item_that_no_buffer_holds_is_left_out_and_what_was_written_is_not_whole()
+    public void An_item_too_large_for_any_buffer_is_skipped_and_marks_the_writer_as_overflowed()
     {
         // Only the first byte of this span is valid memory. The writer checks the length and doesn't read the contents.
         byte first = 0;

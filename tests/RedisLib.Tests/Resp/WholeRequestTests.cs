@@ -6,10 +6,10 @@ namespace RedisLib.Tests.Resp;
 public sealed class WholeRequestTests
 {
     [Fact]
-    public void Requests_read_the_same_at_once_as_byte_by_byte_whatever_the_damage_and_the_limits()
+    public void Whole_and_byte_by_byte_reads_agree_for_random_corruption_and_limits()
     {
         var random = new Random(1);
-        for (var round = 0; round < 5000; round++)
+        for (var iteration = 0; iteration < 5000; iteration++)
         {
             var bytes = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$12\r\n0123456789\r\n\r\n*2\r\n$3\r\nGET\r\n$0\r\n\r\n"u8.ToArray();
             bytes[random.Next(bytes.Length)] = random.GetItems("*$01239-\r\n x"u8, 1)[0];
@@ -24,16 +24,16 @@ public sealed class WholeRequestTests
         }
     }
 
-    private static List<string> Read(IEnumerable<byte[]> pieces, RespLimits limits)
+    private static List<string> Read(IEnumerable<byte[]> chunks, RespLimits limits)
     {
         var reader = new RespRequestReader(limits);
         var seen = new List<string>();
         try
         {
-            foreach (var piece in pieces)
+            foreach (var chunk in chunks)
             {
-                piece.CopyTo(reader.GetBuffer());
-                reader.Advance(piece.Length);
+                chunk.CopyTo(reader.GetBuffer());
+                reader.Advance(chunk.Length);
                 while (reader.TryRead(out var request))
                 {
                     seen.Add(string.Join(' ', Enumerable.Range(0, request.Count).Select(index => Convert.ToHexString(request[index]))));

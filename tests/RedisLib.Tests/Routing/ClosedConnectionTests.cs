@@ -8,7 +8,7 @@ public sealed class ClosedConnectionTests
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task A_call_that_waits_ends_when_the_connection_is_closed_and_closing_again_does_no_harm(RedisMode mode)
+    public async Task Disposing_the_connection_fails_pending_calls_and_is_idempotent(RedisMode mode)
     {
         var connection = RedisConnection.Create(new RedisOptions
         {

@@ -8,14 +8,14 @@ public sealed class DeadlineTests
     private static readonly TimeSpan OperationTimeout = TimeSpan.FromSeconds(10);
 
     [Fact]
-    public async Task A_call_that_had_to_wait_for_a_node_has_only_the_rest_of_its_time_for_the_answer()
+    public async Task Time_spent_waiting_for_a_node_counts_toward_the_operation_timeout()
     {
         var clock = new ManualClock();
         var mayServe = new TaskCompletionSource();
         var hasCommand = new TaskCompletionSource();
         await using var peer = new ScriptedPeer(async session =>
         {
-            await mayServe.Task.WaitAsync(session.Ending);
+            await mayServe.Task.WaitAsync(session.ShutdownToken);
             await session.AcceptHelloAsync();
 
             // The client sends ROLE again if the reply is late, which can happen on a busy machine.
@@ -25,7 +25,7 @@ public sealed class DeadlineTests
             }
 
             hasCommand.SetResult();
-            await session.StayAsync();
+            await session.HoldOpenAsync();
         });
         await using var connection = RedisConnection.Create(new RedisOptions
         {

@@ -9,7 +9,7 @@ public sealed class RefreshLoopTests
     private static readonly TimeSpan Never = TimeSpan.FromDays(1);
 
     [Fact]
-    public async Task A_connection_that_tells_of_its_end_after_the_loop_has_ended_does_no_harm()
+    public async Task Triggering_a_disposed_loop_does_not_throw()
     {
         var loop = new RefreshLoop("test", _ => Task.FromResult(Never), NullLogger.Instance);
         await loop.DisposeAsync();
@@ -18,7 +18,7 @@ public sealed class RefreshLoopTests
     }
 
     [Fact]
-    public async Task Ending_twice_is_ending_once()
+    public async Task Dispose_is_idempotent()
     {
         var loop = new RefreshLoop("test", _ => Task.FromResult(Never), NullLogger.Instance);
 
@@ -27,23 +27,23 @@ public sealed class RefreshLoopTests
     }
 
     [Fact]
-    public async Task What_is_told_while_a_round_runs_makes_one_more_round()
+    public async Task Triggers_during_a_refresh_cause_one_more_refresh()
     {
-        var rounds = 0;
+        var refreshes = 0;
         var firstBegan = new TaskCompletionSource();
         var firstMayEnd = new TaskCompletionSource();
-        await using var loop = new RefreshLoop("test", RoundAsync, NullLogger.Instance);
+        await using var loop = new RefreshLoop("test", RefreshAsync, NullLogger.Instance);
         await firstBegan.Task.WaitAsync(Eventually.DefaultDeadline);
 
         loop.Trigger();
         loop.Trigger();
         firstMayEnd.SetResult();
 
-        await Eventually.Is(() => Volatile.Read(ref rounds) == 2);
+        await Eventually.Is(() => Volatile.Read(ref refreshes) == 2);
 
-        async Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)
+        async Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken)
         {
-            Interlocked.Increment(ref rounds);
+            Interlocked.Increment(ref refreshes);
             firstBegan.TrySetResult();
             await firstMayEnd.Task.WaitAsync(cancellationToken);
             return Never;

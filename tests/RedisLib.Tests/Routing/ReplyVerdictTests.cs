@@ -12,8 +12,8 @@ public sealed class ReplyVerdictTests
     [InlineData("TIMEOUT not committed yet: whether what was asked has happened is not known", ReplyVerdict.OutcomeUnknown)]
     [InlineData("BUSYKEY Target key name already exists.", ReplyVerdict.Final)]
     [InlineData("ERR LOADING", ReplyVerdict.Final)]
-    public void The_code_of_a_servers_error_says_what_became_of_the_command(string error, ReplyVerdict verdict) =>
-        Assert.Equal(verdict, ReplyVerdicts.Of("SET", error));
+    public void A_server_error_is_classified_by_its_error_code(string error, ReplyVerdict expected) =>
+        Assert.Equal(expected, ReplyVerdicts.Of("SET", error));
 
     [Theory]
     [InlineData("BUSY the lock is held")]
@@ -27,7 +27,7 @@ public sealed class ReplyVerdictTests
     [InlineData("NOCLUSTER")]
     [InlineData("TIMEOUT of the order")]
     [InlineData("MOVED to another shelf")]
-    public void The_error_of_a_script_a_function_or_a_module_is_its_answer_whatever_its_code(string error) =>
+    public void An_error_from_a_script_function_or_module_is_final_regardless_of_its_code(string error) =>
         Assert.All(["EVAL", "EVALSHA", "EVAL_RO", "FCALL", "fcall_ro", "JSON.SET"], command => Assert.Equal(ReplyVerdict.Final, ReplyVerdicts.Of(command, error)));
 
     [Theory]
@@ -37,6 +37,6 @@ public sealed class ReplyVerdictTests
     [InlineData("LOADING Valkey is loading the dataset in memory", ReplyVerdict.TryElsewhere)]
     [InlineData("CLUSTERDOWN Hash slot not served", ReplyVerdict.TryElsewhere)]
     [InlineData("TIMEOUT not committed yet", ReplyVerdict.OutcomeUnknown)]
-    public void A_server_that_refuses_a_script_says_so_in_its_own_words(string error, ReplyVerdict verdict) =>
-        Assert.Equal(verdict, ReplyVerdicts.Of("EVAL", error));
+    public void A_server_rejection_of_a_script_is_recognized_by_its_message(string error, ReplyVerdict expected) =>
+        Assert.Equal(expected, ReplyVerdicts.Of("EVAL", error));
 }

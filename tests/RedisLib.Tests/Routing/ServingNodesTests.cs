@@ -30,7 +30,7 @@ public sealed class ServingNodesTests : IAsyncLifetime
             _peers.Add(new ScriptedPeer(async session =>
             {
                 await session.AcceptHelloAsync();
-                await session.StayAsync();
+                await session.HoldOpenAsync();
             }));
         }
 
@@ -46,20 +46,20 @@ public sealed class ServingNodesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Writes_go_to_the_master_and_to_nobody_else()
+    public void Writes_go_only_to_the_master()
     {
-        Assert.All(Turns(Access.Write, All), node => Assert.Same(Master, node));
-        Assert.All(Turns(Access.RepeatableWrite, All), node => Assert.Same(Master, node));
+        Assert.All(ChooseRepeatedly(Access.Write, All), node => Assert.Same(Master, node));
+        Assert.All(ChooseRepeatedly(Access.RepeatableWrite, All), node => Assert.Same(Master, node));
         Assert.Null(Choose(Access.Write, All, avoided: Master));
         Assert.Null(Choose(Access.Write, All with { Master = Dead }));
         Assert.Null(Choose(Access.Write, All with { Master = null }));
     }
 
     [Fact]
-    public void Reads_are_spread_over_the_replicas_in_sync() => Assert.Equal([First, Second, First, Second, First, Second], Turns(Access.Read, All));
+    public void Reads_are_spread_over_the_replicas_in_sync() => Assert.Equal([First, Second, First, Second, First, Second], ChooseRepeatedly(Access.Read, All));
 
     [Fact]
-    public void Reads_fall_back_to_the_master_and_then_to_replicas_that_have_lost_it()
+    public void Reads_fall_back_to_the_master_and_then_to_stale_replicas()
     {
         Assert.Same(Master, Choose(Access.Read, All, avoided: [First, Second]));
         Assert.Same(Stale, Choose(Access.Read, All, avoided: [First, Second, Master]));
@@ -67,33 +67,33 @@ public sealed class ServingNodesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_dead_replicas_share_goes_to_all_others() =>
-        Assert.Equal([First, Second, First, Second, First, Second], Turns(Access.Read, All with { Replicas = [First, Dead, Second] }));
+    public void Reads_are_spread_evenly_over_the_remaining_replicas_if_one_is_dead() =>
+        Assert.Equal([First, Second, First, Second, First, Second], ChooseRepeatedly(Access.Read, All with { Replicas = [First, Dead, Second] }));
 
     [Fact]
     public void Reads_from_anywhere_are_spread_over_the_master_too() =>
-        Assert.Equal([First, Second, Master, First, Second, Master], Turns(Access.ReadAnywhere, All));
+        Assert.Equal([First, Second, Master, First, Second, Master], ChooseRepeatedly(Access.ReadAnywhere, All));
 
     [Fact]
-    public void Who_prefers_the_master_reads_there_as_long_as_there_is_one()
+    public void The_Master_read_preference_uses_the_master_if_available()
     {
         Assert.Same(Master, All.Choose(Access.Read, ReadPreference.Master, 0, []));
         Assert.Same(First, (All with { Master = null }).Choose(Access.Read, ReadPreference.Master, 0, []));
     }
 
     [Fact]
-    public void Who_wants_the_latest_reads_from_the_master_as_long_as_there_is_one()
+    public void ReadLatest_uses_the_master_if_available()
     {
-        Assert.All(Turns(Access.ReadLatest, All), node => Assert.Same(Master, node));
+        Assert.All(ChooseRepeatedly(Access.ReadLatest, All), node => Assert.Same(Master, node));
         Assert.Same(First, Choose(Access.ReadLatest, All, avoided: Master));
         Assert.Same(First, Choose(Access.ReadLatest, All with { Master = Dead }));
     }
 
     [Fact]
-    public void Nobody_serves_nothing() => Assert.Null(Choose(Access.ReadAnywhere, ServingNodes.None));
+    public void No_node_is_chosen_from_an_empty_set() => Assert.Null(Choose(Access.ReadAnywhere, ServingNodes.None));
 
     [Fact]
-    public void A_replica_that_may_lack_keys_is_checked_by_the_master_while_there_is_one()
+    public void A_miss_on_a_replica_that_may_lack_keys_is_confirmed_with_the_master_if_available()
     {
         var lacking = All with { MayReplicasLackKeys = true };
 
@@ -107,6 +107,6 @@ public sealed class ServingNodesTests : IAsyncLifetime
     private static NodeConnection? Choose(Access access, ServingNodes serving, params NodeConnection[] avoided) =>
         serving.Choose(access, ReadPreference.Replica, 0, avoided);
 
-    private static IEnumerable<NodeConnection?> Turns(Access access, ServingNodes serving) =>
+    private static IEnumerable<NodeConnection?> ChooseRepeatedly(Access access, ServingNodes serving) =>
         Enumerable.Range(0, 6).Select(turn => serving.Choose(access, ReadPreference.Replica, (uint)turn, []));
 }

@@ -13,11 +13,11 @@ public sealed class SharedConnectionRulesTests
     [InlineData("WAIT", "1", "0")]
     [InlineData("XREAD", "COUNT", "1", "block", "0", "STREAMS", "s", "$")]
     [InlineData("XREADGROUP", "GROUP", "g", "c", "COUNT", "1", "BLOCK", "0", "STREAMS", "s", ">")]
-    public void What_changes_a_shared_connection_or_blocks_it_is_refused_by_name(params string[] words)
+    public void Commands_that_block_or_change_connection_state_are_rejected(params string[] words)
     {
-        var problem = SharedConnectionRules.Problem(Command(words));
+        var error = SharedConnectionRules.GetError(Command(words));
 
-        Assert.StartsWith($"{words[0].ToUpperInvariant()} is not allowed because ", problem, StringComparison.Ordinal);
+        Assert.StartsWith($"{words[0].ToUpperInvariant()} is not allowed because ", error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class SharedConnectionRulesTests
     [InlineData("CLIENT", "KILL", "REPLY")]
     [InlineData("XREAD", "STREAMS", "block", "0")]
     [InlineData("LPOP", "BLOCK")]
-    public void What_a_shared_connection_can_take_is_sent(params string[] words) => Assert.Null(SharedConnectionRules.Problem(Command(words)));
+    public void Commands_that_are_safe_on_a_shared_connection_are_allowed(params string[] words) => Assert.Null(SharedConnectionRules.GetError(Command(words)));
 
     private static RedisCommand Command(string[] words) =>
         RedisCommand.Create(words[0], [.. words[1..].Select(word => (RedisArgument)word)]);

@@ -5,13 +5,13 @@ namespace RedisLib.Tests.Slots;
 
 public sealed class ClusterSlotsReplyTests
 {
-    private static readonly RedisEndpoint Asked = new("here", 7000);
+    private static readonly RedisEndpoint Queried = new("here", 7000);
 
     [Fact]
     public void A_range_has_its_master_first_and_then_its_replicas()
     {
         var claim = Assert.Single(ClusterSlotsReply.Parse(
-            Array(Range(0, 5460, Node("10.0.0.1", 7000, "m"), Node("10.0.0.2", 7001, "r"))), Asked, id => id == "m" ? 9 : 0));
+            Array(Range(0, 5460, Node("10.0.0.1", 7000, "m"), Node("10.0.0.2", 7001, "r"))), Queried, id => id == "m" ? 9 : 0));
 
         Assert.Equal(new SlotRange(0, 5460), claim.Slots);
         Assert.Equal(9, claim.ConfigEpoch);
@@ -20,10 +20,10 @@ public sealed class ClusterSlotsReplyTests
     }
 
     [Fact]
-    public void An_empty_or_missing_host_is_that_of_the_node_that_answered()
+    public void An_empty_or_missing_host_defaults_to_the_queried_host()
     {
         var claims = ClusterSlotsReply.Parse(
-            Array(Range(0, 1, Node("", 7002, "m")), Range(2, 3, Array(RespValue.Null, RespValue.Integer(7003), RespValue.BulkString("n")))), Asked, _ => 0).ToList();
+            Array(Range(0, 1, Node("", 7002, "m")), Range(2, 3, Array(RespValue.Null, RespValue.Integer(7003), RespValue.BulkString("n")))), Queried, _ => 0).ToList();
 
         Assert.Equal(new RedisEndpoint("here", 7002), claims[0].Shard.Master);
         Assert.Equal(new RedisEndpoint("here", 7003), claims[1].Shard.Master);
@@ -31,14 +31,14 @@ public sealed class ClusterSlotsReplyTests
 
     [Fact]
     public void A_node_without_a_known_host_name_is_left_out() =>
-        Assert.Empty(ClusterSlotsReply.Parse(Array(Range(0, 1, Node("?", 7002, "m"))), Asked, _ => 0));
+        Assert.Empty(ClusterSlotsReply.Parse(Array(Range(0, 1, Node("?", 7002, "m"))), Queried, _ => 0));
 
     [Fact]
-    public void A_node_without_a_known_host_name_is_reached_at_its_address_where_that_is_told()
+    public void A_node_without_a_known_host_name_uses_its_IP_address_if_reported()
     {
         var node = Array([.. Node("?", 7002, "m").AsArray(), Array(RespValue.BulkString("ip"), RespValue.BulkString("10.0.0.7"))]);
 
-        Assert.Equal(new RedisEndpoint("10.0.0.7", 7002), Assert.Single(ClusterSlotsReply.Parse(Array(Range(0, 1, node)), Asked, _ => 0)).Shard.Master);
+        Assert.Equal(new RedisEndpoint("10.0.0.7", 7002), Assert.Single(ClusterSlotsReply.Parse(Array(Range(0, 1, node)), Queried, _ => 0)).Shard.Master);
     }
 
     private static RespValue Array(params RespValue[] items) => RespValue.Aggregate(RespType.Array, items);

@@ -19,14 +19,14 @@ public sealed class CommandKeysTests
     [InlineData("BLPOP k 5")]
     [InlineData("ZUNIONSTORE k 2 {k}a {k}b WEIGHTS 1 2")]
     [InlineData("SOMETHINGNEW k")]
-    public void The_slot_is_that_of_the_keys(string text) => Assert.Equal(HashSlot.Of("k"), CommandKeys.SlotOf(Parse(text)));
+    public void The_slot_is_computed_from_the_commands_keys(string text) => Assert.Equal(HashSlot.Of("k"), CommandKeys.GetSlot(Parse(text)));
 
     [Theory]
     [InlineData("PING")]
     [InlineData("CLUSTER KEYSLOT k")]
     [InlineData("EVAL script 0")]
     [InlineData("DBSIZE")]
-    public void A_command_without_keys_has_no_slot(string text) => Assert.Equal(CommandKeys.NoSlot, CommandKeys.SlotOf(Parse(text)));
+    public void A_command_without_keys_has_no_slot(string text) => Assert.Equal(CommandKeys.NoSlot, CommandKeys.GetSlot(Parse(text)));
 
     [Theory]
     [InlineData("MGET a b")]
@@ -35,7 +35,7 @@ public sealed class CommandKeysTests
     [InlineData("RENAME a b")]
     [InlineData("MSET a 1 b 2")]
     [InlineData("EVAL script 2 a b")]
-    public void Keys_of_different_slots_are_told(string text) => Assert.Equal(CommandKeys.CrossSlot, CommandKeys.SlotOf(Parse(text)));
+    public void Keys_in_different_slots_are_detected(string text) => Assert.Equal(CommandKeys.CrossSlot, CommandKeys.GetSlot(Parse(text)));
 
     private static RedisCommand Parse(string text)
     {

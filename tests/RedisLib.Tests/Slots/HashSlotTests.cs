@@ -5,13 +5,13 @@ namespace RedisLib.Tests.Slots;
 public sealed class HashSlotTests
 {
     [Fact]
-    public void The_checksum_is_that_of_the_specification() => Assert.Equal(0x31C3, HashSlot.Crc16("123456789"u8));
+    public void The_CRC16_matches_the_cluster_specification() => Assert.Equal(0x31C3, HashSlot.Crc16("123456789"u8));
 
     [Theory]
     [InlineData("", 0)]
     [InlineData("foo", 12182)]
     [InlineData("bar", 5061)]
-    public void A_key_has_the_slot_that_redis_gives_it(string key, int slot) => Assert.Equal(slot, HashSlot.Of(key));
+    public void A_key_hashes_to_the_same_slot_as_in_Redis(string key, int slot) => Assert.Equal(slot, HashSlot.Of(key));
 
     [Theory]
     [InlineData("{user1000}.following", "user1000")]

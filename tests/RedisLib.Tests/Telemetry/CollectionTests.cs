@@ -13,7 +13,7 @@ namespace RedisLib.Tests.Telemetry;
 public sealed class CollectionTests
 {
     [Fact]
-    public async Task An_application_that_collects_telemetry_has_that_of_its_connections()
+    public async Task An_app_that_uses_OpenTelemetry_collects_connection_traces_and_metrics()
     {
         var services = new ServiceCollection();
         services.AddOpenTelemetry().WithTracing().WithMetrics(metrics => metrics.AddReader(new Reader()));

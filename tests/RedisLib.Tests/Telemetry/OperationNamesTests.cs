@@ -11,9 +11,9 @@ public sealed class OperationNamesTests
     [InlineData("MULTI INCR", "MULTI INCR INCR EXEC", 2)]
     [InlineData("MULTI", "MULTI INCR GET EXEC", 2)]
     [InlineData("MULTI", "MULTI EXEC", 0)]
-    public void Several_commands_have_the_name_that_the_conventions_for_Redis_give_them(string name, string commands, int size)
+    public void Batch_names_follow_the_OpenTelemetry_conventions_for_Redis(string name, string commands, int size)
     {
-        Assert.Equal(name, OperationNames.Of([.. commands.Split(' ').Select(command => RedisCommand.Create(command))], out var batchSize));
+        Assert.Equal(name, OperationNames.GetName([.. commands.Split(' ').Select(command => RedisCommand.Create(command))], out var batchSize));
         Assert.Equal(size, batchSize);
     }
 }

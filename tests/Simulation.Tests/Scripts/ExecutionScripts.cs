@@ -14,19 +14,19 @@ public sealed class ExecutionScripts
 
     /// <summary>The simulation also verifies after each entry that all nodes have the same data (invariant I5).</summary>
     [Fact]
-    public void J1_each_write_is_one_entry_and_all_members_execute_it_once()
+    public void J1_each_write_is_one_log_entry_that_every_node_applies_once()
     {
-        using var script = new ScriptedLife(founders: 5);
-        script.Ask(script.Leader, "SADD", "set", "a");
-        script.Settle();
+        using var script = new ScriptedSimulation(nodeCount: 5);
+        script.Execute(script.Leader, "SADD", "set", "a");
+        script.WaitForCatchUp();
         foreach (var write in Writes)
         {
             var before = script.Leader.Core!.Last.Index;
 
-            var answer = script.Ask(script.Leader, write.Split(' '));
+            var reply = script.Execute(script.Leader, write.Split(' '));
 
-            Assert.False(answer.StartsWith('-'), $"{write}: {answer}");
-            script.Settle();
+            Assert.False(reply.StartsWith('-'), $"{write}: {reply}");
+            script.WaitForCatchUp();
             Assert.Equal((write, before + 1), (write, script.Leader.Core!.Last.Index));
         }
     }

@@ -12,7 +12,7 @@ public sealed class LateCacheScripts
     [Fact]
     public void A_cache_that_keeps_missing_its_lease_is_suspended_and_others_are_not()
     {
-        using var script = new ScriptedLife(founders: 3);
+        using var script = new ScriptedSimulation(nodeCount: 3);
         var (late, prompt) = (new Cache(script), new Cache(script));
 
         Assert.Equal(2, Enumerable.Range(0, 10).Count(_ => late.TryDelayWrite(milliseconds: 300)));
@@ -25,7 +25,7 @@ public sealed class LateCacheScripts
     [Fact]
     public void A_cache_that_often_acknowledges_just_in_time_is_suspended()
     {
-        using var script = new ScriptedLife(founders: 3, new Tuning { ElectionMilliseconds = 600 });
+        using var script = new ScriptedSimulation(nodeCount: 3, new Tuning { ElectionMilliseconds = 600 });
         var slow = new Cache(script);
 
         // Every third acknowledgment is prompt, but that doesn't reset the count of late ones.
@@ -35,7 +35,7 @@ public sealed class LateCacheScripts
     [Fact]
     public void A_prompt_cache_keeps_its_lease()
     {
-        using var script = new ScriptedLife(founders: 3);
+        using var script = new ScriptedSimulation(nodeCount: 3);
         var prompt = new Cache(script);
 
         Assert.Equal(20, Enumerable.Range(0, 20).Count(_ => prompt.TryDelayWrite(milliseconds: 10)));
@@ -44,8 +44,8 @@ public sealed class LateCacheScripts
     [Fact]
     public void Reconnecting_does_not_lift_the_suspension_and_other_users_are_not_affected()
     {
-        using var script = new ScriptedLife(founders: 3);
-        script.Ask(script.Leader, "ACL", "SETUSER", "other", "on", "nopass", "+@all", "~*");
+        using var script = new ScriptedSimulation(nodeCount: 3);
+        script.Execute(script.Leader, "ACL", "SETUSER", "other", "on", "nopass", "+@all", "~*");
 
         Assert.Equal(4, Enumerable.Range(0, 10).Count(_ => new Cache(script).TryDelayWrite(milliseconds: 300)));
         Assert.NotEqual(NoLease, new Cache(script, "other").Renew());
@@ -55,7 +55,7 @@ public sealed class LateCacheScripts
     public void No_lease_is_granted_while_a_node_of_an_older_release_could_vote_during_it()
     {
         var tuning = new Tuning { OldestVersion = ProtocolVersions.Chunks };
-        using var script = new ScriptedLife(founders: 3, tuning);
+        using var script = new ScriptedSimulation(nodeCount: 3, tuning);
         var cache = new Cache(script);
         Assert.Equal(NoLease, cache.Renew());
 
@@ -65,12 +65,12 @@ public sealed class LateCacheScripts
 
     private sealed class Cache
     {
-        private readonly ScriptedLife _script;
+        private readonly ScriptedSimulation _script;
         private readonly Func<string[], string> _leases;
         private readonly Func<string[], string> _data;
         private int _invalidations;
 
-        public Cache(ScriptedLife script, string user = "default")
+        public Cache(ScriptedSimulation script, string user = "default")
         {
             (_script, _leases, _data) = (script, script.Connect(script.Leader), script.Connect(script.Leader));
             _leases(["HELLO", "3", "AUTH", user, "any"]);
@@ -91,7 +91,7 @@ public sealed class LateCacheScripts
             }
 
             _data(["GET", "key"]);
-            _script.Begin(_script.Leader, ["SET", "key", "1"], _ => { });
+            _script.Send(_script.Leader, ["SET", "key", "1"], _ => { });
             _script.Run(milliseconds);
             _leases(["RAFT.CACHE", "ACK", $"{++_invalidations}"]);
             return true;

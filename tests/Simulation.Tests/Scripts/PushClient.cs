@@ -7,16 +7,16 @@ namespace Simulation.Tests.Scripts;
 /// <summary>A RESP3 test client that queues replies and push messages in arrival order.</summary>
 internal sealed class PushClient
 {
-    private readonly Life _life;
+    private readonly Simulator _simulator;
     private readonly Connection _connection;
 
-    public PushClient(ScriptedLife script, SimulatedNode node, params string[] setup)
+    public PushClient(ScriptedSimulation script, SimulatedNode node, params string[] setup)
     {
-        _life = script.Life;
-        _connection = new Connection(_life, node, "script:2", value => Unread.Enqueue(TextOf(value)), _ => Unread.Enqueue("closed"));
+        _simulator = script.Simulator;
+        _connection = new Connection(_simulator, node, "script:2", value => Unread.Enqueue(Format(value)), _ => Unread.Enqueue("closed"));
         foreach (var line in setup.Prepend("HELLO 3"))
         {
-            Assert.DoesNotMatch("^-", Ask(line));
+            Assert.DoesNotMatch("^-", Execute(line));
         }
     }
 
@@ -24,7 +24,7 @@ internal sealed class PushClient
 
     public void Send(string line) => _connection.Send(Operation.Request(line.Split(' ')));
 
-    public string Ask(string line)
+    public string Execute(string line)
     {
         Send(line);
         return Next();
@@ -32,10 +32,10 @@ internal sealed class PushClient
 
     public string Next()
     {
-        _life.RunUntil(() => Unread.Count > 0, "a reply or a push");
+        _simulator.RunUntil(() => Unread.Count > 0, "a reply or a push");
         return Unread.Dequeue();
     }
 
-    private static string TextOf(RespValue value) =>
-        value.Type is RespType.Push or RespType.Map ? string.Join(' ', value.AsArray().Select(TextOf)) : Operation.TextOf(value);
+    private static string Format(RespValue value) =>
+        value.Type is RespType.Push or RespType.Map ? string.Join(' ', value.AsArray().Select(Format)) : Operation.FormatReply(value);
 }

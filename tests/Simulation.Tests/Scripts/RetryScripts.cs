@@ -10,21 +10,21 @@ public sealed class RetryScripts
     /// Simulates an original request that is delayed in the network and arrives long after the client's retry has received a reply.
     /// </summary>
     [Fact]
-    public void B13_a_write_that_found_nothing_to_change_changes_nothing_when_it_comes_again()
+    public void B13_a_duplicate_of_a_no_op_write_is_also_a_no_op()
     {
-        using var script = new ScriptedLife(founders: 3);
+        using var script = new ScriptedSimulation(nodeCount: 3);
         string[] pop = ["RAFT.ONCE", "7", "1", "0", "LPOP", "list"];
-        Assert.Equal("_", script.Ask(script.Leader, pop));
-        script.Ask(script.Leader, "RPUSH", "list", "a");
+        Assert.Equal("_", script.Execute(script.Leader, pop));
+        script.Execute(script.Leader, "RPUSH", "list", "a");
 
-        Assert.Equal("_", script.Ask(script.Leader, pop));
+        Assert.Equal("_", script.Execute(script.Leader, pop));
 
         var next = script.Followers.First();
-        script.Ask(script.Leader, "RAFT.TRANSFER_LEADER", $"{next.Id}");
-        script.Life.RunUntil(() => script.Life.Leader == next, "the next leader");
-        Assert.Equal("_", script.Ask(next, pop));
-        Assert.Equal("[$a]", script.Ask(next, "LRANGE", "list", "0", "-1"));
-        script.Settle();
+        script.Execute(script.Leader, "RAFT.TRANSFER_LEADER", $"{next.Id}");
+        script.Simulator.RunUntil(() => script.Simulator.Leader == next, "the next leader");
+        Assert.Equal("_", script.Execute(next, pop));
+        Assert.Equal("[$a]", script.Execute(next, "LRANGE", "list", "0", "-1"));
+        script.WaitForCatchUp();
     }
 
     [Theory]
@@ -33,27 +33,27 @@ public sealed class RetryScripts
     public void A_retry_of_an_evicted_session_is_rejected_after_a_snapshot_and_a_restart(int version)
     {
         var tuning = new Tuning { Retries = new RetryLimits { SessionsPerUser = 1 }, OldestVersion = version };
-        using var script = new ScriptedLife(founders: 3, tuning);
+        using var script = new ScriptedSimulation(nodeCount: 3, tuning);
         string[] increment = ["RAFT.ONCE", "7", "1", "0", "INCR", "n"];
-        script.Ask(script.Leader, increment);
-        script.Ask(script.Leader, "RAFT.ONCE", "8", "1", "0", "INCR", "other");
-        script.Settle();
-        var nodes = script.Life.Nodes.Where(node => node.IsUp).ToList();
-        nodes.ForEach(node => Assert.Equal("+OK", script.Ask(node, "RAFT.SNAPSHOT")));
+        script.Execute(script.Leader, increment);
+        script.Execute(script.Leader, "RAFT.ONCE", "8", "1", "0", "INCR", "other");
+        script.WaitForCatchUp();
+        var nodes = script.Simulator.Nodes.Where(node => node.IsUp).ToList();
+        nodes.ForEach(node => Assert.Equal("+OK", script.Execute(node, "RAFT.SNAPSHOT")));
         nodes.ForEach(node => node.Crash(losesPower: false));
-        nodes.ForEach(node => node.StartAgain());
-        script.Settle();
+        nodes.ForEach(node => node.Restart());
+        script.WaitForCatchUp();
 
-        Assert.StartsWith("-TIMEOUT session evicted", script.Ask(script.Leader, increment), StringComparison.Ordinal);
-        Assert.Equal(":2", script.Ask(script.Leader, "RAFT.ONCE", "7", "2", "1", "INCR", "n"));
+        Assert.StartsWith("-TIMEOUT session evicted", script.Execute(script.Leader, increment), StringComparison.Ordinal);
+        Assert.Equal(":2", script.Execute(script.Leader, "RAFT.ONCE", "7", "2", "1", "INCR", "n"));
     }
 
     [Fact]
     public void A_retry_across_the_upgrade_runs_once_and_later_sessions_belong_to_their_user()
     {
         var tuning = new Tuning { OldestVersion = ProtocolVersions.Users };
-        using var script = new ScriptedLife(founders: 3, tuning);
-        script.Ask(script.Leader, "ACL", "SETUSER", "bob", "on", ">secret", "+@all", "~*");
+        using var script = new ScriptedSimulation(nodeCount: 3, tuning);
+        script.Execute(script.Leader, "ACL", "SETUSER", "bob", "on", ">secret", "+@all", "~*");
         var bob = script.Connect(script.Leader);
         bob(["AUTH", "bob", "secret"]);
         string[] before = ["RAFT.ONCE", "7", "1", "0", "INCR", "n"];
@@ -63,7 +63,7 @@ public sealed class RetryScripts
         tuning.OldestVersion = ProtocolVersions.Newest;
 
         Assert.Equal((":1", ":2"), (bob(before), bob(after)));
-        Assert.Equal((":3", ":2"), (script.Ask(script.Leader, after), bob(after)));
-        script.Settle();
+        Assert.Equal((":3", ":2"), (script.Execute(script.Leader, after), bob(after)));
+        script.WaitForCatchUp();
     }
 }

@@ -20,11 +20,11 @@ internal sealed class Linearizability
     /// <summary>
     /// The maximum number of search steps. A history that needs more is reported as undecided, because checking it could take hours.
     /// </summary>
-    private const int MostSteps = 1_000_000;
+    private const int MaxSteps = 1_000_000;
 
     private readonly Operation[] _operations;
     private readonly Event _head = new();
-    private readonly DoneSet _done;
+    private readonly ExecutedSet _done;
 
     /// <summary>
     /// The visited search states. The key is the set of executed operations with known outcomes plus the model state. The value lists the
@@ -39,25 +39,25 @@ internal sealed class Linearizability
     /// Identical operations are interchangeable, so they are tried only in invocation order. Otherwise, the search would explore every
     /// subset of a counter's unacknowledged <c>INCR</c> commands.
     /// </remarks>
-    private readonly int[] _twins;
+    private readonly int[] _duplicates;
 
     /// <summary>
     /// The values that were set with a TTL. The model lets them expire at any time, because the leader's clock can be arbitrarily wrong.
     /// </summary>
-    private readonly HashSet<string> _mortal;
+    private readonly HashSet<string> _expiring;
 
     private Linearizability(IReadOnlyList<Operation> operations)
     {
         var results = string.Join(' ', operations.Select(operation => operation.Result));
-        _operations = [.. operations.Where(operation => !operation.HasFailed).Select(operation => WithoutUnseen(operation, results)).OrderBy(operation => operation.InvokedAt)];
-        _done = new DoneSet([.. _operations.Select(operation => operation.Result is null)]);
-        _twins = TwinsOf(_operations);
-        _mortal = [.. _operations.Where(operation => operation.Commands is [["SET", _, _, .., "PX", _]]).Select(operation => $"{operation.Commands[0][1]}=${operation.Commands[0][2]}")];
+        _operations = [.. operations.Where(operation => !operation.HasFailed).Select(operation => MaskUnreadValue(operation, results)).OrderBy(operation => operation.InvokedAt)];
+        _done = new ExecutedSet([.. _operations.Select(operation => operation.Result is null)]);
+        _duplicates = FindDuplicates(_operations);
+        _expiring = [.. _operations.Where(operation => operation.Commands is [["SET", _, _, .., "PX", _]]).Select(operation => $"{operation.Commands[0][1]}=${operation.Commands[0][2]}")];
     }
 
     /// <summary>Checks that the operations on a group of keys are linearizable.</summary>
     /// <returns><see langword="false"/> if the search reached its step limit without a result.</returns>
-    public static bool TryJudge(string keys, IReadOnlyList<Operation> operations)
+    public static bool TryCheck(string keys, IReadOnlyList<Operation> operations)
     {
         var decided = new Linearizability(operations).Search();
         ViolationException.Require(
@@ -71,27 +71,27 @@ internal sealed class Linearizability
     /// Replaces the value of an unknown-outcome write with a placeholder if no client ever read that value. This makes such writes
     /// interchangeable, which shrinks the search.
     /// </summary>
-    private static Operation WithoutUnseen(Operation operation, string results) =>
+    private static Operation MaskUnreadValue(Operation operation, string results) =>
         operation is { Result: null, Commands: [[("SET" or "RPUSH" or "FUNCTION") and var name, var key, var value, .. var rest]] } && !results.Contains(value, StringComparison.Ordinal)
             ? operation with { Commands = [[name, key, new string(rest.Contains("PX") ? '!' : '?', value.Length), .. rest]] }
             : operation;
 
-    private static int[] TwinsOf(Operation[] operations)
+    private static int[] FindDuplicates(Operation[] operations)
     {
-        var twins = new int[operations.Length];
+        var duplicates = new int[operations.Length];
         var last = new Dictionary<string, int>();
         for (var i = 0; i < operations.Length; i++)
         {
-            twins[i] = -1;
+            duplicates[i] = -1;
             if (operations[i].Result is null)
             {
                 var what = $"{operations[i].Expected} {string.Join('\n', operations[i].Commands.Select(command => string.Join(' ', command.TakeWhile(word => word != "PX"))))}";
-                twins[i] = last.GetValueOrDefault(what, -1);
+                duplicates[i] = last.GetValueOrDefault(what, -1);
                 last[what] = i;
             }
         }
 
-        return twins;
+        return duplicates;
     }
 
     /// <summary>Returns whether a valid linearization exists, or <see langword="null"/> if the search reached its step limit.</summary>
@@ -104,7 +104,7 @@ internal sealed class Linearizability
         var isUnknownTried = false;
 
         // The search succeeds when the only remaining operations are those that never completed.
-        for (var steps = 0; entry is { IsNever: false };)
+        for (var steps = 0; entry is { IsPending: false };)
         {
             Event? call = null;
             string after;
@@ -147,7 +147,7 @@ internal sealed class Linearizability
                 return false;
             }
 
-            if (++steps > MostSteps)
+            if (++steps > MaxSteps)
             {
                 return null;
             }
@@ -177,8 +177,8 @@ internal sealed class Linearizability
     {
         var operation = _operations[number];
         after = state;
-        if ((_twins[number] is >= 0 and var twin && !_done.Contains(twin))
-            || (operation.Expected is { } expected && CommandModel.ValueOf(state, operation.Commands[0][1]) != $"${expected}"))
+        if ((_duplicates[number] is >= 0 and var duplicate && !_done.Contains(duplicate))
+            || (operation.Expected is { } expected && CommandModel.GetValue(state, operation.Commands[0][1]) != $"${expected}"))
         {
             return false;
         }
@@ -190,7 +190,7 @@ internal sealed class Linearizability
         }
 
         _done.Add(number);
-        var isNew = Remember(after);
+        var isNew = TryVisit(after);
         _done.Remove(number);
         return isNew;
     }
@@ -199,18 +199,18 @@ internal sealed class Linearizability
     private bool TryExpire(string state, out string after)
     {
         after = "";
-        return _mortal.Contains(state) && Remember(after);
+        return _expiring.Contains(state) && TryVisit(after);
     }
 
     /// <summary>
     /// Records a search state. Returns <see langword="false"/> if the state was already reached with at least the same operations still
     /// available.
     /// </summary>
-    private bool Remember(string state)
+    private bool TryVisit(string state)
     {
-        ref var unknowns = ref CollectionsMarshal.GetValueRefOrAddDefault(_seen, (_done.Told, state), out _);
+        ref var unknowns = ref CollectionsMarshal.GetValueRefOrAddDefault(_seen, (_done.KnownKey, state), out _);
         unknowns ??= [];
-        if (unknowns.Exists(_done.HasAllUnknownOf))
+        if (unknowns.Exists(_done.ContainsAllUnknown))
         {
             return false;
         }
@@ -224,7 +224,7 @@ internal sealed class Linearizability
         var events = new List<(long At, Event Event)>();
         for (var i = 0; i < _operations.Length; i++)
         {
-            var end = new Event { Number = i, IsNever = _operations[i].CompletedAt == long.MaxValue };
+            var end = new Event { Number = i, IsPending = _operations[i].CompletedAt == long.MaxValue };
             events.Add((_operations[i].InvokedAt, new Event { Number = i, Match = end }));
             events.Add((_operations[i].CompletedAt, end));
         }
@@ -251,7 +251,7 @@ internal sealed class Linearizability
         /// <summary>
         /// Gets a value indicating whether this is the placeholder completion event of an operation that never completed.
         /// </summary>
-        public bool IsNever { get; init; }
+        public bool IsPending { get; init; }
 
         public Event? Next { get; set; }
 

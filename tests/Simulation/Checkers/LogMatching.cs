@@ -16,7 +16,7 @@ internal sealed class LogMatching
     public long Committed { get; private set; }
 
     /// <summary>Records an appended entry and verifies that the entry and its predecessor's position are the same on all nodes.</summary>
-    public void Appends(LogPosition previous, LogEntry entry)
+    public void OnAppend(LogPosition previous, LogEntry entry)
     {
         if (!_entries.TryAdd(entry.Position, (previous, entry)))
         {
@@ -31,29 +31,29 @@ internal sealed class LogMatching
     /// <summary>
     /// Records that a node considers a log position committed, and verifies that no other entry was committed at that index.
     /// </summary>
-    /// <param name="member">The ID of the node.</param>
+    /// <param name="nodeId">The ID of the node.</param>
     /// <param name="term">The node's current term.</param>
     /// <param name="position">The committed log position.</param>
-    public void Commits(ulong member, long term, LogPosition position)
+    public void OnCommit(ulong nodeId, long term, LogPosition position)
     {
         if (!_committed.TryAdd(position.Index, (position, term)))
         {
             var known = _committed[position.Index].Position;
-            ViolationException.Require(known == position, "I4", $"node {member} committed {position}, but {known} was already committed");
+            ViolationException.Require(known == position, "I4", $"node {nodeId} committed {position}, but {known} was already committed");
         }
 
         Committed = Math.Max(Committed, position.Index);
     }
 
     /// <summary>Verifies that a new leader's log contains every entry that was committed in an earlier term.</summary>
-    public void Leads(RaftMember leader)
+    public void OnElected(RaftCore leader)
     {
         for (var index = leader.LogStart.Index + 1; index <= Committed; index++)
         {
             if (_committed.TryGetValue(index, out var committed) && committed.Term < leader.Term)
             {
                 ViolationException.Require(
-                    leader.PositionOf(index) == committed.Position,
+                    leader.GetPosition(index) == committed.Position,
                     "I4",
                     $"node {leader.Id}, the leader of term {leader.Term}, is missing committed entry {committed.Position}");
             }

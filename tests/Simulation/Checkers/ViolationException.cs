@@ -8,9 +8,9 @@ namespace Simulation.Checkers;
 internal sealed class ViolationException(string invariant, string violation) : Exception($"{invariant}: {violation}")
 {
     /// <summary>Throws a <see cref="ViolationException"/> if the condition is false.</summary>
-    public static void Require(bool holds, string invariant, string violation)
+    public static void Require(bool condition, string invariant, string violation)
     {
-        if (!holds)
+        if (!condition)
         {
             throw new ViolationException(invariant, violation);
         }
@@ -20,18 +20,18 @@ internal sealed class ViolationException(string invariant, string violation) : E
     /// Throws a <see cref="ViolationException"/> if the condition is false. The message is formatted only on failure, because checks run on
     /// every event loop iteration.
     /// </summary>
-    public static void Require(bool holds, string invariant, [InterpolatedStringHandlerArgument(nameof(holds))] ref Text violation) =>
-        Require(holds, invariant, holds ? "" : violation.Take());
+    public static void Require(bool condition, string invariant, [InterpolatedStringHandlerArgument(nameof(condition))] ref Text violation) =>
+        Require(condition, invariant, condition ? "" : violation.Take());
 
     [InterpolatedStringHandler]
     internal ref struct Text
     {
         private DefaultInterpolatedStringHandler _text;
 
-        public Text(int literalLength, int formattedCount, bool holds, out bool isNeeded)
+        public Text(int literalLength, int formattedCount, bool condition, out bool isNeeded)
         {
-            isNeeded = !holds;
-            _text = holds ? default : new DefaultInterpolatedStringHandler(literalLength, formattedCount, provider: null);
+            isNeeded = !condition;
+            _text = condition ? default : new DefaultInterpolatedStringHandler(literalLength, formattedCount, provider: null);
         }
 
         public void AppendLiteral(string literal) => _text.AppendLiteral(literal);

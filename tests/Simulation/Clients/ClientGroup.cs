@@ -5,13 +5,13 @@ using Simulation.Nodes;
 namespace Simulation.Clients;
 
 /// <summary>Manages all clients in a simulation run.</summary>
-internal sealed class ClientGroup(Life life)
+internal sealed class ClientGroup(Simulator simulator)
 {
     private readonly List<SimulatedClient> _clients = [];
     private readonly List<Connection> _single = [];
 
     /// <summary>Gets the connections that followers use to forward client requests to the leader.</summary>
-    public ForwardingLines Forwarding { get; } = new(life);
+    public ForwardingLinks Forwarding { get; } = new(simulator);
 
     public List<CachingClient> Caching { get; } = [];
 
@@ -19,20 +19,20 @@ internal sealed class ClientGroup(Life life)
     public bool IsBusy => _clients.Exists(client => client.IsBusy);
 
     /// <summary>Starts the specified number of clients. A randomly chosen fraction of them is read-only.</summary>
-    public void Begin(int count, Workload workload)
+    public void Start(int count, Workload workload)
     {
-        var readers = 40 * life.Random.Next(3);
-        _clients.AddRange(Enumerable.Range(1, count).Select(number => new SimulatedClient(life, workload, number, onlyReads: life.Random.Next(100) < readers)));
+        var readers = 40 * simulator.Random.Next(3);
+        _clients.AddRange(Enumerable.Range(1, count).Select(number => new SimulatedClient(simulator, workload, number, onlyReads: simulator.Random.Next(100) < readers)));
     }
 
     /// <summary>
     /// Starts clients that use near caches. Network partitions don't affect these clients, so they can stay connected to an isolated
     /// leader.
     /// </summary>
-    public void BeginCaching(int count, Workload workload)
+    public void StartCaching(int count, Workload workload)
     {
-        life.History.Answered += new Witness(life).Repeat;
-        Caching.AddRange(Enumerable.Range(_clients.Count + 1, count).Select(number => new CachingClient(life, workload, number)));
+        simulator.History.OnSuccess += new FollowerReadChecker(simulator).Repeat;
+        Caching.AddRange(Enumerable.Range(_clients.Count + 1, count).Select(number => new CachingClient(simulator, workload, number)));
     }
 
     public void Stop()
@@ -46,22 +46,22 @@ internal sealed class ClientGroup(Life life)
     {
         foreach (var client in _clients)
         {
-            var side = life.Random.Next(2) == 0;
-            client.Reach(node => isOnOneSide(node) == side);
+            var side = simulator.Random.Next(2) == 0;
+            client.SetReachable(node => isOnOneSide(node) == side);
         }
     }
 
     /// <summary>Makes all servers reachable by all clients again.</summary>
-    public void Heal() => _clients.ForEach(client => client.Reach(_ => true));
+    public void Heal() => _clients.ForEach(client => client.SetReachable(_ => true));
 
-    public void NodeIsGone(SimulatedNode node)
+    public void OnNodeDown(SimulatedNode node)
     {
-        _clients.ForEach(client => client.NodeIsGone(node));
+        _clients.ForEach(client => client.OnNodeDown(node));
         Caching.FindAll(client => client.Node == node).ForEach(client => client.Break());
-        Forwarding.NodeIsGone(node);
+        Forwarding.OnNodeDown(node);
         foreach (var connection in _single.Where(connection => connection.Node == node).ToArray())
         {
-            connection.ServerIsGone(tells: true);
+            connection.OnServerDown(notify: true);
         }
     }
 
@@ -70,11 +70,11 @@ internal sealed class ClientGroup(Life life)
     /// <param name="request">The encoded request.</param>
     /// <param name="replies">The number of replies to expect. Only the last reply or the first error is reported.</param>
     /// <param name="done">The callback that receives the reply, or <see langword="null"/> if the connection is lost.</param>
-    public void Ask(SimulatedNode node, byte[] request, int replies, Action<RespValue?> done)
+    public void Send(SimulatedNode node, byte[] request, int replies, Action<RespValue?> done)
     {
         Connection? connection = null;
         connection = new Connection(
-            life,
+            simulator,
             node,
             "operator:1",
             reply =>

@@ -6,7 +6,7 @@ internal sealed class History
     private long _events;
 
     /// <summary>Gets or sets the callback that is invoked after an operation succeeds.</summary>
-    public Action<Operation>? Answered { get; set; }
+    public Action<Operation>? OnSuccess { get; set; }
 
     public List<Operation> Operations { get; } = [];
 
@@ -26,7 +26,7 @@ internal sealed class History
     {
         operation.CompletedAt = ++_events;
         operation.Result = result;
-        Answered?.Invoke(operation);
+        OnSuccess?.Invoke(operation);
     }
 
     public void Fail(Operation operation)

@@ -31,7 +31,7 @@ internal sealed record Operation(int Client, string Keys, string[][] Commands)
     /// <summary>
     /// Gets a value indicating whether the operation can be sent with <c>RAFT.ONCE</c>, which requires a single non-blocking write.
     /// </summary>
-    public bool MayHaveNumber => this is { IsRead: false, IsTransaction: false, Expected: null } && Commands[0][0] != "BLPOP";
+    public bool CanDeduplicate => this is { IsRead: false, IsTransaction: false, Expected: null } && Commands[0][0] != "BLPOP";
 
     /// <summary>
     /// Gets the value that the watched key must have for a compare-and-set to succeed, or <see langword="null"/> for other operations.
@@ -58,7 +58,7 @@ internal sealed record Operation(int Client, string Keys, string[][] Commands)
     public byte[] ToBytes()
     {
         var bytes = new List<byte>();
-        string[][] requests = [.. Commands.Select(command => Programs.RequestOf(command, Runner, IsRead))];
+        string[][] requests = [.. Commands.Select(command => LuaWrappers.BuildRequest(command, Runner, IsRead))];
         IEnumerable<string[]> all = IsTransaction || Expected is not null ? [["MULTI"], .. requests, ["EXEC"]]
             : Watches ? [["WATCH", Commands[0][1]], .. requests]
             : Number is { } number ? [["RAFT.ONCE", $"{Client}", $"{number}", $"{number - 1}", .. requests[0]]]
@@ -84,13 +84,13 @@ internal sealed record Operation(int Client, string Keys, string[][] Commands)
     }
 
     /// <summary>Converts a reply to the normalized text form that the command models return.</summary>
-    public static string TextOf(RespValue reply) => reply.Type switch
+    public static string FormatReply(RespValue reply) => reply.Type switch
     {
         RespType.Null => "_",
         RespType.Integer => $":{reply.AsInt64()}",
         RespType.SimpleString => $"+{reply.AsString()}",
         RespType.Map => $"{reply}",
-        RespType.Array or RespType.Push => $"[{string.Join(' ', reply.AsArray().Select(TextOf))}]",
+        RespType.Array or RespType.Push => $"[{string.Join(' ', reply.AsArray().Select(FormatReply))}]",
         RespType.Error or RespType.BulkError => $"-{reply.AsString()}",
         _ => $"${reply.AsString()}",
     };

@@ -7,12 +7,12 @@ namespace Simulation.Clients;
 /// <summary>A simulated client that sends one operation at a time, follows redirects, and records the results in the history.</summary>
 internal sealed class SimulatedClient
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The command that lets a follower serve reads on this connection after obtaining a read index from the leader.</summary>
-    private static readonly byte[] ReadsAtFollowers = "RAFT.READS FOLLOWER\r\n"u8.ToArray();
+    private static readonly byte[] EnableFollowerReads = "RAFT.READS FOLLOWER\r\n"u8.ToArray();
 
-    private readonly Life _life;
+    private readonly Simulator _simulator;
     private readonly Workload _workload;
     private readonly int _number;
     private readonly bool _onlyReads;
@@ -20,29 +20,29 @@ internal sealed class SimulatedClient
     private Connection? _connection;
     private Operation? _current;
     private SimulatedNode? _next;
-    private Func<SimulatedNode, bool> _isReached = _ => true;
+    private Func<SimulatedNode, bool> _isReachable = _ => true;
     private int _repliesLeft;
-    private bool _isGreeting;
+    private bool _isHandshaking;
     private string? _watched;
     private string? _error;
     private int _turn;
     private long _writes;
 
     /// <summary>Creates the client and schedules its first operation.</summary>
-    /// <param name="life">The simulation.</param>
+    /// <param name="simulator">The simulation.</param>
     /// <param name="workload">The workload that generates the client's operations.</param>
     /// <param name="number">The client ID.</param>
     /// <param name="onlyReads">
     /// Whether the client is read-only. A client that writes would quickly notice that its leader has lost quorum.
     /// </param>
-    public SimulatedClient(Life life, Workload workload, int number, bool onlyReads)
+    public SimulatedClient(Simulator simulator, Workload workload, int number, bool onlyReads)
     {
-        _life = life;
+        _simulator = simulator;
         _workload = workload;
         _number = number;
         _onlyReads = onlyReads;
-        _numbersWrites = life.Random.Next(2) == 0;
-        Later(life.ThinkTime());
+        _numbersWrites = simulator.Random.Next(2) == 0;
+        ScheduleNext(simulator.ThinkTime());
     }
 
     /// <summary>Gets or sets a value indicating whether the client has stopped starting new operations.</summary>
@@ -52,28 +52,28 @@ internal sealed class SimulatedClient
     public bool IsBusy => _current is not null;
 
     /// <summary>Notifies the client that a server process has exited.</summary>
-    public void NodeIsGone(SimulatedNode node)
+    public void OnNodeDown(SimulatedNode node)
     {
         if (_connection?.Node == node)
         {
-            _connection.ServerIsGone(tells: _life.Random.Next(4) > 0);
+            _connection.OnServerDown(notify: _simulator.Random.Next(4) > 0);
         }
     }
 
     /// <summary>Restricts the set of servers that the client can reach.</summary>
-    public void Reach(Func<SimulatedNode, bool> isReached)
+    public void SetReachable(Func<SimulatedNode, bool> isReachable)
     {
-        _isReached = isReached;
-        if (_connection is { } connection && !isReached(connection.Node))
+        _isReachable = isReachable;
+        if (_connection is { } connection && !isReachable(connection.Node))
         {
-            connection.ServerIsGone(tells: _life.Random.Next(4) > 0);
+            connection.OnServerDown(notify: _simulator.Random.Next(4) > 0);
         }
     }
 
-    private void Later(TimeSpan delay)
+    private void ScheduleNext(TimeSpan delay)
     {
         var turn = ++_turn;
-        _life.Agenda.In(delay, () =>
+        _simulator.Scheduler.Schedule(delay, () =>
         {
             if (turn != _turn)
             {
@@ -82,73 +82,73 @@ internal sealed class SimulatedClient
 
             if (_current is { } unanswered)
             {
-                Ask(unanswered);
+                Send(unanswered);
             }
             else if (!IsStopped)
             {
-                _current = Draw();
-                _life.History.Invoke(_current);
-                Ask(_current);
+                _current = NextOperation();
+                _simulator.History.Invoke(_current);
+                Send(_current);
             }
         });
     }
 
-    private Operation Draw()
+    private Operation NextOperation()
     {
-        var operation = _workload.Draw(_number, _watched);
+        var operation = _workload.Next(_number, _watched);
         while (_onlyReads && !operation.IsRead)
         {
-            operation = _workload.Draw(_number, watched: null);
+            operation = _workload.Next(_number, watched: null);
         }
 
-        return _numbersWrites && operation.MayHaveNumber ? operation with { Number = ++_writes } : operation;
+        return _numbersWrites && operation.CanDeduplicate ? operation with { Number = ++_writes } : operation;
     }
 
-    private void Ask(Operation operation)
+    private void Send(Operation operation)
     {
         _connection ??= Connect();
         _repliesLeft = operation.Replies;
         _error = null;
         _connection.Send(operation.ToBytes());
         var turn = ++_turn;
-        _life.Agenda.In(Patience, () =>
+        _simulator.Scheduler.Schedule(ReplyTimeout, () =>
         {
             if (turn == _turn)
             {
                 _connection?.Close();
-                Lost(wasConnected: true);
+                OnConnectionLost(wasConnected: true);
             }
         });
     }
 
     private Connection Connect()
     {
-        var node = _next is { } next && _isReached(next) ? next : _life.SomeNode(_isReached);
+        var node = _next is { } next && _isReachable(next) ? next : _simulator.PickNode(_isReachable);
         _next = null;
-        var connection = new Connection(_life, node, $"client{_number}:1", Take, Lost);
-        _isGreeting = _life.Random.Next(2) == 0;
-        if (_isGreeting)
+        var connection = new Connection(_simulator, node, $"client{_number}:1", OnReply, OnConnectionLost);
+        _isHandshaking = _simulator.Random.Next(2) == 0;
+        if (_isHandshaking)
         {
-            connection.Send(ReadsAtFollowers);
+            connection.Send(EnableFollowerReads);
         }
 
         return connection;
     }
 
-    private void Take(RespValue reply)
+    private void OnReply(RespValue reply)
     {
-        if (_isGreeting)
+        if (_isHandshaking)
         {
-            _isGreeting = false;
+            _isHandshaking = false;
             return;
         }
 
         if (_current is not { } operation)
         {
-            throw new ViolationException("I6", $"client {_number} received an unsolicited reply: {Operation.TextOf(reply)}");
+            throw new ViolationException("I6", $"client {_number} received an unsolicited reply: {Operation.FormatReply(reply)}");
         }
 
-        if (reply.IsError && HonestErrors.IsUnknown(reply.AsString()))
+        if (reply.IsError && ErrorChecker.IsUnknown(reply.AsString()))
         {
             if (reply.AsString().StartsWith("TIMEOUT session evicted", StringComparison.Ordinal))
             {
@@ -157,13 +157,13 @@ internal sealed class SimulatedClient
             }
 
             _connection!.Close();
-            Lost(wasConnected: true);
+            OnConnectionLost(wasConnected: true);
             return;
         }
 
         if (reply.IsError && reply.AsString().StartsWith("MOVED ", StringComparison.Ordinal))
         {
-            _next = _life.NodeOf(reply.AsString().Split(' ')[2]);
+            _next = _simulator.GetNode(reply.AsString().Split(' ')[2]);
         }
 
         // Keep the first error. If WATCH was rejected, the value that is read next isn't being watched.
@@ -175,76 +175,76 @@ internal sealed class SimulatedClient
 
         if (_error is not null)
         {
-            Refused(operation, _error);
+            OnRejected(operation, _error);
             return;
         }
 
-        var text = Operation.TextOf(reply);
-        _life.Trace($"{operation} = {text} by {_connection!.Node.Name}");
+        var text = Operation.FormatReply(reply);
+        _simulator.Trace($"{operation} = {text} by {_connection!.Node.Name}");
         if ((operation.Expected is not null || operation.IsTransaction) && reply.IsNull)
         {
             // The transaction was aborted because a watched key changed.
-            _life.History.Fail(operation);
+            _simulator.History.Fail(operation);
         }
         else
         {
-            _life.History.Succeed(operation, text);
-            if (operation.Number is not null && _life.Random.Next(3) == 0)
+            _simulator.History.Succeed(operation, text);
+            if (operation.Number is not null && _simulator.Random.Next(3) == 0)
             {
-                SendCopy(operation);
+                SendDuplicate(operation);
             }
         }
 
         End(text);
-        if (_watched is null && _life.Random.Next(10) == 0)
+        if (_watched is null && _simulator.Random.Next(10) == 0)
         {
             // Disconnect so that the next operation may go to another node, which might not be the leader.
             _connection!.Close();
             _connection = null;
         }
 
-        Later(_life.ThinkTime());
+        ScheduleNext(_simulator.ThinkTime());
     }
 
     /// <summary>Resends an acknowledged write later to simulate a delayed duplicate. The duplicate must have no effect.</summary>
-    private void SendCopy(Operation operation) => _life.Agenda.In(
-        Patience * _life.Random.NextDouble(), () => _life.Clients.Ask(_life.SomeNode(_ => true), operation.ToBytes(), operation.Replies, _ => { }));
+    private void SendDuplicate(Operation operation) => _simulator.Scheduler.Schedule(
+        ReplyTimeout * _simulator.Random.NextDouble(), () => _simulator.Clients.Send(_simulator.PickNode(_ => true), operation.ToBytes(), operation.Replies, _ => { }));
 
-    private void Refused(Operation operation, string error)
+    private void OnRejected(Operation operation, string error)
     {
-        HonestErrors.Judge(error, operation);
-        _life.Trace($"{operation} rejected by {_connection!.Node.Name}: {error}");
+        ErrorChecker.Check(error, operation);
+        _simulator.Trace($"{operation} rejected by {_connection!.Node.Name}: {error}");
         _connection.Close();
         _connection = null;
         if (operation.Number is null)
         {
-            _life.History.Fail(operation);
+            _simulator.History.Fail(operation);
             End(null);
         }
 
-        Later(_life.ThinkTime());
+        ScheduleNext(_simulator.ThinkTime());
     }
 
     /// <summary>Handles a lost connection. A write with a sequence number is retried until it gets a reply (scenario B13).</summary>
-    private void Lost(bool wasConnected)
+    private void OnConnectionLost(bool wasConnected)
     {
         _connection = null;
         _watched = null;
         if (_current is { } operation)
         {
-            _life.Trace($"{operation} lost its connection");
+            _simulator.Trace($"{operation} lost its connection");
             if (operation.Number is null)
             {
                 if (operation.IsRead || !wasConnected)
                 {
-                    _life.History.Fail(operation);
+                    _simulator.History.Fail(operation);
                 }
 
                 End(null);
             }
         }
 
-        Later(_life.ThinkTime());
+        ScheduleNext(_simulator.ThinkTime());
     }
 
     private void End(string? result)

@@ -36,7 +36,7 @@ internal sealed class Workload
     /// <summary>Generates a client's next operation.</summary>
     /// <param name="client">The client ID.</param>
     /// <param name="watched">The value that the client just read for a compare-and-set, or <see langword="null"/> if there is none.</param>
-    public Operation Draw(int client, string? watched)
+    public Operation Next(int client, string? watched)
     {
         if (watched is not null)
         {
@@ -49,7 +49,7 @@ internal sealed class Workload
             if ((number -= weight) < 0)
             {
                 var commands = draw(this);
-                return new Operation(client, KeysOf(commands), commands) { Runner = Programs.CanRun(commands) ? DrawRunner() : Runner.Client };
+                return new Operation(client, GetKeyGroup(commands), commands) { Runner = LuaWrappers.CanRun(commands) ? PickRunner() : Runner.Client };
             }
         }
 
@@ -73,7 +73,7 @@ internal sealed class Workload
     /// Returns the key group for the commands. Keys used in the same transaction share a group. An empty string marks data that is only
     /// compared across nodes and isn't checked for linearizability.
     /// </summary>
-    public static string KeysOf(string[][] commands) => commands[0][1][0] switch
+    public static string GetKeyGroup(string[][] commands) => commands[0][1][0] switch
     {
         _ when commands[0][0] is "XGROUP" or "SCRIPT" => "",
         'p' => "p",
@@ -81,7 +81,7 @@ internal sealed class Workload
         _ => commands[0][1],
     };
 
-    private Runner DrawRunner() => _random.Next(8) switch
+    private Runner PickRunner() => _random.Next(8) switch
     {
         0 => Runner.Script,
         1 => Runner.Function,

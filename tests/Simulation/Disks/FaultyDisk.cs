@@ -15,7 +15,7 @@ internal sealed class FaultyDisk : IDisk
     /// <summary>
     /// Gets a counter that increases each time the process or machine restarts. Files opened before a restart can no longer be modified.
     /// </summary>
-    public int Life { get; private set; }
+    public int Generation { get; private set; }
 
     /// <summary>
     /// Gets or sets the number of modifications that succeed before a simulated crash, or <see langword="null"/> for no limit.
@@ -26,7 +26,7 @@ internal sealed class FaultyDisk : IDisk
     public int? SyncsLeft { get; set; }
 
     /// <summary>Gets or sets the free space in bytes, or <see langword="null"/> for no limit.</summary>
-    public long? Room { get; set; }
+    public long? FreeBytes { get; set; }
 
     /// <summary>Gets or sets a value indicating whether a failing sync reports a full disk instead of an I/O error.</summary>
     public bool IsFullAtSync { get; set; }
@@ -81,10 +81,10 @@ internal sealed class FaultyDisk : IDisk
         ChangeNames((name, null));
     }
 
-    public void SyncFolder()
+    public void SyncDirectory()
     {
         Change();
-        TakeSync("");
+        BeginSync("");
         lock (_names)
         {
             foreach (var change in _pendingNames)
@@ -107,7 +107,7 @@ internal sealed class FaultyDisk : IDisk
     }
 
     /// <summary>Replaces the durable contents of a file.</summary>
-    public void Overwrite(string name, byte[] bytes) => _names[name].Decay(bytes);
+    public void Overwrite(string name, byte[] bytes) => _names[name].Corrupt(bytes);
 
     /// <summary>Deletes a file immediately and durably, bypassing the file system API.</summary>
     public void Lose(string name)
@@ -128,11 +128,11 @@ internal sealed class FaultyDisk : IDisk
     public void Kill() => Restart();
 
     /// <summary>Makes all pending writes and directory changes durable.</summary>
-    public void SettleAll()
+    public void FlushAll()
     {
         foreach (var file in _names.Values)
         {
-            file.Settle();
+            file.Flush();
         }
 
         _durableNames.Clear();
@@ -146,12 +146,12 @@ internal sealed class FaultyDisk : IDisk
 
     /// <summary>Simulates a power failure in which a random subset of the unsynced sectors and directory changes survives.</summary>
     /// <param name="random">The random number generator that selects the surviving changes.</param>
-    /// <param name="share">The probability that each unsynced change survives.</param>
-    public void CutPower(Random random, double share)
+    /// <param name="survivalRate">The probability that each unsynced change survives.</param>
+    public void CutPower(Random random, double survivalRate)
     {
         foreach (var change in _pendingNames)
         {
-            if (random.NextDouble() < share)
+            if (random.NextDouble() < survivalRate)
             {
                 Apply(change, _durableNames);
             }
@@ -166,7 +166,7 @@ internal sealed class FaultyDisk : IDisk
 
         foreach (var file in _durableNames.Values.Distinct())
         {
-            file.CutPower(random, share);
+            file.CutPower(random, survivalRate);
         }
 
         Restart();
@@ -198,17 +198,17 @@ internal sealed class FaultyDisk : IDisk
 
     /// <summary>Reserves disk space for a write.</summary>
     /// <returns>The number of additional bytes that fit on the disk.</returns>
-    internal long TakeWrite(long growth)
+    internal long ReserveSpace(long growth)
     {
         Writes++;
-        var taken = Math.Min(growth, Room ?? growth);
-        Room -= taken;
+        var taken = Math.Min(growth, FreeBytes ?? growth);
+        FreeBytes -= taken;
         return taken;
     }
 
-    internal void GiveBack(long room) => Room += room;
+    internal void ReleaseSpace(long bytes) => FreeBytes += bytes;
 
-    internal void TakeSync(string name)
+    internal void BeginSync(string name)
     {
         Syncing(name);
         Syncs.Add(name);
@@ -246,10 +246,10 @@ internal sealed class FaultyDisk : IDisk
 
     private void Restart()
     {
-        Life++;
+        Generation++;
         ChangesLeft = null;
         SyncsLeft = null;
         IsFullAtSync = false;
-        Room = null;
+        FreeBytes = null;
     }
 }

@@ -5,7 +5,7 @@ namespace Simulation.Disks;
 /// <summary>Represents an open file on a <see cref="FaultyDisk"/>.</summary>
 internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file) : IDiskFile
 {
-    private readonly int _life = disk.Life;
+    private readonly int _generation = disk.Generation;
 
     public long Length => file.Length;
 
@@ -15,20 +15,20 @@ internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file)
     {
         Change();
         var growth = Math.Max(0, offset + bytes.Length - file.Length);
-        var lacking = growth - disk.TakeWrite(growth);
+        var shortfall = growth - disk.ReserveSpace(growth);
 
         // If the disk is full, write only the bytes that fit.
-        file.Write(bytes[..(int)Math.Max(0, bytes.Length - lacking)], offset);
-        if (lacking > 0)
+        file.Write(bytes[..(int)Math.Max(0, bytes.Length - shortfall)], offset);
+        if (shortfall > 0)
         {
             throw new DiskException("No space left on device", isFull: true);
         }
     }
 
-    public void Cut(long length)
+    public void Truncate(long length)
     {
         Change();
-        disk.GiveBack(file.Length - length);
+        disk.ReleaseSpace(file.Length - length);
         file.Cut(length);
     }
 
@@ -37,11 +37,11 @@ internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file)
         Change();
         try
         {
-            disk.TakeSync(name);
+            disk.BeginSync(name);
         }
         catch (DiskException)
         {
-            file.Forget();
+            file.DropPending();
             throw;
         }
 
@@ -55,7 +55,7 @@ internal sealed class FaultyFile(FaultyDisk disk, string name, FaultyInode file)
 
     private void Change()
     {
-        if (_life != disk.Life)
+        if (_generation != disk.Generation)
         {
             throw new InvalidOperationException($"{name} was modified by a process that has already exited.");
         }

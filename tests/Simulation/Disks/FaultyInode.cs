@@ -71,7 +71,7 @@ internal sealed class FaultyInode
     }
 
     /// <summary>Makes the file's entire current contents durable.</summary>
-    public void Settle()
+    public void Flush()
     {
         lock (_lock)
         {
@@ -81,28 +81,28 @@ internal sealed class FaultyInode
     }
 
     /// <summary>Simulates a failed fsync. The OS keeps the unwritten pages in its cache but marks them as clean.</summary>
-    public void Forget() => _pending.Clear();
+    public void DropPending() => _pending.Clear();
 
-    public void Decay(byte[] bytes)
+    public void Corrupt(byte[] bytes)
     {
         (_durable, _current) = ([.. bytes], [.. bytes]);
         _pending.Clear();
     }
 
-    public void CutPower(Random random, double share)
+    public void CutPower(Random random, double survivalRate)
     {
         foreach (var (offset, bytes) in _pending)
         {
             if (bytes is null)
             {
-                _durable = random.NextDouble() < share ? _durable[..(int)Math.Min(offset, _durable.Count)] : _durable;
+                _durable = random.NextDouble() < survivalRate ? _durable[..(int)Math.Min(offset, _durable.Count)] : _durable;
                 continue;
             }
 
             for (var start = 0L; start < bytes.Length;)
             {
                 var length = Math.Min(SectorBytes - ((offset + start) % SectorBytes), bytes.Length - start);
-                if (random.NextDouble() < share)
+                if (random.NextDouble() < survivalRate)
                 {
                     // Occasionally simulate a torn write, in which the end of the sector is missing.
                     var count = random.Next(20) == 0 ? random.Next((int)length) : (int)length;

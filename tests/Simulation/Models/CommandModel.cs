@@ -22,7 +22,7 @@ internal static class CommandModel
     }
 
     /// <summary>Returns the value of a key, or <see langword="null"/> if the key doesn't exist.</summary>
-    public static string? ValueOf(string state, string key)
+    public static string? GetValue(string state, string key)
     {
         foreach (var line in state.AsSpan().EnumerateLines())
         {
@@ -38,7 +38,7 @@ internal static class CommandModel
     private static (string State, string Reply) Execute(string state, string[] command)
     {
         var key = command[1];
-        var before = ValueOf(state, key);
+        var before = GetValue(state, key);
         var (after, reply) = command[0] is "LRANGE" or "RPUSH" or "LPOP" or "BLPOP"
             ? ListModel.Execute(command, before)
             : command[0][0] == 'X' ? StreamModel.Execute(command, before)

@@ -16,13 +16,13 @@ internal static class StreamModel
         {
             ["XADD", _, "1-*", "f", var text] => (Format(last + 1, [.. entries, $"{last + 1} {text}"]), $"$1-{last + 1}"),
             ["XRANGE", ..] => (before, $"[{string.Join(' ', entries.Select(entry => entry.Split(' ')).Select(entry => $"[$1-{entry[0]} [$f ${entry[1]}]]"))}]"),
-            ["XTRIM", _, "MAXLEN", var most] => Trim(before, last, entries, int.Parse(most, CultureInfo.InvariantCulture)),
+            ["XTRIM", _, "MAXLEN", var maxLength] => Trim(before, last, entries, int.Parse(maxLength, CultureInfo.InvariantCulture)),
             _ => throw new ArgumentException($"{command[0]} has no model.", nameof(command)),
         };
     }
 
-    private static (string? After, string Reply) Trim(string? before, int last, string[] entries, int most) =>
-        entries.Length > most ? (Format(last, entries[^most..]), $":{entries.Length - most}") : (before, ":0");
+    private static (string? After, string Reply) Trim(string? before, int last, string[] entries, int maxLength) =>
+        entries.Length > maxLength ? (Format(last, entries[^maxLength..]), $":{entries.Length - maxLength}") : (before, ":0");
 
     private static (int Last, string[] Entries) Parse(string? value)
     {

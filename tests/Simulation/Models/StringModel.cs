@@ -20,7 +20,7 @@ internal static class StringModel
         ["GETDEL", _] => (null, before ?? "_"),
 
         ["FUNCTION", var name, var text] => ($"${text}", $"${name}"),
-        ["FCALL_RO", _, "0"] => (before, before ?? $"${Programs.FirstVersion}"),
+        ["FCALL_RO", _, "0"] => (before, before ?? $"${LuaWrappers.FirstVersion}"),
         _ => throw new ArgumentException($"{command[0]} has no model.", nameof(command)),
     };
 

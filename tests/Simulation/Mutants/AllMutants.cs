@@ -18,20 +18,20 @@ internal static class AllMutants
     [
         ("a vote is not persisted", () => new LogMutant(write => write with { HardState = write.HardState is { } state ? state with { Vote = 0 } : null }, [])),
         ("a term is not persisted", () => new LogMutant(write => write with { HardState = null }, [])),
-        ("what is not on the disk is acknowledged", () => new LogMutant(write => write, [DiskNeed.Caller, DiskNeed.Clients])),
-        ("a leader puts off its own log, and counts it as written", () => new LogMutant(write => write, [DiskNeed.Clients])),
+        ("what is not on the disk is acknowledged", () => new LogMutant(write => write, [FlushMode.Caller, FlushMode.Clients])),
+        ("a leader puts off its own log, and counts it as written", () => new LogMutant(write => write, [FlushMode.Clients])),
         ("files are not synced", () => new DiskMutant()),
         ("reads are not confirmed by others", () => new PeersMutant(message => message, (message, inbox) => Confirm(message, inbox))),
         ("replies leave before a majority has the entries", () => new PeersMutant(message => message, (message, inbox) => Acknowledge(message, inbox))),
         ("a follower acknowledges more than it was sent", () => new PeersMutant(AcknowledgeMore, (_, _) => { })),
         ("entries count as committed that the leader has only sent", () => new PeersMutant(CommitAll, (_, _) => { })),
         ("votes are granted to whoever asks", () => new PeersMutant(Grant, (_, _) => { })),
-        ("data is not rebuilt after its end was cut off", () => new DataMutant(data => new WrongData(data) { IsNeverEmptied = true })),
-        ("the first entry after a snapshot is executed twice", () => new DataMutant(data => new WrongData(data) { IsDoubled = true })),
+        ("data is not rebuilt after its end was cut off", () => new DataMutant(data => new MutantData(data) { SkipsClear = true })),
+        ("the first entry after a snapshot is executed twice", () => new DataMutant(data => new MutantData(data) { AppliesFirstTwice = true })),
         ("a follower reads before it has executed what it has acknowledged", () => new PeersMutant(ReadEarlier, (_, _) => { })),
-        ("a snapshot lacks what was answered to clients that ask again", () => new DataMutant(data => new WrongData(data) { LacksAnswers = true })),
+        ("a snapshot lacks what was answered to clients that ask again", () => new DataMutant(data => new MutantData(data) { LosesReplies = true })),
         ("entries of earlier terms are committed by counting", () => new RulesMutant(new CountingRules())),
-        ("members change before the last change is decided", () => new RulesMutant(new HastyRules())),
+        ("members change before the last change is decided", () => new RulesMutant(new EagerMembershipRules())),
         .. CacheMutants.List,
     ];
 
@@ -45,7 +45,7 @@ internal static class AllMutants
     {
         if (message is HeartbeatRequest request)
         {
-            inbox.Received(new HeartbeatReply(request.To, request.From, request.Term, request.Round));
+            inbox.OnMessage(new HeartbeatReply(request.To, request.From, request.Term, request.Round));
         }
     }
 
@@ -53,7 +53,7 @@ internal static class AllMutants
     {
         if (message is AppendRequest request)
         {
-            inbox.Received(new AppendReply(request.To, request.From, request.Term, IsAccepted: true, request.LastIndex, LogPosition.Origin, IsRepairing: false));
+            inbox.OnMessage(new AppendReply(request.To, request.From, request.Term, IsAccepted: true, request.LastIndex, LogPosition.Origin, IsRepairing: false));
         }
     }
 
@@ -67,12 +67,12 @@ internal static class AllMutants
 
     private sealed class CountingRules : LeaderRules
     {
-        public override bool IsCommittedByCount(long entryTerm, long term) => true;
+        public override bool CanCommit(long entryTerm, long term) => true;
     }
 
-    private sealed class HastyRules : LeaderRules
+    private sealed class EagerMembershipRules : LeaderRules
     {
-        public override ChangeRefusal JudgeChange(bool isEstablished, bool areMembersCommitted) => ChangeRefusal.None;
+        public override MembershipError CheckChange(bool isEstablished, bool areMembersCommitted) => MembershipError.None;
     }
 
     private sealed class RulesMutant(LeaderRules rules) : Mutant
@@ -80,24 +80,24 @@ internal static class AllMutants
         public override LeaderRules Rules => rules;
     }
 
-    private sealed class LogMutant(Func<LogWrite, LogWrite> change, DiskNeed[] eager) : Mutant
+    private sealed class LogMutant(Func<LogWrite, LogWrite> change, FlushMode[] eager) : Mutant
     {
-        public override IGroupLog Around(IGroupLog log, SimulatedMachine machine) => new WrongLog(log, change, eager);
+        public override IRaftLogWriter Wrap(IRaftLogWriter log, SimulatedMachine machine) => new MutantLog(log, change, eager);
     }
 
     private sealed class DiskMutant : Mutant
     {
-        public override IDisk Around(IDisk disk) => new WrongDisk(disk);
+        public override IDisk Wrap(IDisk disk) => new NoSyncDisk(disk);
     }
 
-    private sealed class PeersMutant(Func<RaftMessage, RaftMessage> change, Action<RaftMessage, PeerInbox> answer) : Mutant
+    private sealed class PeersMutant(Func<RaftMessage, RaftMessage> change, Action<RaftMessage, PeerInbox> forgeReply) : Mutant
     {
-        public override IPeers Around(IPeers peers, PeerInbox inbox, SimulatedMachine machine) =>
-            new WrongPeers(peers, change, message => answer(message, inbox));
+        public override IPeers Wrap(IPeers peers, PeerInbox inbox, SimulatedMachine machine) =>
+            new MutantPeers(peers, change, message => forgeReply(message, inbox));
     }
 
-    private sealed class DataMutant(Func<IGroupData, WrongData> change) : Mutant
+    private sealed class DataMutant(Func<IStateMachine, MutantData> change) : Mutant
     {
-        public override IGroupData Around(IGroupData data, SimulatedMachine machine) => change(data);
+        public override IStateMachine Wrap(IStateMachine data, SimulatedMachine machine) => change(data);
     }
 }

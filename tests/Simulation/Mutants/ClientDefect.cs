@@ -4,13 +4,13 @@ namespace Simulation.Mutants;
 internal enum ClientDefect
 {
     None,
-    FillsAtAnyMember,
+    FillsFromAnyNode,
     TracksAfterReply,
-    StoresOvertakenReply,
+    StoresInvalidatedReply,
     AcknowledgesFirst,
     CountsFromReply,
     TakesValueFirst,
-    ReadsKeysApart,
+    ReadsKeysSeparately,
     ClockStopsInSleep,
     KeepsEntries,
     KeepsLease,

@@ -21,37 +21,37 @@ internal static class EarlyRelease
     /// <summary>
     /// Returns the server's Raft node if it is a leader that is waiting for a cache acknowledgment; otherwise, <see langword="null"/>.
     /// </summary>
-    private static GroupNode? WaitingLeader(ServerContext? server) =>
-        server?.Services.Group.Lifecycle.Node is { Lead.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
+    private static RaftHost? WaitingLeader(ServerContext? server) =>
+        server?.Services.Raft.Lifecycle.Node is { Leadership.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
 
     /// <summary>Returns the commit index that the leader would have if it didn't wait for near caches.</summary>
-    private static long Agreed(RaftMember core) => !core.AreMembersCommitted ? core.Commit
-        : Math.Max(core.Commit, Quorum.Reached([core.PersistedIndex, .. core.Progress.Where(one => one.IsVoter).Select(one => one.Match)]));
+    private static long GetQuorumIndex(RaftCore core) => !core.AreMembersCommitted ? core.Commit
+        : Math.Max(core.Commit, Quorum.GetMajorityValue([core.PersistedIndex, .. core.Progress.Where(one => one.IsVoter).Select(one => one.Match)]));
 
     internal sealed class OfWrites : Mutant
     {
         public override bool NeedsCaches => true;
 
-        public override void AfterRound(ServerContext server)
+        public override void AfterIteration(ServerContext server)
         {
             if (WaitingLeader(server) is { } node)
             {
-                server.Held.Release(new Agreement(Agreed(node.Core), Read: 0, Invalidation: long.MaxValue));
+                server.Held.Release(new CommitBarrier(GetQuorumIndex(node.Core), Read: 0, Invalidation: long.MaxValue));
             }
         }
     }
 
-    internal class OfCommands(params string[] names) : WrongTracking
+    internal class OfCommands(params string[] names) : TrackingMutant
     {
-        public override void AfterRound(ServerContext server)
+        public override void AfterIteration(ServerContext server)
         {
-            base.AfterRound(server);
+            base.AfterIteration(server);
             server.Services.Observer.Executed ??= (Session session, in RespRequest request, IReadOnlyList<int> _) =>
             {
-                if (WaitingLeader(server) is { Lead: { HasUnproposed: false } lead, Core: { HasLease: true } core }
-                    && Agreed(core) >= lead.ChangedIndex && names.Contains(Encoding.ASCII.GetString(request[0])) && Overtakes(request[1]))
+                if (WaitingLeader(server) is { Leadership: { HasUnproposed: false } lead, Core: { HasLease: true } core }
+                    && GetQuorumIndex(core) >= lead.ChangedIndex && names.Contains(Encoding.ASCII.GetString(request[0])) && Overtakes(request[1]))
                 {
-                    session.TellsOfData = false;
+                    session.RevealsData = false;
                 }
             };
         }
@@ -84,17 +84,17 @@ internal static class EarlyRelease
 
         public override bool NeedsCaches => true;
 
-        public override void AfterRound(ServerContext server) => _servers[server.Machine] = server;
+        public override void AfterIteration(ServerContext server) => _servers[server.Machine] = server;
 
-        public override IPeers Around(IPeers peers, PeerInbox inbox, SimulatedMachine machine) => new WrongPeers(
+        public override IPeers Wrap(IPeers peers, PeerInbox inbox, SimulatedMachine machine) => new MutantPeers(
             peers,
-            message => WaitingLeader(_servers.GetValueOrDefault(machine)) is { } node ? Tell(message, node.Core) : message,
+            message => WaitingLeader(_servers.GetValueOrDefault(machine)) is { } node ? LeakCommitIndex(message, node.Core) : message,
             _ => { });
 
-        private static RaftMessage Tell(RaftMessage message, RaftMember core) => message switch
+        private static RaftMessage LeakCommitIndex(RaftMessage message, RaftCore core) => message switch
         {
-            HeartbeatRequest heartbeat => heartbeat with { LeaderCommit = Agreed(core) },
-            ReadIndexReply read => read with { Index = Agreed(core) },
+            HeartbeatRequest heartbeat => heartbeat with { LeaderCommit = GetQuorumIndex(core) },
+            ReadIndexReply read => read with { Index = GetQuorumIndex(core) },
             _ => message,
         };
     }

@@ -19,23 +19,23 @@ internal class Mutant
     /// <summary>Gets the rules that the leader uses for commit and membership decisions.</summary>
     public virtual LeaderRules Rules => LeaderRules.Raft;
 
-    public LeaseRules Leases { get; init; } = LeaseRules.Exact;
+    public LeaseRules Leases { get; init; } = LeaseRules.Default;
 
     public ClientDefect ClientDefect { get; init; }
 
     /// <summary>Gets a value indicating whether the bug can only be detected in a run that uses near caches.</summary>
-    public virtual bool NeedsCaches => Leases != LeaseRules.Exact || ClientDefect != ClientDefect.None;
+    public virtual bool NeedsCaches => Leases != LeaseRules.Default || ClientDefect != ClientDefect.None;
 
     /// <summary>Called after each event loop iteration so that the mutant can modify the server's state.</summary>
-    public virtual void AfterRound(ServerContext server)
+    public virtual void AfterIteration(ServerContext server)
     {
     }
 
-    public virtual IDisk Around(IDisk disk) => disk;
+    public virtual IDisk Wrap(IDisk disk) => disk;
 
-    public virtual IGroupLog Around(IGroupLog log, SimulatedMachine machine) => log;
+    public virtual IRaftLogWriter Wrap(IRaftLogWriter log, SimulatedMachine machine) => log;
 
-    public virtual IPeers Around(IPeers peers, PeerInbox inbox, SimulatedMachine machine) => peers;
+    public virtual IPeers Wrap(IPeers peers, PeerInbox inbox, SimulatedMachine machine) => peers;
 
-    public virtual IGroupData Around(IGroupData data, SimulatedMachine machine) => data;
+    public virtual IStateMachine Wrap(IStateMachine data, SimulatedMachine machine) => data;
 }

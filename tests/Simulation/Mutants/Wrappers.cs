@@ -12,18 +12,18 @@ namespace Simulation.Mutants;
 /// <param name="log">The underlying log.</param>
 /// <param name="change">The function that alters each write.</param>
 /// <param name="eager">The flush reasons for which all pending writes are immediately reported as durable.</param>
-internal sealed class WrongLog(IGroupLog log, Func<LogWrite, LogWrite> change, DiskNeed[] eager) : IGroupLog
+internal sealed class MutantLog(IRaftLogWriter log, Func<LogWrite, LogWrite> change, FlushMode[] eager) : IRaftLogWriter
 {
     /// <summary>The leader performs only one in this many flushes for clients and skips the rest.</summary>
-    private const int MostPutOff = 50;
+    private const int FlushInterval = 50;
 
     private long _posted;
     private long _claimed;
-    private int _putOff;
+    private int _skipped;
 
     public long Durable => Math.Max(_claimed, log.Durable);
 
-    public DiskException? Problem => log.Problem;
+    public DiskException? Error => log.Error;
 
     public long PendingBytes => log.PendingBytes;
 
@@ -35,18 +35,18 @@ internal sealed class WrongLog(IGroupLog log, Func<LogWrite, LogWrite> change, D
         log.Post(change(write));
     }
 
-    public void Flush(DiskNeed need)
+    public void Flush(FlushMode mode)
     {
-        if (eager.Contains(need))
+        if (eager.Contains(mode))
         {
             _claimed = _posted;
-            if (need == DiskNeed.Clients && ++_putOff % MostPutOff != 0)
+            if (mode == FlushMode.Clients && ++_skipped % FlushInterval != 0)
             {
                 return;
             }
         }
 
-        log.Flush(need);
+        log.Flush(mode);
     }
 
     public void PostCompact(long index) => log.PostCompact(index);
@@ -57,8 +57,8 @@ internal sealed class WrongLog(IGroupLog log, Func<LogWrite, LogWrite> change, D
 /// <summary>A faulty peer transport that alters outgoing messages or forges replies to them.</summary>
 /// <param name="peers">The underlying transport.</param>
 /// <param name="change">The function that alters each message.</param>
-/// <param name="answer">The callback that receives each message and may forge an immediate reply.</param>
-internal sealed class WrongPeers(IPeers peers, Func<RaftMessage, RaftMessage> change, Action<RaftMessage> answer) : IPeers
+/// <param name="forgeReply">The callback that receives each message and may forge an immediate reply.</param>
+internal sealed class MutantPeers(IPeers peers, Func<RaftMessage, RaftMessage> change, Action<RaftMessage> forgeReply) : IPeers
 {
     public TimeSpan? NextDeadline => peers.NextDeadline;
 
@@ -68,18 +68,18 @@ internal sealed class WrongPeers(IPeers peers, Func<RaftMessage, RaftMessage> ch
 
     public void RequireVersion(int version) => peers.RequireVersion(version);
 
-    public string? Exclusion => peers.Exclusion;
+    public string? PermanentError => peers.PermanentError;
 
     public bool IsConnected(ulong id) => peers.IsConnected(id);
 
     public void SetMembers(MemberSet members, bool areLatest) => peers.SetMembers(members, areLatest);
 
-    public void MayBeAt(ulong id, HostAndPort address) => peers.MayBeAt(id, address);
+    public void AddAlternateAddress(ulong id, HostAndPort address) => peers.AddAlternateAddress(id, address);
 
     public void Send(RaftMessage message)
     {
         peers.Send(change(message));
-        answer(message);
+        forgeReply(message);
     }
 
     public void Ready(int token, Readiness readiness, TimeSpan now) => peers.Ready(token, readiness, now);

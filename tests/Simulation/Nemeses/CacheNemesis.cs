@@ -6,33 +6,33 @@ namespace Simulation.Nemeses;
 /// Injects faults into caching clients by stalling them and dropping their connections. In some runs, it also triggers frequent leadership
 /// transfers.
 /// </summary>
-internal sealed class CacheNemesis(Life life, OperatorNemesis operators)
+internal sealed class CacheNemesis(Simulator simulator, OperatorNemesis operators)
 {
     public void Begin(TimeSpan until)
     {
-        foreach (var client in life.Clients.Caching)
+        foreach (var client in simulator.Clients.Caching)
         {
-            Repeat(() => Trouble(client), life.ElectionTime * life.Random.Next(1, 5), until);
+            Repeat(() => InjectFault(client), simulator.ElectionTime * simulator.Random.Next(1, 5), until);
         }
 
-        if (life.Clients.Caching.Count > 0 && life.Random.Next(3) == 0)
+        if (simulator.Clients.Caching.Count > 0 && simulator.Random.Next(3) == 0)
         {
-            Repeat(Transfer, 10 * life.ElectionTime, until);
+            Repeat(Transfer, 10 * simulator.ElectionTime, until);
         }
     }
 
-    private void Repeat(Action action, TimeSpan maxPause, TimeSpan until) => life.Agenda.In(maxPause * life.Random.NextDouble(), () =>
+    private void Repeat(Action action, TimeSpan maxPause, TimeSpan until) => simulator.Scheduler.Schedule(maxPause * simulator.Random.NextDouble(), () =>
     {
-        if (life.Agenda.Now < until)
+        if (simulator.Scheduler.Now < until)
         {
             action();
             Repeat(action, maxPause, until);
         }
     });
 
-    private void Trouble(CachingClient client)
+    private void InjectFault(CachingClient client)
     {
-        switch (life.Random.Next(6))
+        switch (simulator.Random.Next(6))
         {
             case 0:
                 client.Process.Sleep();
@@ -56,7 +56,7 @@ internal sealed class CacheNemesis(Life life, OperatorNemesis operators)
     /// </summary>
     private void Transfer()
     {
-        life.Network.TransferDelay = 3 * life.ElectionTime * life.Random.Next(2);
+        simulator.Network.TransferDelay = 3 * simulator.ElectionTime * simulator.Random.Next(2);
         operators.Transfer();
     }
 }

@@ -3,31 +3,31 @@ using Simulation.Nodes;
 namespace Simulation.Nemeses;
 
 /// <summary>Injects disk faults: slow writes, full disks, failed syncs and bit rot. Only one node's disk is corrupted at a time.</summary>
-internal sealed class DiskNemesis(Life life)
+internal sealed class DiskNemesis(Simulator simulator)
 {
-    private Random Random => life.Random;
+    private Random Random => simulator.Random;
 
-    public void Slow(SimulatedNode node) => node.SlowestWrite = TimeSpan.FromMilliseconds(Random.Next(2, 300));
+    public void Slow(SimulatedNode node) => node.MaxWriteLatency = TimeSpan.FromMilliseconds(Random.Next(2, 300));
 
-    public static void Hurry(SimulatedNode node) => node.SlowestWrite = TimeSpan.FromMilliseconds(2);
+    public static void ResetLatency(SimulatedNode node) => node.MaxWriteLatency = TimeSpan.FromMilliseconds(2);
 
     /// <summary>Leaves a node's disk with almost no free space.</summary>
     public void Fill(SimulatedNode node)
     {
         node.HasDiskFault = true;
-        node.Disk.Room = Random.Next(2000);
-        life.Trace($"{node.Name} has {node.Disk.Room} bytes of free disk space");
+        node.Disk.FreeBytes = Random.Next(2000);
+        simulator.Trace($"{node.Name} has {node.Disk.FreeBytes} bytes of free disk space");
     }
 
     /// <summary>Removes the free space limit from a node's disk.</summary>
-    public static void Empty(SimulatedNode node) => node.Disk.Room = null;
+    public static void FreeSpace(SimulatedNode node) => node.Disk.FreeBytes = null;
 
     /// <summary>Makes one of the next few syncs fail on a random node.</summary>
-    public void FailSync() => WithSome(node => node.IsUp, node =>
+    public void FailSync() => WithRandomNode(node => node.IsUp, node =>
     {
         node.HasDiskFault = true;
         node.Disk.SyncsLeft = Random.Next(4);
-        life.Trace($"{node.Name} will fail to sync after {node.Disk.SyncsLeft} more syncs");
+        simulator.Trace($"{node.Name} will fail to sync after {node.Disk.SyncsLeft} more syncs");
     });
 
     /// <summary>Kills a random node and flips one bit on its disk.</summary>
@@ -36,14 +36,14 @@ internal sealed class DiskNemesis(Life life)
     /// time either. That could erase the evidence that the last write completed, making the corruption look like a torn write (see
     /// ARCHITECTURE.md).
     /// </remarks>
-    public void Decay()
+    public void Corrupt()
     {
-        if (life.Nodes.Exists(node => node.IsDamaged))
+        if (simulator.Nodes.Exists(node => node.IsDamaged))
         {
             return;
         }
 
-        WithSome(node => node.IsUp && node.Disk.List().Count > 0, node =>
+        WithRandomNode(node => node.IsUp && node.Disk.List().Count > 0, node =>
         {
             node.Crash(losesPower: false);
             var names = node.Disk.List().Order(StringComparer.Ordinal).Where(name => node.Disk.Read(name).Length > 0).ToArray();
@@ -51,13 +51,13 @@ internal sealed class DiskNemesis(Life life)
             var offset = Random.Next(node.Disk.Read(name).Length);
             node.Disk.Flip(name, offset, Random.Next(8));
             node.Damage();
-            life.Trace($"flipped a bit on {node.Name} in {name} at offset {offset}");
+            simulator.Trace($"flipped a bit on {node.Name} in {name} at offset {offset}");
         });
     }
 
-    private void WithSome(Func<SimulatedNode, bool> which, Action<SimulatedNode> action)
+    private void WithRandomNode(Func<SimulatedNode, bool> predicate, Action<SimulatedNode> action)
     {
-        var nodes = life.Nodes.Where(which).ToArray();
+        var nodes = simulator.Nodes.Where(predicate).ToArray();
         if (nodes.Length > 0)
         {
             action(nodes[Random.Next(nodes.Length)]);

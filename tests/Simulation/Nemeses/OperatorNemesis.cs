@@ -10,28 +10,28 @@ namespace Simulation.Nemeses;
 /// <summary>
 /// Simulates operator actions: adding, removing and replacing nodes, transferring leadership, taking snapshots and changing clocks.
 /// </summary>
-internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
+internal sealed class OperatorNemesis(Simulator simulator, NetworkNemesis network)
 {
     private static readonly UInt128 Cluster = new(0x0123456789abcdef, 0x0123456789abcdef);
 
-    private Random Random => life.Random;
+    private Random Random => simulator.Random;
 
     /// <summary>Transfers leadership to either a random node or the most up-to-date follower.</summary>
     public void Transfer()
     {
-        if (life.Leader is { } leader)
+        if (simulator.Leader is { } leader)
         {
-            string[] request = Random.Next(2) == 0 ? ["RAFT.TRANSFER_LEADER"] : ["RAFT.TRANSFER_LEADER", $"{SomeMember().Id}"];
-            Ask(leader, request, _ => { });
+            string[] request = Random.Next(2) == 0 ? ["RAFT.TRANSFER_LEADER"] : ["RAFT.TRANSFER_LEADER", $"{PickMember().Id}"];
+            Send(leader, request, _ => { });
         }
     }
 
     public void TakeSnapshot()
     {
-        var running = life.Nodes.Where(node => node.IsRunning).ToArray();
+        var running = simulator.Nodes.Where(node => node.IsRunning).ToArray();
         if (running.Length > 0)
         {
-            Ask(running[Random.Next(running.Length)], ["RAFT.SNAPSHOT"], _ => { });
+            Send(running[Random.Next(running.Length)], ["RAFT.SNAPSHOT"], _ => { });
         }
     }
 
@@ -40,19 +40,19 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
     /// </summary>
     public void Add()
     {
-        if (life.Leader is not { } leader || life.Nodes.Find(node => node is { Id: 0, IsUp: false } || IsRemoved(node, leader.Core!)) is not { } spare)
+        if (simulator.Leader is not { } leader || simulator.Nodes.Find(node => node is { Id: 0, IsUp: false } || IsRemoved(node, leader.Core!)) is not { } spare)
         {
             return;
         }
 
         spare.Replace();
 
-        Ask(leader, ["RAFT.NODE", "ADD", "0", $"{spare.Name}:7000", spare.ClientAddress], reply =>
+        Send(leader, ["RAFT.NODE", "ADD", "0", $"{spare.Name}:7000", spare.ClientAddress], reply =>
         {
             if (reply is { IsError: false } added && spare is { Id: 0, IsUp: false })
             {
                 spare.Start();
-                spare.Enter(new Joined((ulong)added.AsArray()[0].AsInt64(), Cluster, MemberSetCodec.Decode(added.AsArray()[2].AsBytes())));
+                spare.Enter(new JoinReply((ulong)added.AsArray()[0].AsInt64(), Cluster, MemberSetCodec.Decode(added.AsArray()[2].AsBytes())));
             }
         });
     }
@@ -62,12 +62,12 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
     /// </summary>
     public void Remove()
     {
-        if (life.Leader is not { } leader || life.Members.VoterCount <= 3)
+        if (simulator.Leader is not { } leader || simulator.Members.VoterCount <= 3)
         {
             return;
         }
 
-        Remove(leader, life.Nodes.Find(node => node.IsDamaged)?.Id ?? SomeMember().Id);
+        Remove(leader, simulator.Nodes.Find(node => node.IsDamaged)?.Id ?? PickMember().Id);
     }
 
     /// <summary>
@@ -76,11 +76,11 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
     /// </summary>
     public void ReplaceLost()
     {
-        if (life.Members.VoterCount > 3)
+        if (simulator.Members.VoterCount > 3)
         {
             Remove();
         }
-        else if (life.Members.VoterCount == life.Members.Members.Length)
+        else if (simulator.Members.VoterCount == simulator.Members.Members.Length)
         {
             Add();
         }
@@ -90,16 +90,16 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
     /// Partitions the leader into a minority and asks it to remove two nodes on the other side at once (scenario J3). The leader must not
     /// commit these changes with its minority, because the majority elects its own leader.
     /// </summary>
-    public void RemoveAcross()
+    public void RemoveAcrossPartition()
     {
-        if (life.Leader is not { } leader || life.Members.VoterCount <= 3)
+        if (simulator.Leader is not { } leader || simulator.Members.VoterCount <= 3)
         {
             return;
         }
 
-        var others = life.Members.Members.Select(member => member.Id).Where(id => id != leader.Id && life.Members.IsVoter(id)).ToArray();
+        var others = simulator.Members.Members.Select(member => member.Id).Where(id => id != leader.Id && simulator.Members.IsVoter(id)).ToArray();
         Random.Shuffle(others);
-        var cut = ((life.Members.VoterCount - 1) / 2) - 1;
+        var cut = ((simulator.Members.VoterCount - 1) / 2) - 1;
         network.Split([leader.Id, .. others[..cut]]);
         Remove(leader, others[cut]);
         Remove(leader, others[cut + 1]);
@@ -111,7 +111,7 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
     /// </summary>
     public void StepClock()
     {
-        var clock = life.Nodes[Random.Next(life.Nodes.Count)].Clock;
+        var clock = simulator.Nodes[Random.Next(simulator.Nodes.Count)].Clock;
         if (Random.Next(2) == 0)
         {
             clock.Correct();
@@ -123,23 +123,23 @@ internal sealed class OperatorNemesis(Life life, NetworkNemesis network)
         }
     }
 
-    private void Remove(SimulatedNode leader, ulong id) => Ask(leader, ["RAFT.NODE", "REMOVE", $"{id}"], reply =>
+    private void Remove(SimulatedNode leader, ulong id) => Send(leader, ["RAFT.NODE", "REMOVE", $"{id}"], reply =>
     {
         if (reply is { IsError: false } && Random.Next(2) == 0)
         {
-            life.Nodes.Find(node => node.Id == id)?.Replace();
+            simulator.Nodes.Find(node => node.Id == id)?.Replace();
         }
     });
 
-    private static bool IsRemoved(SimulatedNode node, RaftMember leader) => leader.AreMembersCommitted && leader.Members.Retired.Contains(node.Id);
+    private static bool IsRemoved(SimulatedNode node, RaftCore leader) => leader.AreMembersCommitted && leader.Members.Retired.Contains(node.Id);
 
-    private Member SomeMember() => life.Members.Members[Random.Next(life.Members.Members.Length)];
+    private Member PickMember() => simulator.Members.Members[Random.Next(simulator.Members.Members.Length)];
 
-    private void Ask(SimulatedNode node, string[] request, Action<RespValue?> done)
+    private void Send(SimulatedNode node, string[] request, Action<RespValue?> done)
     {
-        life.Clients.Ask(node, Operation.Request(request), replies: 1, reply =>
+        simulator.Clients.Send(node, Operation.Request(request), replies: 1, reply =>
         {
-            life.Trace($"{node.Name} replies to {string.Join(' ', request)}: {(reply is { } value ? Operation.TextOf(value) : "nothing")}");
+            simulator.Trace($"{node.Name} replies to {string.Join(' ', request)}: {(reply is { } value ? Operation.FormatReply(value) : "nothing")}");
             done(reply);
         });
     }

@@ -10,7 +10,7 @@ namespace Simulation.Nemeses;
 /// No consensus protocol can survive losing every copy of an acknowledged entry. A disk is therefore restored only when the other nodes
 /// have all of its entries and the membership hasn't changed since the copy was made.
 /// </remarks>
-internal sealed class RestoreNemesis(Life life, NetworkNemesis network)
+internal sealed class RestoreNemesis(Simulator simulator, NetworkNemesis network)
 {
     private const int MaxAttempts = 200;
 
@@ -21,16 +21,16 @@ internal sealed class RestoreNemesis(Life life, NetworkNemesis network)
     /// </summary>
     public void Begin()
     {
-        var running = life.Nodes.Where(node => node is { IsRunning: true, Core: not null }).ToArray();
-        if (life.Random.Next(3) > 0 && life.Leader is { } leader)
+        var running = simulator.Nodes.Where(node => node is { IsRunning: true, Core: not null }).ToArray();
+        if (simulator.Random.Next(3) > 0 && simulator.Leader is { } leader)
         {
             network.Split([leader.Id]);
-            life.Agenda.In(life.ElectionTime, () => Copy(leader));
-            life.Agenda.In(life.ElectionTime * 3, network.Heal);
+            simulator.Scheduler.Schedule(simulator.ElectionTime, () => Copy(leader));
+            simulator.Scheduler.Schedule(simulator.ElectionTime * 3, network.Heal);
         }
         else if (running.Length > 0)
         {
-            Copy(running[life.Random.Next(running.Length)]);
+            Copy(running[simulator.Random.Next(running.Length)]);
         }
     }
 
@@ -38,9 +38,9 @@ internal sealed class RestoreNemesis(Life life, NetworkNemesis network)
     {
         if (node is { IsDamaged: false, Core: { AreMembersCommitted: true } core })
         {
-            life.Trace($"the disk of {node.Name} is copied");
+            simulator.Trace($"the disk of {node.Name} is copied");
             var copy = new DiskCopy(node.Disk.Copy(), node.Id, core.Members);
-            life.Agenda.In(life.ElectionTime * 4 * life.Random.NextDouble(), () => Restore(node, copy, MaxAttempts));
+            simulator.Scheduler.Schedule(simulator.ElectionTime * 4 * simulator.Random.NextDouble(), () => Restore(node, copy, MaxAttempts));
         }
     }
 
@@ -51,19 +51,19 @@ internal sealed class RestoreNemesis(Life life, NetworkNemesis network)
             return;
         }
 
-        if (life.Nodes.Exists(other => other.IsDamaged) || node.Core is not { } core || !IsRedundant(core, copy.Members))
+        if (simulator.Nodes.Exists(other => other.IsDamaged) || node.Core is not { } core || !IsRedundant(core, copy.Members))
         {
-            life.Agenda.In(TimeSpan.FromMilliseconds(7), () => Restore(node, copy, attempts - 1));
+            simulator.Scheduler.Schedule(TimeSpan.FromMilliseconds(7), () => Restore(node, copy, attempts - 1));
             return;
         }
 
         node.Restore(copy.Disk);
-        node.StartAgain();
+        node.Restart();
     }
 
-    private bool IsRedundant(RaftMember core, MemberSet members) =>
+    private bool IsRedundant(RaftCore core, MemberSet members) =>
         members.VoterCount > 2 && core.Last.Term == core.Term && members.Members.All(member =>
-            life.Nodes.Find(node => node.Id == member.Id)?.Core is { } other
+            simulator.Nodes.Find(node => node.Id == member.Id)?.Core is { } other
             && other.Members.Equals(members) && other.Term == core.Term && other.Has(core.Last) && other.PersistedIndex >= core.Last.Index);
 
     private sealed record DiskCopy(FaultyDisk Disk, ulong Id, MemberSet Members);

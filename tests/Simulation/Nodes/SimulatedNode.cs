@@ -19,28 +19,28 @@ namespace Simulation.Nodes;
 internal sealed class SimulatedNode
 {
     /// <summary>The simulated time between two event loop iterations of a busy server.</summary>
-    private static readonly TimeSpan RoundTime = TimeSpan.FromMicroseconds(100);
+    private static readonly TimeSpan IterationTime = TimeSpan.FromMicroseconds(100);
 
     /// <summary>The number of consecutive interrupted event loop iterations that is treated as a livelock.</summary>
     private const int MaxCutShort = 20;
 
-    private readonly Life _life;
+    private readonly Simulator _simulator;
     private readonly Queue<RaftMessage> _unread = new();
-    private readonly List<SimulatedSocket> _unlet = [];
+    private readonly List<SimulatedSocket> _backlog = [];
     private SimulatedMachine? _machine;
     private RedisServer? _server;
-    private TimeSpan? _nextRound;
+    private TimeSpan? _nextIteration;
     private int _cutShort;
     private long _seenCommit;
     private long _ledTerm;
-    private long _wholeAt;
+    private long _repairedAt;
     private LogPosition _seenState;
 
-    public SimulatedNode(Life life, int number)
+    public SimulatedNode(Simulator simulator, int number)
     {
-        _life = life;
+        _simulator = simulator;
         Number = number;
-        Clock = new SimulatedClock(life.Agenda) { Rate = 0.98 + (life.Random.NextDouble() * 0.04) };
+        Clock = new SimulatedClock(simulator.Scheduler) { Rate = 0.98 + (simulator.Random.NextDouble() * 0.04) };
     }
 
     public int Number { get; }
@@ -60,7 +60,7 @@ internal sealed class SimulatedNode
     public bool IsUp => _server is not null;
 
     /// <summary>Gets a value indicating whether the node is down and can be restarted.</summary>
-    public bool MayStart => this is { IsUp: false, IsLost: false, Id: not 0 };
+    public bool CanStart => this is { IsUp: false, IsLost: false, Id: not 0 };
 
     public bool IsPaused => _machine is { IsPaused: true };
 
@@ -75,50 +75,50 @@ internal sealed class SimulatedNode
     /// <summary>Gets or sets a value indicating whether a disk fault was injected, in which case the server is allowed to exit.</summary>
     public bool HasDiskFault { get; set; }
 
-    public GroupLifecycle? Group => _server?.Group;
+    public RaftLifecycle? Group => _server?.Raft;
 
-    public RaftMember? Core => Group?.Node?.Core;
+    public RaftCore? Core => Group?.Node?.Core;
 
-    public bool IsLeader => IsRunning && Group is { Node.Lead: not null };
+    public bool IsLeader => IsRunning && Group is { Node.Leadership: not null };
 
     /// <summary>Sets the maximum latency of a disk write.</summary>
-    public TimeSpan SlowestWrite
+    public TimeSpan MaxWriteLatency
     {
         set
         {
             if (_machine is { } machine)
             {
-                machine.SlowestWrite = value;
+                machine.MaxWriteLatency = value;
             }
         }
     }
 
     public void Start()
     {
-        var machine = _machine = new SimulatedMachine(_life.Agenda, _life.Random, Clock, Disk, _life.Machinery);
+        var machine = _machine = new SimulatedMachine(_simulator.Scheduler, _simulator.Random, Clock, Disk, _simulator.MachineContext);
         RedisServer? server = null;
-        _nextRound = null;
+        _nextIteration = null;
         _seenCommit = 0;
         _ledTerm = 0;
         _seenState = default;
         try
         {
-            server = RedisServer.Create(Setup(), machine, _life.LoggerOf(this));
-            server.Context.Tracking.Table.MaxKeys = _life.Machinery.Tuning.TrackedKeys;
+            server = RedisServer.Create(Setup(), machine, _simulator.CreateLogger(this));
+            server.Context.Tracking.Table.MaxKeys = _simulator.MachineContext.Tuning.TrackedKeys;
             server.Open();
-            machine.IsSnapshotUndecided = () => server.Group.Node is { Snapshots.IsUndecided: true };
+            machine.IsSnapshotUndecided = () => server.Raft.Node is { Snapshots.IsAwaitingCommit: true };
             _server = server;
-            _life.Trace($"{Name} starts");
+            _simulator.Trace($"{Name} starts");
             Wake(machine);
         }
-        catch (Exception problem) when (IsExpected(problem))
+        catch (Exception error) when (IsExpected(error))
         {
-            _life.Trace($"{Name} fails to start: {problem.Message}");
+            _simulator.Trace($"{Name} fails to start: {error.Message}");
             machine.TurnOff(0);
             server?.Abandon();
             Disk.Kill();
             _machine = null;
-            if (problem is LogException or RdbException)
+            if (error is LogException or RdbException)
             {
                 IsLost = true;
             }
@@ -126,9 +126,9 @@ internal sealed class SimulatedNode
     }
 
     /// <summary>Restarts the node if it is down and can be restarted.</summary>
-    public void StartAgain()
+    public void Restart()
     {
-        if (MayStart)
+        if (CanStart)
         {
             Start();
         }
@@ -142,11 +142,11 @@ internal sealed class SimulatedNode
             return;
         }
 
-        machine.TurnOff(_life.Random.Next(4) == 0 ? _life.Random.Next(6) : 0);
+        machine.TurnOff(_simulator.Random.Next(4) == 0 ? _simulator.Random.Next(6) : 0);
         Leave(server);
         if (losesPower)
         {
-            Disk.CutPower(_life.Random, _life.Random.Next(4) / 3.0);
+            Disk.CutPower(_simulator.Random, _simulator.Random.Next(4) / 3.0);
         }
         else
         {
@@ -172,11 +172,11 @@ internal sealed class SimulatedNode
         machine.IsPaused = false;
         while (_unread.TryDequeue(out var message))
         {
-            machine.Inbox?.Received(message);
+            machine.Inbox?.OnMessage(message);
         }
 
-        _unlet.ForEach(Admit);
-        _unlet.Clear();
+        _backlog.ForEach(Admit);
+        _backlog.Clear();
         Wake(machine);
     }
 
@@ -196,36 +196,36 @@ internal sealed class SimulatedNode
     {
         var last = Core!.Last.Index;
         Crash(losesPower: false);
-        _life.Trace($"the disk of {Name} is restored from a copy");
+        _simulator.Trace($"the disk of {Name} is restored from a copy");
         Disk = copy;
         Damage();
-        _wholeAt = Math.Max(_wholeAt, last);
+        _repairedAt = Math.Max(_repairedAt, last);
     }
 
     /// <summary>Marks the node's disk as corrupted until the node catches up with the current commit index.</summary>
     public void Damage()
     {
         IsDamaged = true;
-        _wholeAt = _life.Logs.Committed;
+        _repairedAt = _simulator.Logs.Committed;
     }
 
     /// <summary>Joins the server to the Raft group with the identity that the leader assigned.</summary>
-    public void Enter(Joined joined)
+    public void Enter(JoinReply joined)
     {
         Id = joined.Id;
         try
         {
-            _server!.Group.Enter(joined);
+            _server!.Raft.Join(joined);
             Wake(_machine!);
         }
-        catch (Exception problem) when (IsExpected(problem))
+        catch (Exception error) when (IsExpected(error))
         {
-            End(problem);
+            Exit(error);
         }
     }
 
     /// <summary>Sets the node ID that was assigned when the group was bootstrapped.</summary>
-    public void IsFounded(ulong id) => Id = id;
+    public void SetId(ulong id) => Id = id;
 
     public void Receive(RaftMessage message)
     {
@@ -240,25 +240,25 @@ internal sealed class SimulatedNode
             return;
         }
 
-        machine.Inbox?.Received(message);
+        machine.Inbox?.OnMessage(message);
         Wake(machine);
     }
 
     /// <summary>Notifies the server that a peer is unreachable.</summary>
-    public void Unreachable(ulong id)
+    public void OnPeerUnreachable(ulong id)
     {
         if (IsRunning)
         {
-            _machine!.Inbox?.Unreachable(id);
+            _machine!.Inbox?.OnUnreachable(id);
         }
     }
 
     /// <summary>Notifies the server that a peer's process has exited.</summary>
-    public void Gone(ulong id)
+    public void OnPeerDown(ulong id)
     {
         if (IsRunning)
         {
-            _machine!.Inbox?.Gone(id);
+            _machine!.Inbox?.OnExited(id);
         }
     }
 
@@ -268,7 +268,7 @@ internal sealed class SimulatedNode
     {
         if (IsPaused)
         {
-            _unlet.Add(socket);
+            _backlog.Add(socket);
         }
         else if (IsUp)
         {
@@ -288,7 +288,7 @@ internal sealed class SimulatedNode
     {
         if (machine is not null && machine == _machine && _server is not null)
         {
-            Plan(machine, RoundTime);
+            Schedule(machine, IterationTime);
         }
     }
 
@@ -304,26 +304,26 @@ internal sealed class SimulatedNode
         Wake(_machine!);
     }
 
-    private void Plan(SimulatedMachine machine, TimeSpan delay)
+    private void Schedule(SimulatedMachine machine, TimeSpan delay)
     {
-        var at = _life.Agenda.Now + delay;
-        if (_nextRound <= at)
+        var at = _simulator.Scheduler.Now + delay;
+        if (_nextIteration <= at)
         {
             return;
         }
 
-        _nextRound = at;
-        machine.Later(delay, () =>
+        _nextIteration = at;
+        machine.Schedule(delay, () =>
         {
-            if (_nextRound == at)
+            if (_nextIteration == at)
             {
-                _nextRound = null;
-                Round(machine);
+                _nextIteration = null;
+                RunIteration(machine);
             }
         });
     }
 
-    private void Round(SimulatedMachine machine)
+    private void RunIteration(SimulatedMachine machine)
     {
         if (_server is not { } server || machine != _machine)
         {
@@ -332,29 +332,29 @@ internal sealed class SimulatedNode
 
         try
         {
-            server.Round();
+            server.RunOnce();
         }
-        catch (Exception problem) when (IsExpected(problem))
+        catch (Exception error) when (IsExpected(error))
         {
-            End(problem);
+            Exit(error);
             return;
         }
 
         _cutShort = server.IsCutShort ? _cutShort + 1 : 0;
         ViolationException.Require(_cutShort < MaxCutShort, "I7", $"{Name} is livelocked, repeatedly releasing and blocking clients");
         ViolationException.Require(
-            server.MillisecondsToWait == 0 || server.Group.Node is not { } active || active.Core.TakeEffects().IsEmpty,
+            server.MillisecondsToWait == 0 || server.Raft.Node is not { } active || active.Core.TakeEffects().IsEmpty,
             "I7",
             $"{Name} is going idle with pending messages or log writes");
         Observe(server);
-        _life.Machinery.Mutant.AfterRound(server.Context);
+        _simulator.MachineContext.Mutant.AfterIteration(server.Context);
         var wait = machine.Poller.HasReady ? 0 : server.MillisecondsToWait;
-        Plan(machine, wait == 0 ? RoundTime : TimeSpan.FromMilliseconds(wait));
+        Schedule(machine, wait == 0 ? IterationTime : TimeSpan.FromMilliseconds(wait));
     }
 
     private void Observe(RedisServer server)
     {
-        if (server.Group.Node is not { } active)
+        if (server.Raft.Node is not { } active)
         {
             return;
         }
@@ -363,36 +363,36 @@ internal sealed class SimulatedNode
         if (core.Role == RaftRole.Leader && core.Term != _ledTerm)
         {
             _ledTerm = core.Term;
-            _life.Leaders.Leads(core.Term, Id);
-            _life.Logs.Leads(core);
+            _simulator.Leaders.OnElected(core.Term, Id);
+            _simulator.Logs.OnElected(core);
         }
 
         for (; _seenCommit < core.Commit; _seenCommit++)
         {
-            if (core.PositionOf(_seenCommit + 1) is { } position)
+            if (core.GetPosition(_seenCommit + 1) is { } position)
             {
-                _life.Logs.Commits(Id, core.Term, position);
+                _simulator.Logs.OnCommit(Id, core.Term, position);
             }
         }
 
-        if (active is { Execution.IsLoading: false, Lead: not { HasUnproposed: true } }
+        if (active is { Execution.IsLoading: false, Leadership: not { HasUnproposed: true } }
             && active.Execution.Position is var executed && executed != _seenState && core.Has(executed))
         {
             _seenState = executed;
-            _life.States.Has(Id, executed, EqualStates.DigestOf(server.Context));
+            _simulator.States.Record(Id, executed, StateChecker.ComputeDigest(server.Context));
         }
 
-        if (IsDamaged && core is { IsRepairing: false, Leader: not 0 } && core.Commit >= _wholeAt)
+        if (IsDamaged && core is { IsRepairing: false, Leader: not 0 } && core.Commit >= _repairedAt)
         {
             IsDamaged = false;
-            _life.Trace($"{Name} has repaired its data");
+            _simulator.Trace($"{Name} has repaired its data");
         }
     }
 
     /// <summary>Simulates the process exiting because of a disk failure.</summary>
-    private void End(Exception problem)
+    private void Exit(Exception error)
     {
-        _life.Trace($"{Name} exits: {problem.Message}");
+        _simulator.Trace($"{Name} exits: {error.Message}");
         var server = _server!;
         _machine!.TurnOff(0);
         Leave(server);
@@ -405,22 +405,22 @@ internal sealed class SimulatedNode
         _server = null;
         _machine = null;
         _unread.Clear();
-        _unlet.Clear();
-        _life.Clients.NodeIsGone(this);
+        _backlog.Clear();
+        _simulator.Clients.OnNodeDown(this);
     }
 
     /// <summary>Determines whether an exception is an expected fatal error caused by an injected disk fault.</summary>
-    private bool IsExpected(Exception problem) => (HasDiskFault || IsDamaged) && problem is IOException or LogException or RdbException;
+    private bool IsExpected(Exception error) => (HasDiskFault || IsDamaged) && error is IOException or LogException or RdbException;
 
     private ServerSetup Setup()
     {
         var setup = ServerSetup.Read(CommandLine.Empty);
-        var group = setup.Configuration.Group;
-        group.IsOn = true;
+        var group = setup.Configuration.Raft;
+        group.IsEnabled = true;
         group.Address = $"{Name}:7000";
         group.ClientAddress = ClientAddress;
         group.Secret = "secret";
-        var tuning = _life.Machinery.Tuning;
+        var tuning = _simulator.MachineContext.Tuning;
         group.SnapshotLogBytes = tuning.SnapshotLogBytes;
         group.CachedLogBytes = tuning.CachedLogBytes;
         group.ElectionMilliseconds = tuning.ElectionMilliseconds;
@@ -428,7 +428,7 @@ internal sealed class SimulatedNode
         group.HasQuorumReads = tuning.HasQuorumReads;
         group.IsProxy = tuning.IsProxy;
         group.ProxyMilliseconds = tuning.ProxyMilliseconds;
-        group.LongRequestBytes = tuning.LongRequestBytes;
+        group.LargeRequestBytes = tuning.LongRequestBytes;
         group.ChunkBytes = tuning.ChunkBytes;
         group.ChunksInFlightBytes = tuning.ChunksInFlightBytes;
         group.Retries = tuning.Retries;

@@ -13,7 +13,7 @@ internal sealed record NetworkFaults
     public int LossPercent { get; init; }
 
     /// <summary>Gets the percentage of messages that are duplicated.</summary>
-    public int DoublePercent { get; init; }
+    public int DuplicatePercent { get; init; }
 
     /// <summary>Gets the percentage of messages that get an extra delay, which causes reordering.</summary>
     public int SlowPercent { get; init; }

@@ -1,7 +1,7 @@
 namespace Simulation.World;
 
 /// <summary>Simulates a machine's clocks: a monotonic clock that runs slightly fast or slow, and an adjustable wall clock.</summary>
-internal sealed class SimulatedClock(Agenda agenda) : TimeProvider
+internal sealed class SimulatedClock(EventScheduler scheduler) : TimeProvider
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -15,9 +15,9 @@ internal sealed class SimulatedClock(Agenda agenda) : TimeProvider
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     /// <summary>Gets the current time of the monotonic clock.</summary>
-    public TimeSpan Monotonic => agenda.Now * Rate;
+    public TimeSpan Monotonic => scheduler.Now * Rate;
 
-    private TimeSpan Wall => _wall + ((agenda.Now - _setAt) * _wallRate);
+    private TimeSpan Wall => _wall + ((scheduler.Now - _setAt) * _wallRate);
 
     public override long GetTimestamp() => Monotonic.Ticks;
 
@@ -30,12 +30,12 @@ internal sealed class SimulatedClock(Agenda agenda) : TimeProvider
     public void Drift(double rate) => Set(Wall, rate);
 
     /// <summary>Resets the wall clock to the correct time and rate.</summary>
-    public void Correct() => Set(agenda.Now, 1);
+    public void Correct() => Set(scheduler.Now, 1);
 
     private void Set(TimeSpan wall, double rate)
     {
         _wall = wall;
         _wallRate = rate;
-        _setAt = agenda.Now;
+        _setAt = scheduler.Now;
     }
 }

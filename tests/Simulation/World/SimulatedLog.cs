@@ -5,7 +5,7 @@ using RaftNode.Raft.Wal.Disks;
 namespace Simulation.World;
 
 /// <summary>A Raft log with simulated disk latency. The work of the real log's writer thread runs between event loop iterations.</summary>
-internal sealed class SimulatedLog : IGroupLog
+internal sealed class SimulatedLog : IRaftLogWriter
 {
     private readonly RecoveredLog _recovered;
     private readonly SimulatedMachine _machine;
@@ -23,7 +23,7 @@ internal sealed class SimulatedLog : IGroupLog
 
     public long Durable { get; private set; }
 
-    public DiskException? Problem { get; private set; }
+    public DiskException? Error { get; private set; }
 
     public long PendingBytes => _waiting.Concat(_taken).Sum(write => write.Size);
 
@@ -31,15 +31,15 @@ internal sealed class SimulatedLog : IGroupLog
 
     public void Post(LogWrite write)
     {
-        if (Problem is null)
+        if (Error is null)
         {
             _waiting.Add(write);
         }
     }
 
-    public void Flush(DiskNeed need)
+    public void Flush(FlushMode mode)
     {
-        if (_waiting.Count == 0 && !_isBusy && !_isClosed && Problem is null)
+        if (_waiting.Count == 0 && !_isBusy && !_isClosed && Error is null)
         {
             Mark();
         }
@@ -60,7 +60,7 @@ internal sealed class SimulatedLog : IGroupLog
     /// <summary>Simulates a crash during a write. Part of the in-progress write may reach the disk.</summary>
     public void Tear()
     {
-        if (_isBusy && !_isClosed && Problem is null)
+        if (_isBusy && !_isClosed && Error is null)
         {
             Finish();
         }
@@ -73,7 +73,7 @@ internal sealed class SimulatedLog : IGroupLog
             return;
         }
 
-        if (Problem is null && _machine.IsAlive)
+        if (Error is null && _machine.IsAlive)
         {
             Finish();
             Begin();
@@ -95,22 +95,22 @@ internal sealed class SimulatedLog : IGroupLog
         {
             _recovered.Log.Mark();
         }
-        catch (DiskException problem)
+        catch (DiskException error)
         {
-            Problem = problem;
+            Error = error;
         }
     }
 
     private void Begin()
     {
-        if (_isBusy || _isClosed || Problem is not null || (_waiting.Count == 0 && _compaction is null))
+        if (_isBusy || _isClosed || Error is not null || (_waiting.Count == 0 && _compaction is null))
         {
             return;
         }
 
         _isBusy = true;
         (_waiting, _taken) = (_taken, _waiting);
-        _machine.Later(_machine.DiskDelay(), () =>
+        _machine.Schedule(_machine.DiskDelay(), () =>
         {
             if (!_isClosed && _isBusy)
             {
@@ -139,9 +139,9 @@ internal sealed class SimulatedLog : IGroupLog
                 _recovered.Log.Compact(index);
             }
         }
-        catch (DiskException problem)
+        catch (DiskException error)
         {
-            Problem = problem;
+            Error = error;
         }
     }
 }

@@ -14,27 +14,27 @@ namespace Simulation.World;
 /// <summary>
 /// The environment of a simulated server from startup until it crashes. A crash cancels all of the server's pending work.
 /// </summary>
-internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
+internal sealed class SimulatedMachine : IMachine, IRaftEnvironment
 {
     private static readonly TimeSpan ThreadPause = TimeSpan.FromMilliseconds(2);
 
-    private readonly Agenda _agenda;
+    private readonly EventScheduler _scheduler;
     private readonly Random _random;
     private readonly FaultyDisk _disk;
-    private readonly Machinery _machinery;
-    private readonly List<Action> _frozen = [];
+    private readonly MachineContext _context;
+    private readonly List<Action> _deferred = [];
     private SimulatedLog? _log;
     private bool _isPaused;
 
-    public SimulatedMachine(Agenda agenda, Random random, SimulatedClock clock, FaultyDisk disk, Machinery machinery)
+    public SimulatedMachine(EventScheduler scheduler, Random random, SimulatedClock clock, FaultyDisk disk, MachineContext context)
     {
-        _agenda = agenda;
+        _scheduler = scheduler;
         _random = random;
         _disk = disk;
-        _machinery = machinery;
+        _context = context;
         Time = clock;
         Poller = new SimulatedPoller(Wake);
-        Network = new SimulatedSockets(Poller, endpoint => machinery.Connect(this, endpoint));
+        Network = new SimulatedSockets(Poller, endpoint => context.Connect(this, endpoint));
     }
 
     public TimeProvider Time { get; }
@@ -45,9 +45,9 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 
     public StartThread? SnapshotThread => StartSnapshot;
 
-    public LogLimits LogLimits => _machinery.Tuning.Log;
+    public LogLimits LogLimits => _context.Tuning.Log;
 
-    public RaftSettings CoreLimits => _machinery.Tuning.Core with { Rules = _machinery.Mutant.Rules, Leases = _machinery.Mutant.Leases };
+    public RaftSettings CoreLimits => _context.Tuning.Core with { Rules = _context.Mutant.Rules, Leases = _context.Mutant.Leases };
 
     public bool IsAlive { get; private set; } = true;
 
@@ -55,7 +55,7 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
     public PeerInbox? Inbox { get; private set; }
 
     /// <summary>Gets or sets the maximum latency of a disk write.</summary>
-    public TimeSpan SlowestWrite { get; set; } = TimeSpan.FromMilliseconds(2);
+    public TimeSpan MaxWriteLatency { get; set; } = TimeSpan.FromMilliseconds(2);
 
     /// <summary>
     /// Gets or sets a callback that returns whether the current snapshot is still waiting for its entries to commit. The simulated snapshot
@@ -75,53 +75,53 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
             _isPaused = value;
             if (!value)
             {
-                var frozen = _frozen.ToArray();
-                _frozen.Clear();
-                Array.ForEach(frozen, action => action());
+                var deferred = _deferred.ToArray();
+                _deferred.Clear();
+                Array.ForEach(deferred, action => action());
             }
         }
     }
 
     public Random CreateRandom() => new(_random.Next());
 
-    public IGroupEnvironment EnvironmentOf(IPoller poller, ILogger log) => this;
+    public IRaftEnvironment CreateRaftEnvironment(IPoller poller, ILogger log) => this;
 
-    public IDisk OpenDisk(string folder) => _machinery.Mutant.Around(_disk);
+    public IDisk OpenDisk(string directory) => _context.Mutant.Wrap(_disk);
 
-    public IGroupLog BeginLog(RecoveredLog recovered)
+    public IRaftLogWriter BeginLog(RecoveredLog recovered)
     {
         _log = new SimulatedLog(recovered, this);
-        return new WatchedLog(_machinery.Mutant.Around(_log, this), _machinery, recovered.State);
+        return new ObservedLog(_context.Mutant.Wrap(_log, this), _context, recovered.State);
     }
 
-    public IPeers OpenPeers(LogIdentity identity, MemberEndpoints endpoints, string secret, PeerInbox inbox)
+    public IPeers OpenPeers(LogIdentity identity, NodeEndpoints endpoints, string secret, PeerInbox inbox)
     {
         Inbox = inbox;
-        return _machinery.Mutant.Around(new SimulatedPeers(this, _machinery.Tuning, _machinery.Send), inbox, this);
+        return _context.Mutant.Wrap(new SimulatedPeers(this, _context.Tuning, _context.Send), inbox, this);
     }
 
-    public IGroupData Around(IGroupData data) => _machinery.Mutant.Around(data, this);
+    public IStateMachine Wrap(IStateMachine data) => _context.Mutant.Wrap(data, this);
 
-    public int Draw() => _random.Next();
+    public int NextSeed() => _random.Next();
 
-    public void RunInBackground(Action action) => Later(DiskDelay(), () =>
+    public void RunInBackground(Action action) => Schedule(DiskDelay(), () =>
     {
         action();
         Wake();
     });
 
-    public void Wake() => _machinery.Wake(this);
+    public void Wake() => _context.Wake(this);
 
     /// <summary>Returns a random latency for the next disk operation.</summary>
-    public TimeSpan DiskDelay() => SlowestWrite * _random.NextDouble();
+    public TimeSpan DiskDelay() => MaxWriteLatency * _random.NextDouble();
 
     /// <summary>Randomly decides whether the disk is fast enough for a write to complete synchronously.</summary>
-    public bool IsDiskFast() => SlowestWrite.TotalMilliseconds < 5 && _random.Next(2) == 0;
+    public bool IsDiskFast() => MaxWriteLatency.TotalMilliseconds < 5 && _random.Next(2) == 0;
 
     /// <summary>Schedules an action to run after a delay, unless the machine has been turned off by then.</summary>
-    public void Later(TimeSpan delay, Action action)
+    public void Schedule(TimeSpan delay, Action action)
     {
-        _agenda.In(delay, Try);
+        _scheduler.Schedule(delay, Try);
 
         void Try()
         {
@@ -132,7 +132,7 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 
             if (IsPaused)
             {
-                _frozen.Add(Try);
+                _deferred.Add(Try);
                 return;
             }
 
@@ -147,25 +147,25 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
         _disk.ChangesLeft = steps;
         _log?.Tear();
         IsAlive = false;
-        _frozen.Clear();
+        _deferred.Clear();
     }
 
     private Action StartSnapshot(Action run)
     {
-        var isOver = false;
-        Later(ThreadPause, Try);
+        var isDone = false;
+        Schedule(ThreadPause, Try);
         return End;
 
         void Try()
         {
-            if (isOver)
+            if (isDone)
             {
                 return;
             }
 
             if (IsSnapshotUndecided())
             {
-                Later(ThreadPause, Try);
+                Schedule(ThreadPause, Try);
                 return;
             }
 
@@ -175,9 +175,9 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 
         void End()
         {
-            if (!isOver && IsAlive)
+            if (!isDone && IsAlive)
             {
-                isOver = true;
+                isDone = true;
                 run();
             }
         }

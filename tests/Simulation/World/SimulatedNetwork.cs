@@ -3,7 +3,7 @@ using RaftNode.Raft.Core.Messages;
 namespace Simulation.World;
 
 /// <summary>Delivers Raft messages between nodes, subject to simulated partitions, loss, duplication and delays.</summary>
-internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<RaftMessage> deliver)
+internal sealed class SimulatedNetwork(EventScheduler scheduler, Random random, Action<RaftMessage> deliver)
 {
     private readonly HashSet<(ulong From, ulong To)> _cut = [];
 
@@ -22,10 +22,10 @@ internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<Raft
             return;
         }
 
-        Carry(message);
-        if (Chance(Faults.DoublePercent))
+        ScheduleDelivery(message);
+        if (Chance(Faults.DuplicatePercent))
         {
-            Carry(message);
+            ScheduleDelivery(message);
         }
     }
 
@@ -41,7 +41,7 @@ internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<Raft
 
     public bool IsCut(ulong from, ulong to) => _cut.Contains((from, to));
 
-    private void Carry(RaftMessage message)
+    private void ScheduleDelivery(RaftMessage message)
     {
         var delay = Faults.MinimumDelay + ((Faults.MaximumDelay - Faults.MinimumDelay) * random.NextDouble());
         if (Chance(Faults.SlowPercent))
@@ -49,7 +49,7 @@ internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<Raft
             delay += Faults.SlowDelay * random.NextDouble();
         }
 
-        agenda.In(message is TransferRequest ? delay + TransferDelay : delay, () =>
+        scheduler.Schedule(message is TransferRequest ? delay + TransferDelay : delay, () =>
         {
             // Messages that are in flight when a link is cut are lost.
             if (!_cut.Contains((message.From, message.To)))

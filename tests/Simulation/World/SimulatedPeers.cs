@@ -14,7 +14,7 @@ internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Ac
 
     public int OldestVersion => tuning.OldestVersion;
 
-    public string? Exclusion => null;
+    public string? PermanentError => null;
 
     public void RequireVersion(int version) => ArgumentOutOfRangeException.ThrowIfGreaterThan(version, OldestVersion);
 
@@ -25,7 +25,7 @@ internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Ac
         // The simulated network routes by node ID, so it doesn't need the membership.
     }
 
-    public void MayBeAt(ulong id, HostAndPort address)
+    public void AddAlternateAddress(ulong id, HostAndPort address)
     {
         // The simulated network routes by node ID, so it doesn't need addresses.
     }

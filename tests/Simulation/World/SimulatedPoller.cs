@@ -11,7 +11,7 @@ internal sealed class SimulatedPoller(Action wake) : IPoller
     private readonly SortedDictionary<int, (SimulatedSocket Socket, Readiness Wanted)> _watched = [];
 
     /// <summary>Gets a value indicating whether any watched socket is ready.</summary>
-    public bool HasReady => _watched.Values.Any(watched => Of(watched) != Readiness.None);
+    public bool HasReady => _watched.Values.Any(watched => GetReadiness(watched) != Readiness.None);
 
     public void Add(IPollable socket, int token) => _watched.Add(token, ((SimulatedSocket)socket, Readiness.Read));
 
@@ -24,7 +24,7 @@ internal sealed class SimulatedPoller(Action wake) : IPoller
         var count = 0;
         foreach (var (token, watched) in _watched)
         {
-            if (Of(watched) is not Readiness.None and var readiness && count < ready.Length)
+            if (GetReadiness(watched) is not Readiness.None and var readiness && count < ready.Length)
             {
                 ready[count++] = (token, readiness);
             }
@@ -39,7 +39,7 @@ internal sealed class SimulatedPoller(Action wake) : IPoller
     {
     }
 
-    private static Readiness Of((SimulatedSocket Socket, Readiness Wanted) watched) =>
+    private static Readiness GetReadiness((SimulatedSocket Socket, Readiness Wanted) watched) =>
         watched.Wanted & ((watched.Socket.HasInput ? Readiness.Read : Readiness.None) | (watched.Socket.IsConnecting ? Readiness.None : Readiness.Write));
 }
 
@@ -50,8 +50,8 @@ internal sealed class SimulatedSockets(SimulatedPoller poller, Func<IPEndPoint, 
 {
     public IPoller CreatePoller() => poller;
 
-    public IListener Accepting(Socket socket, string? path) =>
+    public IListener CreateListener(Socket socket, string? path) =>
         throw new NotSupportedException("The simulation doesn't support listening sockets.");
 
-    public INetworkSocket Connecting(IPEndPoint endpoint) => connect(endpoint);
+    public INetworkSocket BeginConnect(IPEndPoint endpoint) => connect(endpoint);
 }

@@ -40,10 +40,10 @@ internal sealed class SimulatedSocket(string name, Action<byte[]?> sent) : INetw
         // Simulated sockets have an unlimited send buffer.
     }
 
-    public ConnectProblem? ConnectProblem() => _isRefused ? new ConnectProblem("Connection refused", IsRefused: true) : null;
+    public ConnectError? GetConnectError() => _isRefused ? new ConnectError("Connection refused", IsRefused: true) : null;
 
     /// <summary>Adds received bytes to the input buffer.</summary>
-    public void Give(byte[] bytes)
+    public void Feed(byte[] bytes)
     {
         foreach (var value in bytes)
         {

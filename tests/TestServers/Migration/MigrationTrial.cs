@@ -9,10 +9,10 @@ namespace TestServers.Migration;
 /// <param name="writesPerSecond">The write rate of the load.</param>
 public sealed class MigrationTrial(IRedisConnection application, int keys, int writesPerSecond)
 {
-    private const int KeysAtOnce = 1000;
+    private const int BatchSize = 1000;
 
     /// <summary>The migration timeout, which allows for the initial sync of a million keys on a busy machine.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// Gets the number of times to drop the replication link. The link is dropped once the initial sync starts, and again each time the
@@ -23,7 +23,7 @@ public sealed class MigrationTrial(IRedisConnection application, int keys, int w
     /// <summary>Gets an optional additional fault, which is injected twice with a catch-up in between.</summary>
     public Func<Task>? Fault { get; init; }
 
-    private IEnumerable<int[]> Batches => Enumerable.Range(0, keys).Chunk(KeysAtOnce);
+    private IEnumerable<int[]> Batches => Enumerable.Range(0, keys).Chunk(BatchSize);
 
     /// <summary>Writes the initial keys.</summary>
     public async Task FillAsync()
@@ -38,11 +38,11 @@ public sealed class MigrationTrial(IRedisConnection application, int keys, int w
     /// <summary>Migrates from the source to the target, overwriting the target's data.</summary>
     public async Task<TrialResult> MoveAsync(MigrationOptions options)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(MigrationTimeout);
         await using var migration = new RedisMigration(options);
         await using var writer = new NumberedWriter(application, writesPerSecond);
         await migration.PointAsync(overwrite: true, limit.Token);
-        await Eventually.Is(async () => await migration.ReadPhaseAsync(limit.Token) != MigrationPhase.Connecting, Patience);
+        await Eventually.Is(async () => await migration.ReadPhaseAsync(limit.Token) != MigrationPhase.Connecting, MigrationTimeout);
         foreach (var fault in Enumerable.Repeat<Func<Task>>(CutAsync, Cuts).Concat(Fault is null ? [] : [Fault, Fault]))
         {
             await fault();
@@ -66,7 +66,7 @@ public sealed class MigrationTrial(IRedisConnection application, int keys, int w
     private static string Value(int number) => $"value:{number:D26}";
 
     private Task CutAsync() => Eventually.Is(
-        async () => (await application.QueryAsync(RedisCommand.Create("CLIENT", "KILL", "TYPE", "replica"))).AsInt64() > 0, Patience);
+        async () => (await application.QueryAsync(RedisCommand.Create("CLIENT", "KILL", "TYPE", "replica"))).AsInt64() > 0, MigrationTimeout);
 
     private async Task<int> CountWrongKeysAsync()
     {

@@ -12,16 +12,16 @@ public sealed class NumberedWriter : IAsyncDisposable
     /// <summary>
     /// The maximum number of writes in flight, which is half of a connection's limit. The writer slows down when it reaches this number.
     /// </summary>
-    private const int MaxUnanswered = 4000;
+    private const int MaxInFlight = 4000;
 
     private readonly IRedisConnection _connection;
     private readonly string _key = $"writes:{Guid.NewGuid():N}";
     private readonly List<Task<Write>> _writes = [];
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly Task _writing;
-    private volatile bool _isEnding;
-    private int _begun;
-    private int _ended;
+    private volatile bool _isStopping;
+    private int _started;
+    private int _completed;
 
     /// <summary>Starts writing in the background.</summary>
     public NumberedWriter(IRedisConnection connection, int perSecond)
@@ -36,8 +36,8 @@ public sealed class NumberedWriter : IAsyncDisposable
     /// <summary>Waits until all writes started so far, plus the specified number of additional writes, have completed.</summary>
     public Task WaitForAsync(int writes)
     {
-        var wanted = Volatile.Read(ref _begun) + writes;
-        return Eventually.Is(() => Volatile.Read(ref _ended) >= wanted, TimeSpan.FromMinutes(1));
+        var wanted = Volatile.Read(ref _started) + writes;
+        return Eventually.Is(() => Volatile.Read(ref _completed) >= wanted, TimeSpan.FromMinutes(1));
     }
 
     /// <summary>Stops writing and compares the acknowledged writes with the contents of the list.</summary>
@@ -50,7 +50,7 @@ public sealed class NumberedWriter : IAsyncDisposable
         var found = list.ToHashSet();
         return new WriteCounts(
             Lost: writes.Where((write, number) => write.IsAcknowledged && !found.Contains(number)).Count(),
-            Twice: list.Count - found.Count,
+            Duplicated: list.Count - found.Count,
             OutOfOrder: list.Zip(list.Skip(1)).Count(pair => pair.First > pair.Second),
             Failed: writes.Count(write => !write.IsAcknowledged));
     }
@@ -64,7 +64,7 @@ public sealed class NumberedWriter : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _isEnding = true;
+        _isStopping = true;
         await _writing;
         _clock.Stop();
     }
@@ -72,11 +72,11 @@ public sealed class NumberedWriter : IAsyncDisposable
     private async Task RunAsync(int perSecond)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(2));
-        while (!_isEnding && await timer.WaitForNextTickAsync())
+        while (!_isStopping && await timer.WaitForNextTickAsync())
         {
-            while (_begun < Now.TotalSeconds * perSecond && _begun - Volatile.Read(ref _ended) < MaxUnanswered)
+            while (_started < Now.TotalSeconds * perSecond && _started - Volatile.Read(ref _completed) < MaxInFlight)
             {
-                _writes.Add(WriteAsync(_begun++));
+                _writes.Add(WriteAsync(_started++));
             }
         }
 
@@ -97,7 +97,7 @@ public sealed class NumberedWriter : IAsyncDisposable
         }
         finally
         {
-            Interlocked.Increment(ref _ended);
+            Interlocked.Increment(ref _completed);
         }
     }
 
@@ -105,4 +105,4 @@ public sealed class NumberedWriter : IAsyncDisposable
 }
 
 /// <summary>The numbers of lost, duplicated, reordered and failed writes of a <see cref="NumberedWriter"/>.</summary>
-public sealed record WriteCounts(int Lost = 0, int Twice = 0, int OutOfOrder = 0, int Failed = 0);
+public sealed record WriteCounts(int Lost = 0, int Duplicated = 0, int OutOfOrder = 0, int Failed = 0);

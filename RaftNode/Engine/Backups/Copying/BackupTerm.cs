@@ -20,76 +20,76 @@ internal sealed class BackupTerm : IDisposable
     /// </summary>
     private const long VerificationWait = 5000;
 
-    private readonly CopyContext _context;
-    private readonly Integrity _integrity;
+    private readonly BackupContext _context;
+    private readonly IntegrityTracker _integrity;
     private readonly LogCopier _log;
     private readonly SnapshotCopier _snapshots;
-    private readonly Retention _retention;
-    private readonly Verifier _verifier;
+    private readonly RetentionPolicy _retention;
+    private readonly BackupVerifier _verifier;
     private readonly long _start;
-    private long _wanted;
+    private long _targetTime;
     private bool _isLate;
 
-    public BackupTerm(CopyContext context, long now)
+    public BackupTerm(BackupContext context, long now)
     {
-        (_context, _start, _integrity) = (context, now, new Integrity(context));
+        (_context, _start, _integrity) = (context, now, new IntegrityTracker(context));
         _log = new LogCopier(context, _integrity);
-        (_snapshots, _retention) = (new SnapshotCopier(context, _log, _integrity), new Retention(context, _log, _integrity));
-        _verifier = new Verifier(context, _log, _integrity, _retention);
+        (_snapshots, _retention) = (new SnapshotCopier(context, _log, _integrity), new RetentionPolicy(context, _log, _integrity));
+        _verifier = new BackupVerifier(context, _log, _integrity, _retention);
     }
 
-    public LeaderTerm Lead => _context.Lead;
+    public LeaderTerm Leadership => _context.Leadership;
 
-    public GroupNode Node => _context.Node;
+    public RaftHost Node => _context.Node;
 
-    public Catalog? Catalog => _log.Catalog;
+    public BackupCatalog? Catalog => _log.Catalog;
 
     /// <summary>Gets the latest point in time that can be restored, or null if there is none or it isn't known yet.</summary>
-    public long? Reach => Catalog?.Windows is [.., var last] ? last.Until : null;
+    public long? LatestRestorableTime => Catalog?.Windows is [.., var last] ? last.Until : null;
 
     public bool IsBusy => _log.IsBusy || _snapshots.Job.IsRunning || _verifier.Job.IsRunning;
 
     /// <summary>
-    /// Gets the error that is blocking the backup until the next retry, or null. Calling <see cref="Want"/> clears the error by retrying
+    /// Gets the error that is blocking the backup until the next retry, or null. Calling <see cref="CatchUpTo"/> clears the error by retrying
     /// immediately.
     /// </summary>
-    public string? Obstacle => new[] { _log.Job, _snapshots.Job }.FirstOrDefault(job => job.IsPausing)?.Problem ?? _integrity.Obstacle;
+    public string? BlockingError => new[] { _log.Job, _snapshots.Job }.FirstOrDefault(job => job.IsBackingOff)?.Error ?? _integrity.BlockingError;
 
-    public string? Problem => _log.Job.Problem ?? _snapshots.Job.Problem ?? _integrity.Problem
+    public string? Error => _log.Job.Error ?? _snapshots.Job.Error ?? _integrity.Error
         ?? (_isLate ? $"The store is slow or unresponsive: the log upload is more than {Tolerance / 1000} s overdue" : null)
-        ?? _verifier.Job.Problem ?? _retention.Job.Problem;
+        ?? _verifier.Job.Error ?? _retention.Job.Error;
 
     /// <summary>
-    /// Returns the number of milliseconds since the latest restorable time (<see cref="Reach"/>), or since the start of the term if that
+    /// Returns the number of milliseconds since the latest restorable time (<see cref="LatestRestorableTime"/>), or since the start of the term if that
     /// time is unknown.
     /// </summary>
-    public long LagAt(long now) => now - (Reach ?? _start);
+    public long GetLag(long now) => now - (LatestRestorableTime ?? _start);
 
     /// <summary>Requests that the backup catch up to the specified time as soon as possible, skipping any pending retry delays.</summary>
-    public void Want(long moment)
+    public void CatchUpTo(long timestamp)
     {
-        _wanted = moment;
+        _targetTime = timestamp;
         _log.Refresh();
-        _log.Job.RetryAtOnce();
-        _snapshots.Job.RetryAtOnce();
-        _verifier.Job.RetryAtOnce();
-        _integrity.RetryAtOnce();
+        _log.Job.RetryNow();
+        _snapshots.Job.RetryNow();
+        _verifier.Job.RetryNow();
+        _integrity.RetryNow();
     }
 
     /// <summary>Determines whether the backup extends to the specified time, based on an up-to-date listing.</summary>
-    public bool Reaches(long moment) => _log.IsFresh && Reach >= moment;
+    public bool Covers(long timestamp) => _log.IsFresh && LatestRestorableTime >= timestamp;
 
     /// <summary>
     /// Determines whether the backup has been verified since the specified time, or the wait for verification has timed out.
     /// </summary>
-    public bool IsVerifiedSince(long moment) => _verifier.VerifiedAt >= moment || _integrity.Now - moment >= VerificationWait;
+    public bool IsVerifiedSince(long timestamp) => _verifier.VerifiedAt >= timestamp || _integrity.Now - timestamp >= VerificationWait;
 
     public void Step(long now)
     {
         var copied = Catalog?.LastRun?.Time ?? 0;
-        if (copied <= _wanted && now > _wanted && !_log.IsBusy)
+        if (copied <= _targetTime && now > _targetTime && !_log.IsBusy)
         {
-            _log.Hasten();
+            _log.Expedite();
         }
 
         _integrity.Now = now;
@@ -99,8 +99,8 @@ internal sealed class BackupTerm : IDisposable
         _isLate = now - Math.Max(_start, copied) - Tolerance > _context.Settings.Interval;
     }
 
-    /// <inheritdoc cref="LogCopier.TryCopyRest"/>
-    public bool TryCopyRest(long now, Func<TimeSpan> timeLeft) => _log.TryCopyRest(now, timeLeft);
+    /// <inheritdoc cref="LogCopier.TryCopyRemaining"/>
+    public bool TryCopyRemaining(long now, Func<TimeSpan> timeLeft) => _log.TryCopyRemaining(now, timeLeft);
 
     public void Dispose()
     {

@@ -10,14 +10,14 @@ namespace RaftNode.Backups.Copying;
 /// Uploads committed log entries in periodic passes, starting after the last entry in the backup store. Each pass ends with a no-op entry,
 /// whose timestamp proves that the backup contains all earlier writes even if the group is idle.
 /// </summary>
-internal sealed class LogCopier(CopyContext context, Integrity integrity)
+internal sealed class LogCopier(BackupContext context, IntegrityTracker integrity)
 {
     /// <summary>
     /// The interval between listings of the store, in milliseconds. Listing periodically detects objects that have disappeared.
     /// </summary>
     private const long ListInterval = TimeSpan.MillisecondsPerHour;
 
-    private readonly RaftMember _core = context.Node.Core;
+    private readonly RaftCore _core = context.Node.Core;
     private readonly ObjectBuffer _buffer = new();
 
     /// <summary>
@@ -31,10 +31,10 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     private long _bytesAtPass;
     private bool _isListing;
 
-    public Job Job { get; } = new(context.Failed);
+    public BackupJob Job { get; } = new(context.Failed);
 
     /// <summary>Gets the contents of the backup store, or null until the first listing completes.</summary>
-    public Catalog? Catalog { get; private set; }
+    public BackupCatalog? Catalog { get; private set; }
 
     /// <summary>Gets a value indicating whether the store has been listed since the last call to <see cref="Refresh"/>.</summary>
     public bool IsFresh => _listsAt > 0 && !_isListing;
@@ -48,7 +48,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     /// <summary>
     /// Gets a range of entries that is missing from the backup but is still in this node's log, or null if there is none.
     /// </summary>
-    public (long First, long Last)? FillableHole => Catalog is null ? null : _checkedHole ?? integrity.HolesOf(Catalog)
+    public (long First, long Last)? FillableHole => Catalog is null ? null : _checkedHole ?? integrity.GetHoles(Catalog)
         .Where(hole => hole.First > _core.LogStart.Index && hole.Last <= _core.Commit && !_filled.Contains(hole.First))
         .Select(hole => ((long, long)?)hole)
         .FirstOrDefault();
@@ -56,7 +56,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     public void Refresh() => _listsAt = 0;
 
     /// <summary>Makes the next upload pass start immediately.</summary>
-    public void Hasten() => _passesAt = 0;
+    public void Expedite() => _passesAt = 0;
 
     public void Step(long now)
     {
@@ -98,9 +98,9 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     /// Uploads all remaining committed entries synchronously, and returns true if they can be restored. This method doesn't require a
     /// quorum.
     /// </summary>
-    public bool TryCopyRest(long now, Func<TimeSpan> timeLeft)
+    public bool TryCopyRemaining(long now, Func<TimeSpan> timeLeft)
     {
-        Job.RetryAtOnce();
+        Job.RetryNow();
         while (Job.Wait(timeLeft()) && Job.TryFinish(now))
         {
             if (Catalog is not { } catalog || _isListing)
@@ -130,14 +130,14 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         var (previous, damaged, logStart) = (integrity.Watermark, Catalog?.Damaged.ToArray() ?? [], _core.LogStart.Index);
         Job.Begin(async () =>
         {
-            var listing = await Listing.ReadAsync(context, previous, damaged, logStart, _buffer);
+            var listing = await BackupListing.ReadAsync(context, previous, damaged, logStart, _buffer);
             return () => Accept(listing, now);
         });
     }
 
-    private void Accept(Listing listing, long now)
+    private void Accept(BackupListing listing, long now)
     {
-        if (listing.LastIndex > _core.Last.Index || (listing.LastEntry is { } last && !FitsLog(last)))
+        if (listing.LastIndex > _core.Last.Index || (listing.LastEntry is { } last && !MatchesLog(last)))
         {
             Job.Fail(
                 $"The backup of group {context.Group} has entries that are not in this leader's log. If the group was restored from "
@@ -154,7 +154,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     /// Determines whether an entry from the backup is consistent with this node's log. This prevents two histories from being mixed in one
     /// backup, which could happen if a group ID is reused or the nodes are restored from disk copies.
     /// </summary>
-    private bool FitsLog(LogEntry entry) => entry.Index < _core.LogStart.Index
+    private bool MatchesLog(LogEntry entry) => entry.Index < _core.LogStart.Index
         || (_core.Has(entry.Position)
             && (entry.Index == _core.LogStart.Index || _core.Read(entry.Index, maxBytes: 1) is not [var own, ..] || own == entry));
 
@@ -162,7 +162,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     /// Uploads the entries that are missing from a gap, but only if the entry before the gap matches the leader's log. After a rollback,
     /// that entry can belong to an abandoned history.
     /// </summary>
-    private void FillHole(Catalog catalog, long first, long last, long now)
+    private void FillHole(BackupCatalog catalog, long first, long last, long now)
     {
         if (catalog.Logs.FirstOrDefault(range => range.Last == first - 1) is not { } before)
         {
@@ -175,9 +175,9 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
             try
             {
                 var previous = (await context.Archive.ReadAsync(context.Group, before, _buffer))[^1];
-                return () => _checkedHole = FitsLog(previous) ? (first, last) : null;
+                return () => _checkedHole = MatchesLog(previous) ? (first, last) : null;
             }
-            catch (BackupException problem) when (problem.IsDamage)
+            catch (BackupException exception) when (exception.IsCorruption)
             {
                 // Verification will also detect this corrupt object. The gap then starts earlier and is retried.
                 return static () => { };
@@ -185,20 +185,20 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         });
     }
 
-    private void BeginPassIfDue(Catalog catalog, long now)
+    private void BeginPassIfDue(BackupCatalog catalog, long now)
     {
         // Upload entries covered by the latest snapshot without waiting for the interval, because a restart discards them.
         var execution = context.Node.Execution;
         var isDue = now >= _passesAt || _core.Snapshot.Position.Index > catalog.LastIndex
-            || Math.Abs(execution.BytesSinceSnapshot - _bytesAtPass) >= BackupObject.FullBytes;
-        if (isDue && context.Lead.MayWrite && execution.IsComplete)
+            || Math.Abs(execution.BytesSinceSnapshot - _bytesAtPass) >= BackupObject.TargetBytes;
+        if (isDue && context.Leadership.CanWrite && execution.IsComplete)
         {
-            context.Lead.Propose(EntryWriter.Empty(now));
+            context.Leadership.Propose(EntryWriter.CreateNoOp(now));
             (_passEnd, _passesAt, _bytesAtPass) = (_core.Last.Index, now + context.Settings.Interval, execution.BytesSinceSnapshot);
         }
     }
 
-    private void Copy(Catalog catalog, long now)
+    private void Copy(BackupCatalog catalog, long now)
     {
         var (copied, before) = (catalog.LastIndex, catalog.LastRun);
         var first = 1 + (copied > 0 && copied >= _core.LogStart.Index ? copied : _core.Snapshot.Position.Index);
@@ -212,7 +212,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         {
             if (before is not null && first > copied + 1)
             {
-                context.Logger.BackupHasGap(copied + 1, first - 1, Moment.Text(before.Time));
+                context.Logger.BackupHasGap(copied + 1, first - 1, IsoTimestamp.Format(before.Time));
             }
         });
     }
@@ -220,7 +220,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     /// <summary>Uploads one log object that contains as many entries of a committed range as fit.</summary>
     private void Write(long first, long last, long now, Action? written = null)
     {
-        if (_core.Read(first, BackupObject.FullBytes) is not { } read)
+        if (_core.Read(first, BackupObject.TargetBytes) is not { } read)
         {
             Job.Fail($"Failed to read entry {first} from this node's disk. Run RAFT.TRANSFER_LEADER to choose another leader", now);
             return;
@@ -229,18 +229,18 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         var entries = Array.FindAll(read, entry => entry.Index <= last);
         Job.Begin(async () =>
         {
-            var range = new LogRange(first, entries[^1].Index, entries.Max(EntryReader.TimeOf));
+            var range = new LogRange(first, entries[^1].Index, entries.Max(EntryReader.GetTime));
             var content = ObjectCodec.Encode(entries, _buffer.Reset());
 
             // Release the entries, so that a slow upload doesn't keep them alive after the log cache has evicted them.
             entries = [];
-            await context.Archive.WriteAsync(range.NameIn(context.Group), content);
+            await context.Archive.WriteAsync(range.GetName(context.Group), content);
             return () =>
             {
                 written?.Invoke();
                 Catalog!.Add(range);
                 integrity.Unverified.Add(range);
-                Job.Problem = null;
+                Job.Error = null;
             };
         });
     }

@@ -6,7 +6,7 @@ namespace RaftNode.Backups.Copying;
 /// <summary>
 /// Uploads the leader's latest snapshot in chunks. A snapshot is uploaded initially, periodically, and after a gap or corruption.
 /// </summary>
-internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integrity integrity) : IDisposable
+internal sealed class SnapshotCopier(BackupContext context, LogCopier log, IntegrityTracker integrity) : IDisposable
 {
     private readonly ObjectBuffer _buffer = new();
 
@@ -14,11 +14,11 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
     /// The snapshot file being uploaded. The open stream stays readable after the file is deleted, so a slow upload never has to restart.
     /// </summary>
     private Stream? _file;
-    private SnapshotPiece? _next;
+    private BackupChunk? _next;
     private long _damagedIndex;
     private bool _isTaking;
 
-    public Job Job { get; } = new(context.Failed);
+    public BackupJob Job { get; } = new(context.Failed);
 
     public void Step(long now)
     {
@@ -27,13 +27,13 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
             return;
         }
 
-        if (_next is { } piece && _file is { } file)
+        if (_next is { } chunk && _file is { } file)
         {
-            Job.Begin(() => CopyAsync(file, piece));
+            Job.Begin(() => CopyAsync(file, chunk));
         }
         else if (log is { IsFresh: true, Catalog: { LastRun: { Time: > 0 } run, Base: var latest } }
             && (latest is null || latest.Index < integrity.SnapshotIndex || run.Time - latest.Time >= context.Settings.SnapshotInterval)
-            && !integrity.IsPausing && log.FillableHole is null)
+            && !integrity.IsPaused && log.FillableHole is null)
         {
             Choose(run, latest, now);
         }
@@ -54,12 +54,12 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
         if (index <= Math.Max(latest?.Index ?? 0, Math.Max(_damagedIndex, integrity.SnapshotIndex)) || index + 1 < run.First)
         {
             _isTaking = true;
-            context.Node.Snapshots.Request(problem =>
+            context.Node.Snapshots.Request(error =>
             {
                 _isTaking = false;
-                if (problem is not null)
+                if (error is not null)
                 {
-                    Job.Fail($"Failed to take a snapshot for the backup: {problem}", now);
+                    Job.Fail($"Failed to take a snapshot for the backup: {error}", now);
                 }
             });
         }
@@ -80,8 +80,8 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
                 _file = file;
                 if (file is not null)
                 {
-                    var pieces = (file.Length + BackupObject.FullBytes - 1) / BackupObject.FullBytes;
-                    _next = new SnapshotPiece(new BackupSnapshot(position.Index, time, term, pieces), Number: 1);
+                    var chunks = (file.Length + BackupObject.TargetBytes - 1) / BackupObject.TargetBytes;
+                    _next = new BackupChunk(new BackupSnapshot(position.Index, time, term, chunks), Number: 1);
                 }
                 else if (position == context.Node.Core.Snapshot.Position)
                 {
@@ -92,22 +92,22 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integri
         });
     }
 
-    private async Task<Action> CopyAsync(Stream file, SnapshotPiece piece)
+    private async Task<Action> CopyAsync(Stream file, BackupChunk chunk)
     {
-        file.Position = (piece.Number - 1) * BackupObject.FullBytes;
+        file.Position = (chunk.Number - 1) * BackupObject.TargetBytes;
         var content = _buffer.Reset();
-        content.SetLength(Math.Min(BackupObject.FullBytes, file.Length - file.Position));
+        content.SetLength(Math.Min(BackupObject.TargetBytes, file.Length - file.Position));
         await file.ReadExactlyAsync(content.GetBuffer().AsMemory(0, (int)content.Length));
-        await context.Archive.WriteAsync(piece.NameIn(context.Group), content);
+        await context.Archive.WriteAsync(chunk.GetName(context.Group), content);
         return () =>
         {
-            (_next, Job.Problem) = (piece with { Number = piece.Number + 1 }, null);
-            if (piece.Number == piece.Snapshot.Pieces)
+            (_next, Job.Error) = (chunk with { Number = chunk.Number + 1 }, null);
+            if (chunk.Number == chunk.Snapshot.ChunkCount)
             {
-                context.Logger.SnapshotBackedUp(piece.Snapshot.Index, file.Length);
+                context.Logger.SnapshotBackedUp(chunk.Snapshot.Index, file.Length);
                 Dispose();
                 log.Refresh();
-                log.Hasten();
+                log.Expedite();
             }
         };
     }

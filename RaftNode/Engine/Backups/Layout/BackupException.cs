@@ -4,5 +4,5 @@ namespace RaftNode.Backups.Layout;
 internal sealed class BackupException(string message) : IOException(message)
 {
     /// <summary>Gets a value indicating whether the store responded but the object is corrupt or missing.</summary>
-    public bool IsDamage { get; init; }
+    public bool IsCorruption { get; init; }
 }

@@ -15,12 +15,12 @@ internal abstract record BackupObject
     /// The usual maximum size of an object, in bytes. An object of this size fits in a single request to any store and takes a few
     /// milliseconds to read from the log.
     /// </summary>
-    public const int FullBytes = 4 << 20;
+    public const int TargetBytes = 4 << 20;
 
     protected abstract string FileName { get; }
 
     /// <summary>Determines whether a directory name is a valid Raft group ID.</summary>
-    public static bool IsGroup(string name) => name.Length == 32 && name.All(char.IsAsciiHexDigitLower);
+    public static bool IsGroupId(string name) => name.Length == 32 && name.All(char.IsAsciiHexDigitLower);
 
     /// <summary>Parses an object name. Returns null if the object isn't part of a backup.</summary>
     /// <exception cref="BackupException">The name belongs to a different version of the backup layout.</exception>
@@ -33,13 +33,13 @@ internal abstract record BackupObject
         _ => null,
     };
 
-    public string NameIn(string group) => $"{group}/{Version}/{FileName}";
+    public string GetName(string group) => $"{group}/{Version}/{FileName}";
 
-    private static BackupObject? ParseFile(string[] words) => (words[0], Array.ConvertAll(words[1..], Number)) switch
+    private static BackupObject? ParseFile(string[] fields) => (fields[0], Array.ConvertAll(fields[1..], Number)) switch
     {
         ("log", [> 0 and var first, var last, >= 0 and var time]) when last >= first => new LogRange(first, last, time),
         ("snapshot", [> 0 and var index, > 0 and var time, > 0 and var term, > 0 and var part, var parts]) when part <= parts =>
-            new SnapshotPiece(new BackupSnapshot(index, time, term, parts), part),
+            new BackupChunk(new BackupSnapshot(index, time, term, parts), part),
         _ => null,
     };
 
@@ -61,9 +61,9 @@ internal sealed record LogRange(long First, long Last, long Time) : BackupObject
 }
 
 /// <summary>Represents one chunk of a snapshot in a backup. Chunks are numbered from 1.</summary>
-internal sealed record SnapshotPiece(BackupSnapshot Snapshot, long Number) : BackupObject
+internal sealed record BackupChunk(BackupSnapshot Snapshot, long Number) : BackupObject
 {
-    protected override string FileName => $"snapshot-{Snapshot.Index:d19}-{Snapshot.Time}-{Snapshot.Term}-{Number}-{Snapshot.Pieces}";
+    protected override string FileName => $"snapshot-{Snapshot.Index:d19}-{Snapshot.Time}-{Snapshot.Term}-{Number}-{Snapshot.ChunkCount}";
 }
 
 /// <summary>Represents a snapshot in a backup.</summary>
@@ -72,5 +72,5 @@ internal sealed record SnapshotPiece(BackupSnapshot Snapshot, long Number) : Bac
 /// <param name="Term">
 /// The term of the leader that uploaded the snapshot. Snapshots of the same index differ between nodes, so their chunks must not be mixed.
 /// </param>
-/// <param name="Pieces">The number of chunks.</param>
-internal sealed record BackupSnapshot(long Index, long Time, long Term, long Pieces);
+/// <param name="ChunkCount">The number of chunks.</param>
+internal sealed record BackupSnapshot(long Index, long Time, long Term, long ChunkCount);

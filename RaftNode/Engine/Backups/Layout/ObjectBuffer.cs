@@ -3,7 +3,7 @@ namespace RaftNode.Backups.Layout;
 /// <summary>A reusable buffer for one backup object, which avoids allocating a large array for each transfer.</summary>
 internal sealed class ObjectBuffer
 {
-    private const int Capacity = BackupObject.FullBytes + ObjectCodec.ChecksumBytes;
+    private const int Capacity = BackupObject.TargetBytes + ObjectCodec.ChecksumBytes;
 
     private MemoryStream? _stream;
 

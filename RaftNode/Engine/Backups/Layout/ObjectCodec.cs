@@ -14,9 +14,9 @@ internal static class ObjectCodec
 {
     public const int ChecksumBytes = sizeof(uint);
 
-    private const int KindAt = sizeof(long);
-    private const int LengthAt = KindAt + 1;
-    private const int PayloadAt = LengthAt + sizeof(int);
+    private const int KindOffset = sizeof(long);
+    private const int LengthOffset = KindOffset + 1;
+    private const int PayloadOffset = LengthOffset + sizeof(int);
 
     /// <summary>The buffer size for reading from a store, in bytes. It is below the threshold of the large object heap.</summary>
     private const int ReadBytes = 64 * 1024;
@@ -27,7 +27,7 @@ internal static class ObjectCodec
         var length = (int)content.Length;
         content.SetLength(length + ChecksumBytes);
         var bytes = new ArraySegment<byte>(content.GetBuffer(), 0, length + ChecksumBytes);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(length), Crc32C.Append(ChecksumOf(name), bytes.AsSpan(0, length)));
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(length), Crc32C.Append(ComputeChecksum(name), bytes.AsSpan(0, length)));
         return bytes;
     }
 
@@ -36,7 +36,7 @@ internal static class ObjectCodec
     public static async Task<long?> OpenAsync(string name, Stream source, Stream content, CancellationToken token)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(ReadBytes);
-        var (checksum, length, held) = (ChecksumOf(name), 0L, 0);
+        var (checksum, length, held) = (ComputeChecksum(name), 0L, 0);
         while (await source.ReadAsync(buffer.AsMemory(held), token) is > 0 and var read)
         {
             // Hold back the last four bytes, because they are the checksum if the stream ends here.
@@ -54,13 +54,13 @@ internal static class ObjectCodec
     /// <summary>Writes the content of a log object to an empty stream.</summary>
     public static MemoryStream Encode(IReadOnlyList<LogEntry> entries, MemoryStream content)
     {
-        content.Capacity = Math.Max(content.Capacity, entries.Sum(entry => PayloadAt + entry.Payload.Length) + ChecksumBytes);
-        Span<byte> header = stackalloc byte[PayloadAt];
+        content.Capacity = Math.Max(content.Capacity, entries.Sum(entry => PayloadOffset + entry.Payload.Length) + ChecksumBytes);
+        Span<byte> header = stackalloc byte[PayloadOffset];
         foreach (var entry in entries)
         {
             BinaryPrimitives.WriteInt64LittleEndian(header, entry.Term);
-            header[KindAt] = (byte)entry.Kind;
-            BinaryPrimitives.WriteInt32LittleEndian(header[LengthAt..], entry.Payload.Length);
+            header[KindOffset] = (byte)entry.Kind;
+            BinaryPrimitives.WriteInt32LittleEndian(header[LengthOffset..], entry.Payload.Length);
             content.Write(header);
             content.Write(entry.Payload.Span);
         }
@@ -72,21 +72,21 @@ internal static class ObjectCodec
     public static List<LogEntry> Decode(LogRange range, ReadOnlyMemory<byte> content)
     {
         var entries = new List<LogEntry>();
-        while (content.Length >= PayloadAt && BinaryPrimitives.ReadInt32LittleEndian(content.Span[LengthAt..]) is >= 0 and var length
-            && length <= content.Length - PayloadAt)
+        while (content.Length >= PayloadOffset && BinaryPrimitives.ReadInt32LittleEndian(content.Span[LengthOffset..]) is >= 0 and var length
+            && length <= content.Length - PayloadOffset)
         {
             var position = new LogPosition(BinaryPrimitives.ReadInt64LittleEndian(content.Span), range.First + entries.Count);
-            entries.Add(new LogEntry(position, (EntryKind)content.Span[KindAt], content.Slice(PayloadAt, length)));
-            content = content[(PayloadAt + length)..];
+            entries.Add(new LogEntry(position, (EntryKind)content.Span[KindOffset], content.Slice(PayloadOffset, length)));
+            content = content[(PayloadOffset + length)..];
         }
 
         return content.IsEmpty && entries.Count == range.Last - range.First + 1
             ? entries
             : throw new BackupException($"The log object for entries {range.First} to {range.Last} is corrupt and can't be decoded")
             {
-                IsDamage = true,
+                IsCorruption = true,
             };
     }
 
-    private static uint ChecksumOf(string name) => Crc32C.Append(0, Encoding.UTF8.GetBytes(name));
+    private static uint ComputeChecksum(string name) => Crc32C.Append(0, Encoding.UTF8.GetBytes(name));
 }

@@ -10,7 +10,7 @@ namespace RaftNode.Backups.Restoring;
 /// Restores data to a point in time by loading a snapshot and replaying log entries from a backup. The methods are synchronous, because the
 /// data can be accessed by only one thread.
 /// </summary>
-internal sealed class BackupReplay(Archive archive, string group, Catalog catalog, IGroupData data, TextWriter output)
+internal sealed class BackupReplay(BackupArchive archive, string group, BackupCatalog catalog, IStateMachine data, TextWriter output)
 {
     private readonly ObjectBuffer _buffer = new();
 
@@ -26,14 +26,14 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
                 Load(snapshots[i], temporaryPath);
                 return snapshots[i].Index;
             }
-            catch (BackupException problem) when (i + 1 < snapshots.Count)
+            catch (BackupException error) when (i + 1 < snapshots.Count)
             {
-                output.WriteLine($"{problem.Message}. Falling back to an earlier snapshot, which restores the same data.");
+                output.WriteLine($"{error.Message}. Falling back to an earlier snapshot, which restores the same data.");
             }
-            catch (BackupException problem) when (problem.IsDamage)
+            catch (BackupException error) when (error.IsCorruption)
             {
-                catalog.Exclude(catalog.Objects.OfType<SnapshotPiece>().Where(piece => snapshots.Contains(piece.Snapshot)).ToList());
-                throw new BackupException($"{problem.Message}. Status of the remaining backup: {catalog}");
+                catalog.MarkDamaged(catalog.Objects.OfType<BackupChunk>().Where(chunk => snapshots.Contains(chunk.Snapshot)).ToList());
+                throw new BackupException($"{error.Message}. Status of the remaining backup: {catalog}");
             }
         }
     }
@@ -44,12 +44,12 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
     /// </summary>
     public void Execute(long index, long? until)
     {
-        foreach (var entry in EntriesAfter(index).TakeWhile(entry => until is null || EntryReader.TimeOf(entry) <= until))
+        foreach (var entry in EntriesAfter(index).TakeWhile(entry => until is null || EntryReader.GetTime(entry) <= until))
         {
             if (entry.Kind != EntryKind.Members)
             {
                 // The first entry of a new term discards any chunks from the previous leader.
-                data.Execute(entry.Kind == EntryKind.Data ? entry.Payload : EntryChunk.End(data.Time), isNews: false);
+                data.Execute(entry.Kind == EntryKind.Data ? entry.Payload : EntryChunk.CreateEnd(data.Time), publish: false);
             }
         }
     }
@@ -74,10 +74,10 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
             }
         }
 
-        if (damaged.Find(one => one.Range.Last > index).Problem is { } problem)
+        if (damaged.Find(one => one.Range.Last > index).Problem is { } error)
         {
-            catalog.Exclude(damaged.Select(one => one.Range));
-            throw new BackupException($"{problem}. Status of the remaining backup: {catalog}");
+            catalog.MarkDamaged(damaged.Select(one => one.Range));
+            throw new BackupException($"{error}. Status of the remaining backup: {catalog}");
         }
     }
 
@@ -87,9 +87,9 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
         {
             return archive.ReadAsync(group, range, _buffer).GetAwaiter().GetResult();
         }
-        catch (BackupException problem)
+        catch (BackupException error)
         {
-            damaged.Add((range, problem.Message));
+            damaged.Add((range, error.Message));
             return null;
         }
     }
@@ -97,9 +97,9 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
     private void Load(BackupSnapshot snapshot, string temporaryPath)
     {
         using var file = DataFiles.CreateTemporary(temporaryPath, bufferBytes: 0);
-        for (var number = 1; number <= snapshot.Pieces; number++)
+        for (var number = 1; number <= snapshot.ChunkCount; number++)
         {
-            file.Write(archive.ReadAsync(new SnapshotPiece(snapshot, number).NameIn(group), _buffer).GetAwaiter().GetResult().Span);
+            file.Write(archive.ReadAsync(new BackupChunk(snapshot, number).GetName(group), _buffer).GetAwaiter().GetResult().Span);
         }
 
         file.Position = 0;

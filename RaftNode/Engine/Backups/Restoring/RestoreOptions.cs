@@ -6,13 +6,13 @@ namespace RaftNode.Backups.Restoring;
 /// <summary>
 /// Represents a command line that contains <c>--restore LOCATION[/GROUP] [--until TIME | --list]</c> in addition to server settings.
 /// </summary>
-internal sealed record RestoreOptions(StoreLocation Location, string? Group, long? Until, bool Lists, IReadOnlyList<string> Settings)
+internal sealed record RestoreOptions(StoreLocation Location, string? Group, long? Until, bool ListOnly, IReadOnlyList<string> Settings)
 {
     private const string RestoreOption = "--restore";
     private const string UntilOption = "--until";
     private const string ListOption = "--list";
 
-    public static bool AreIn(IEnumerable<string> arguments) => arguments.Any(argument => Is(argument, RestoreOption));
+    public static bool IsSpecified(IEnumerable<string> arguments) => arguments.Any(argument => Is(argument, RestoreOption));
 
     /// <summary>Parses the restore options and separates them from the server settings.</summary>
     /// <exception cref="BackupException">An option is invalid.</exception>
@@ -20,12 +20,12 @@ internal sealed record RestoreOptions(StoreLocation Location, string? Group, lon
     {
         var rest = arguments.ToList();
         var location = StoreLocation.Parse(Take(rest, RestoreOption) ?? "")
-            ?? throw new BackupException($"{RestoreOption} requires a directory, {StoreLocation.Forms}");
-        long? until = Take(rest, UntilOption) is not { } time ? null : Moment.Parse(time) ?? throw new BackupException(
+            ?? throw new BackupException($"{RestoreOption} requires a directory, {StoreLocation.SupportedFormats}");
+        long? until = Take(rest, UntilOption) is not { } time ? null : IsoTimestamp.Parse(time) ?? throw new BackupException(
             $"{UntilOption} requires a time with a time zone, such as 2026-12-21T10:00:00Z or 2026-12-21T11:00:00.250+01:00");
         var (lists, text) = (rest.RemoveAll(word => word.Equals(ListOption, StringComparison.OrdinalIgnoreCase)) > 0, location.ToString());
         var group = Path.GetFileName(text).ToLowerInvariant();
-        return BackupObject.IsGroup(group) && StoreLocation.Parse(text[..^group.Length]) is { } above
+        return BackupObject.IsGroupId(group) && StoreLocation.Parse(text[..^group.Length]) is { } above
             ? new RestoreOptions(above, group, until, lists, rest)
             : new RestoreOptions(location, Group: null, until, lists, rest);
     }

@@ -16,7 +16,7 @@ internal interface IObjectStore : IDisposable
     Task AuthenticateAsync(CancellationToken token) => Task.CompletedTask;
 
     /// <summary>Returns additional details from a client exception, such as an error code, or null if there are none.</summary>
-    string? DetailOf(Exception problem) => null;
+    string? GetErrorDetail(Exception exception) => null;
 
     /// <summary>Stores an object atomically and durably.</summary>
     Task PutAsync(string name, ArraySegment<byte> bytes, CancellationToken token);
@@ -25,7 +25,7 @@ internal interface IObjectStore : IDisposable
     Task<Stream?> OpenReadAsync(string name, CancellationToken token);
 
     /// <summary>Lists all objects under a prefix by their full names. The prefix is either empty or ends with <c>/</c>.</summary>
-    IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken token);
+    IAsyncEnumerable<StoredObject> ListAsync(string prefix, CancellationToken token);
 
     /// <summary>Deletes an object if it exists.</summary>
     Task DeleteAsync(string name, CancellationToken token);

@@ -12,14 +12,14 @@ internal static partial class StoreErrors
     private const int MaxLength = 1500;
     private const string Redacted = "(redacted)";
 
-    public static string Describe(Exception problem, StoreVariables variables, IObjectStore? store = null)
+    public static string Describe(Exception exception, StoreVariables variables, IObjectStore? store = null)
     {
-        var secrets = variables.Secrets().Concat(store?.Secrets ?? []).OfType<string>().Where(secret => secret.Length > 0)
+        var secrets = variables.GetSecrets().Concat(store?.Secrets ?? []).OfType<string>().Where(secret => secret.Length > 0)
             .SelectMany(secret => new[] { secret, Uri.EscapeDataString(secret), Uri.UnescapeDataString(secret) })
             .OrderByDescending(secret => secret.Length)
             .ToList();
         var text = "";
-        for (var cause = problem; cause is not null; cause = cause.InnerException)
+        for (var cause = exception; cause is not null; cause = cause.InnerException)
         {
             // Skip the message of an AggregateException, which repeats the same error for each retry.
             var message = cause is AggregateException ? "" : Clean(cause.Message, secrets);
@@ -28,13 +28,13 @@ internal static partial class StoreErrors
                 text += text.Length == 0 ? message : $": {message}";
             }
 
-            if (store?.DetailOf(cause) is { } detail)
+            if (store?.GetErrorDetail(cause) is { } detail)
             {
                 text += $" ({Clean(detail, secrets)})";
             }
         }
 
-        return text.Length == 0 ? problem.GetType().Name : text.Length > MaxLength ? $"{text[..MaxLength]}..." : text.Trim();
+        return text.Length == 0 ? exception.GetType().Name : text.Length > MaxLength ? $"{text[..MaxLength]}..." : text.Trim();
     }
 
     private static string Clean(string message, List<string> secrets)

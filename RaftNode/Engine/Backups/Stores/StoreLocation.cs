@@ -6,7 +6,7 @@ namespace RaftNode.Backups.Stores;
 /// <param name="Prefix">The prefix of all object names, which is either empty or ends with <c>/</c>.</param>
 internal sealed record StoreLocation(string Scheme, string Root, string Prefix)
 {
-    public const string Forms = "s3://bucket/prefix or azure://container/prefix. Set endpoints and credentials in environment variables";
+    public const string SupportedFormats = "s3://bucket/prefix or azure://container/prefix. Set endpoints and credentials in environment variables";
 
     /// <summary>
     /// Parses a backup location, or returns null if it is invalid. Invalid text can contain credentials, so callers must not include it in
@@ -30,7 +30,7 @@ internal sealed record StoreLocation(string Scheme, string Root, string Prefix)
     /// <summary>Creates the storage client without sending a request.</summary>
     /// <exception cref="IOException">An environment variable is missing or invalid.</exception>
     public IObjectStore Open(StoreVariables variables, CloudStoreFactory? cloudStores) => Scheme.Length == 0
-        ? new FolderStore(Root)
+        ? new DirectoryStore(Root)
         : cloudStores?.Invoke(this, variables)
             ?? throw new IOException("An in-process server can back up only to a directory. Run RaftNode as a process to use S3 or Azure");
 

@@ -19,7 +19,7 @@ internal sealed class StoreVariables(Func<string, string?> read)
         "AZURE_CLIENT_CERTIFICATE_PASSWORD", "AZURE_PASSWORD", "IDENTITY_HEADER", "MSI_SECRET",
     ];
 
-    public static StoreVariables OfProcess { get; } = new(Environment.GetEnvironmentVariable);
+    public static StoreVariables FromEnvironment { get; } = new(Environment.GetEnvironmentVariable);
 
     /// <summary>
     /// Returns the value of a variable, or null if it isn't set. Surrounding whitespace and quotes, which secret files and <c>.env</c>
@@ -44,7 +44,7 @@ internal sealed class StoreVariables(Func<string, string?> read)
     /// <summary>
     /// Returns the secrets in the environment variables so that they can be redacted. A store can echo the request in its error message.
     /// </summary>
-    public IEnumerable<string?> Secrets() => SecretNames.Select(Find).Concat(
+    public IEnumerable<string?> GetSecrets() => SecretNames.Select(Find).Concat(
         from part in $"{Find(ConnectionString)};{Find(SasToken)}".Split(';', '&', '?')
         let pair = part.Replace("SharedAccessSignature=", "", StringComparison.OrdinalIgnoreCase).Split('=', 2)
         where pair is [_, [_, ..]] && pair[0].Trim().ToUpperInvariant() is "ACCOUNTKEY" or "SIG"

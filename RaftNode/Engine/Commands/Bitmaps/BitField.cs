@@ -36,12 +36,12 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
 
     private int BitsBefore => (int)(Offset % BitsInByte);
 
-    private Int128 Least => IsSigned ? -(Int128.One << (Bits - 1)) : 0;
+    private Int128 MinValue => IsSigned ? -(Int128.One << (Bits - 1)) : 0;
 
-    private Int128 Most => (Int128.One << (IsSigned ? Bits - 1 : Bits)) - 1;
+    private Int128 MaxValue => (Int128.One << (IsSigned ? Bits - 1 : Bits)) - 1;
 
     /// <summary>Reads the field from a string. Bits past the end of the string are treated as zero.</summary>
-    public long Read(ReadOnlySpan<byte> text) => Truncate((long)(ulong)(WindowOf(text) >> (WindowBits - BitsBefore - Bits)));
+    public long Read(ReadOnlySpan<byte> text) => Truncate((long)(ulong)(ReadWindow(text) >> (WindowBits - BitsBefore - Bits)));
 
     /// <summary>Writes the field. The string must be long enough to contain the entire field.</summary>
     public void Write(Span<byte> text, long number)
@@ -49,7 +49,7 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
         var shift = WindowBits - BitsBefore - Bits;
         var mask = UInt128.MaxValue >> (WindowBits - Bits) << shift;
         Span<byte> window = stackalloc byte[WindowBytes];
-        BinaryPrimitives.WriteUInt128BigEndian(window, (WindowOf(text) & ~mask) | (((UInt128)(ulong)number << shift) & mask));
+        BinaryPrimitives.WriteUInt128BigEndian(window, (ReadWindow(text) & ~mask) | (((UInt128)(ulong)number << shift) & mask));
         window[..(EndBytes - FirstByte)].CopyTo(text[FirstByte..]);
     }
 
@@ -58,7 +58,7 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
     /// </summary>
     public long? Fit(Int128 number, BitOverflow overflow)
     {
-        if (number >= Least && number <= Most)
+        if (number >= MinValue && number <= MaxValue)
         {
             return (long)number;
         }
@@ -66,7 +66,7 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
         return overflow switch
         {
             BitOverflow.Wrap => Truncate((long)(ulong)(UInt128)number),
-            BitOverflow.Saturate => (long)(number < Least ? Least : Most),
+            BitOverflow.Saturate => (long)(number < MinValue ? MinValue : MaxValue),
             _ => null,
         };
     }
@@ -78,7 +78,7 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
         return IsSigned ? number << shift >> shift : number << shift >>> shift;
     }
 
-    private UInt128 WindowOf(ReadOnlySpan<byte> text)
+    private UInt128 ReadWindow(ReadOnlySpan<byte> text)
     {
         Span<byte> window = stackalloc byte[WindowBytes];
         window.Clear();

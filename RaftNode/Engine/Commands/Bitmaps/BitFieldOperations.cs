@@ -47,7 +47,7 @@ internal ref struct BitFieldOperations(CommandContext context)
             return false;
         }
 
-        if (ActionOf() is not { } action)
+        if (ParseAction() is not { } action)
         {
             context.Fail(Errors.Syntax);
             return false;
@@ -66,7 +66,7 @@ internal ref struct BitFieldOperations(CommandContext context)
 
     private readonly bool Has(int arguments) => _next + arguments < context.Count;
 
-    private readonly BitFieldAction? ActionOf() =>
+    private readonly BitFieldAction? ParseAction() =>
         Has(2) && context.Is(_next, "GET"u8) ? BitFieldAction.Get
         : Has(3) && context.Is(_next, "SET"u8) ? BitFieldAction.Set
         : Has(3) && context.Is(_next, "INCRBY"u8) ? BitFieldAction.Add

@@ -35,7 +35,7 @@ internal enum BitOperation
 internal static class BitCombination
 {
     /// <summary>The number of bytes processed at a time. A chunk of this size fits in the CPU's L1 cache.</summary>
-    private const int PartBytes = 4096;
+    private const int ChunkBytes = 4096;
 
     /// <summary>Applies a bitwise operation to the source strings.</summary>
     /// <param name="operation">The bitwise operation.</param>
@@ -43,88 +43,88 @@ internal static class BitCombination
     /// <param name="target">The buffer for the result. Its length must equal the length of the longest source.</param>
     public static void Execute(this BitOperation operation, ReadOnlySpan<Entry> sources, Span<byte> target)
     {
-        for (var start = 0; start < target.Length; start += PartBytes)
+        for (var start = 0; start < target.Length; start += ChunkBytes)
         {
-            var part = target.Slice(start, Math.Min(PartBytes, target.Length - start));
+            var chunk = target.Slice(start, Math.Min(ChunkBytes, target.Length - start));
             switch (operation)
             {
                 case BitOperation.And:
-                    Fold<AndBits>(sources, start, part);
+                    Fold<AndBits>(sources, start, chunk);
                     break;
                 case BitOperation.Or:
-                    Fold<OrBits>(sources, start, part);
+                    Fold<OrBits>(sources, start, chunk);
                     break;
                 case BitOperation.Xor:
-                    Fold<XorBits>(sources, start, part);
+                    Fold<XorBits>(sources, start, chunk);
                     break;
                 case BitOperation.Not:
-                    part.Fill(byte.MaxValue);
-                    Combine<AndNotBits>(part, sources[0], start);
+                    chunk.Fill(byte.MaxValue);
+                    Combine<AndNotBits>(chunk, sources[0], start);
                     break;
                 case BitOperation.Diff:
-                    Fold<AndNotBits>(sources, start, part);
+                    Fold<AndNotBits>(sources, start, chunk);
                     break;
                 case BitOperation.Diff1:
-                    Fold<OrBits>(sources[1..], start, part);
-                    Combine<AndNotBits>(part, sources[0], start);
+                    Fold<OrBits>(sources[1..], start, chunk);
+                    Combine<AndNotBits>(chunk, sources[0], start);
                     break;
                 case BitOperation.AndOr:
-                    Fold<OrBits>(sources[1..], start, part);
-                    Combine<AndBits>(part, sources[0], start);
+                    Fold<OrBits>(sources[1..], start, chunk);
+                    Combine<AndBits>(chunk, sources[0], start);
                     break;
                 case BitOperation.One:
-                    FindOnes(sources, start, part);
+                    FindOnes(sources, start, chunk);
                     break;
             }
         }
     }
 
-    private static void Fold<TPair>(ReadOnlySpan<Entry> sources, int start, Span<byte> part)
-        where TPair : IBitPair
+    private static void Fold<TPair>(ReadOnlySpan<Entry> sources, int start, Span<byte> chunk)
+        where TPair : IBitOperator
     {
-        Copy(sources[0], start, part);
+        Copy(sources[0], start, chunk);
         foreach (var source in sources[1..])
         {
-            Combine<TPair>(part, source, start);
+            Combine<TPair>(chunk, source, start);
         }
     }
 
-    private static void FindOnes(ReadOnlySpan<Entry> sources, int start, Span<byte> part)
+    private static void FindOnes(ReadOnlySpan<Entry> sources, int start, Span<byte> chunk)
     {
-        Span<byte> several = stackalloc byte[part.Length];
-        Span<byte> again = stackalloc byte[part.Length];
+        Span<byte> several = stackalloc byte[chunk.Length];
+        Span<byte> again = stackalloc byte[chunk.Length];
         several.Clear();
-        part.Clear();
+        chunk.Clear();
         foreach (var source in sources)
         {
-            part.CopyTo(again);
+            chunk.CopyTo(again);
             Combine<AndBits>(again, source, start);
-            BitPairs.Combine<OrBits>(several, again);
-            Combine<XorBits>(part, source, start);
+            BitOperators.Combine<OrBits>(several, again);
+            Combine<XorBits>(chunk, source, start);
         }
 
-        BitPairs.Combine<AndNotBits>(part, several);
+        BitOperators.Combine<AndNotBits>(chunk, several);
     }
 
-    private static void Copy(Entry source, int start, Span<byte> part)
+    private static void Copy(Entry source, int start, Span<byte> chunk)
     {
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        var text = PartOf(source, start, part.Length, scratch);
-        text.CopyTo(part);
-        part[text.Length..].Clear();
+        var text = GetChunk(source, start, chunk.Length, scratch);
+        text.CopyTo(chunk);
+        chunk[text.Length..].Clear();
     }
 
-    private static void Combine<TPair>(Span<byte> part, Entry source, int start)
-        where TPair : IBitPair
+    private static void Combine<TPair>(Span<byte> chunk, Entry source, int start)
+        where TPair : IBitOperator
     {
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        BitPairs.Combine<TPair>(part, PartOf(source, start, part.Length, scratch));
+        BitOperators.Combine<TPair>(chunk, GetChunk(source, start, chunk.Length, scratch));
     }
 
     /// <summary>Returns a chunk of a source string. The chunk is shorter than requested if the string ends first.</summary>
-    private static ReadOnlySpan<byte> PartOf(Entry source, int start, int length, Span<byte> scratch)
+    private static ReadOnlySpan<byte> GetChunk(Entry source, int start, int length, Span<byte> scratch)
     {
-        var text = source.IsNone ? [] : StringValues.TextOf(source, scratch);
+        var text = source.IsNone ? [] : StringValues.GetText(source, scratch);
         return text[Math.Min(start, text.Length)..Math.Min(start + length, text.Length)];
     }
 }

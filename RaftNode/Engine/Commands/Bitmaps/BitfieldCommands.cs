@@ -14,10 +14,10 @@ internal static class BitfieldCommands
 {
     private const KeyUse Writes = KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("bitfield", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            KeySpecification.One.For(Writes | KeyUse.VariableFlags) with { Finder = FindKey }, context => Execute(context, mayWrite: true))
+            KeySpecification.One.WithUse(Writes | KeyUse.VariableFlags) with { Finder = FindKey }, context => Execute(context, mayWrite: true))
         {
             Summary = "Perform arbitrary bitfield integer operations on strings", Since = "3.2.0", Complexity = "O(1) for each operation",
             Arguments = "key [GET (encoding offset:integer) | ([OVERFLOW (WRAP | SAT "
@@ -87,7 +87,7 @@ internal static class BitfieldCommands
         }
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        var text = entry.IsNone ? [] : StringValues.TextOf(entry, scratch);
+        var text = entry.IsNone ? [] : StringValues.GetText(entry, scratch);
         context.Reply.WriteArrayHeader(count);
         for (var operations = new BitFieldOperations(context); operations.MoveNext();)
         {
@@ -98,12 +98,12 @@ internal static class BitfieldCommands
     private static void Change(CommandContext context, int count, int length)
     {
         var place = context.Database.Locate(context[1]);
-        if (!context.IsOf(DataType.String, place.Entry))
+        if (!context.CheckType(DataType.String, place.Entry))
         {
             return;
         }
 
-        var text = ChangeableString.Lengthen(context, place, length, out var isLonger).Bytes;
+        var text = MutableString.EnsureLength(context, place, length, out var isLonger).Bytes;
         var changes = 0;
         context.Reply.WriteArrayHeader(count);
         for (var operations = new BitFieldOperations(context); operations.MoveNext();)

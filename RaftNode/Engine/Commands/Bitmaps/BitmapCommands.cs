@@ -10,7 +10,7 @@ internal static class BitmapCommands
     private const int HighestBit = 0x80;
     private const int BitsInByte = 8;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("bitcount", -2, CommandFlags.ReadOnly, KeySpecification.One, Count)
         {
@@ -28,7 +28,7 @@ internal static class BitmapCommands
             Arguments = "key offset:integer",
         },
         new("setbit", 4, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), SetBit)
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), SetBit)
         {
             Summary = "Sets or clears the bit at offset in the string value stored at key", Since = "2.2.0",
             Complexity = "O(1), not counting the time to copy or grow the string",
@@ -51,14 +51,14 @@ internal static class BitmapCommands
         }
 
         var place = context.Database.Locate(context[1]);
-        if (!context.IsOf(DataType.String, place.Entry))
+        if (!context.CheckType(DataType.String, place.Entry))
         {
             return;
         }
 
         var index = (int)(offset / BitsInByte);
         var mask = HighestBit >> (int)(offset % BitsInByte);
-        ref var value = ref ChangeableString.Lengthen(context, place, index + 1, out var isLonger).Bytes[index];
+        ref var value = ref MutableString.EnsureLength(context, place, index + 1, out var isLonger).Bytes[index];
         var old = (value & mask) == 0 ? 0 : 1;
         if (isLonger || old != bit)
         {
@@ -77,7 +77,7 @@ internal static class BitmapCommands
         }
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        var text = entry.IsNone ? [] : StringValues.TextOf(entry, scratch);
+        var text = entry.IsNone ? [] : StringValues.GetText(entry, scratch);
         var index = (int)(offset / BitsInByte);
         var isSet = index < text.Length && (text[index] & (HighestBit >> (int)(offset % BitsInByte))) != 0;
         context.Reply.WriteInteger(isSet ? 1 : 0);
@@ -98,7 +98,7 @@ internal static class BitmapCommands
         }
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        var text = StringValues.TextOf(entry, scratch);
+        var text = StringValues.GetText(entry, scratch);
         if (context.Count == 2)
         {
             context.Reply.WriteInteger(Bits.Count(text, BitRange.All(text.Length)));
@@ -151,7 +151,7 @@ internal static class BitmapCommands
         }
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        var text = StringValues.TextOf(entry, scratch);
+        var text = StringValues.GetText(entry, scratch);
         if (!TryReadRange(context, text.Length, out var range))
         {
             return;
@@ -159,8 +159,8 @@ internal static class BitmapCommands
 
         // If the request has no end index, the string is treated as zero-padded on the right.
         var found = Bits.IndexOf(text, bit == 1, range);
-        var goesOn = bit == 0 && context.Count < 5 && !range.IsEmpty;
-        context.Reply.WriteInteger(found < 0 && goesOn ? range.Last + 1 : found);
+        var isZeroPadded = bit == 0 && context.Count < 5 && !range.IsEmpty;
+        context.Reply.WriteInteger(found < 0 && isZeroPadded ? range.Last + 1 : found);
     }
 
     /// <summary>Parses the range arguments of BITPOS, or replies with an error.</summary>

@@ -14,10 +14,10 @@ internal static class BitopCommand
 
     private static readonly KeySpecification Keys = new(KeyRange.At(2), KeyRange.At(FirstSource, last: -1));
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("bitop", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            Keys.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Combine)
+            Keys.WithUse(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Combine)
         {
             Summary = "Perform bitwise operations between strings", Since = "2.6.0",
             Complexity = "O(N) where N is the total length of the source strings",
@@ -43,7 +43,7 @@ internal static class BitopCommand
             // Build the result in a new entry, because the destination key may also be a source.
             var result = Entry.Create(key, DataType.String, DataEncoding.Raw, length);
             operation.Execute(sources, result.Bytes);
-            context.Database.SetMade(context.Database.Locate(key), result);
+            context.Database.SetPrebuilt(context.Database.Locate(key), result);
             context.Changed(key, KeyEvents.String, "set"u8);
         }
         else if (context.Database.Remove(key))
@@ -65,7 +65,7 @@ internal static class BitopCommand
                 return false;
             }
 
-            length = Math.Max(length, sources[i].IsNone ? 0 : StringValues.LengthOf(sources[i]));
+            length = Math.Max(length, sources[i].IsNone ? 0 : StringValues.GetLength(sources[i]));
         }
 
         return true;
@@ -73,7 +73,7 @@ internal static class BitopCommand
 
     private static bool TryReadOperation(CommandContext context, out BitOperation operation)
     {
-        var found = OperationOf(context);
+        var found = ParseOperation(context);
         operation = found ?? default;
         var hasOneSource = context.Count == FirstSource + 1;
         if (found is null)
@@ -92,7 +92,7 @@ internal static class BitopCommand
         return !context.HasFailed;
     }
 
-    private static BitOperation? OperationOf(CommandContext context) =>
+    private static BitOperation? ParseOperation(CommandContext context) =>
         context.Is(1, "AND"u8) ? BitOperation.And
         : context.Is(1, "OR"u8) ? BitOperation.Or
         : context.Is(1, "XOR"u8) ? BitOperation.Xor

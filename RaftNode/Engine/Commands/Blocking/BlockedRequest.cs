@@ -19,5 +19,5 @@ internal sealed record BlockedRequest(Command Command, RespRequest Request, Data
     public string? ConsumerGroup { get; init; }
 
     /// <summary>Writes the reply when the timeout expires.</summary>
-    public Action<RespWriter> AnswerTimeout { get; init; } = static reply => reply.WriteNullArray();
+    public Action<RespWriter> WriteTimeoutReply { get; init; } = static reply => reply.WriteNullArray();
 }

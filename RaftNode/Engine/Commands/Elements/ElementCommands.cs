@@ -7,7 +7,7 @@ namespace RaftNode.Commands.Elements;
 internal static class ElementCommands
 {
     /// <summary>The number of members to process between checks of the LIMIT option when computing a cardinality.</summary>
-    public const int MembersAtOnce = 64;
+    public const int ScanBatchSize = 64;
 
     /// <summary>
     /// Looks up a collection. The value is null if the key doesn't exist. If the key holds a different type, replies with an error and
@@ -16,9 +16,9 @@ internal static class ElementCommands
     public static bool TryFind<TValue>(CommandContext context, ReadOnlySpan<byte> key, out TValue? value, bool isRead = false)
         where TValue : struct, IElementValue<TValue>
     {
-        var isRight = context.TryFind(key, TValue.Type, out var entry, isRead);
-        value = isRight && !entry.IsNone ? TValue.Of(entry, context.State.Objects) : null;
-        return isRight;
+        var isValid = context.TryFind(key, TValue.Type, out var entry, isRead);
+        value = isValid && !entry.IsNone ? TValue.From(entry, context.State.Objects) : null;
+        return isValid;
     }
 
     /// <summary>Implements HLEN, SCARD, and ZCARD.</summary>
@@ -77,7 +77,7 @@ internal static class ElementCommands
 
             cursor = value.Scan(cursor, options.Count, (name, content) =>
             {
-                if (options.Takes(name))
+                if (options.Matches(name))
                 {
                     elements.Add(name.ToArray());
                     if (TValue.HasValues && !options.OmitsValues)
@@ -92,6 +92,6 @@ internal static class ElementCommands
             cursor = 0;
         }
 
-        ScanOptions.Answer(context, cursor, elements);
+        ScanOptions.Reply(context, cursor, elements);
     }
 }

@@ -41,19 +41,19 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
     /// <summary>Returns the center point of the cell.</summary>
     public GeoPoint Center()
     {
-        var (west, south, east, north) = Borders();
+        var (west, south, east, north) = GetBounds();
         return new GeoPoint(
             Math.Clamp((west + east) / 2, -GeoPoint.MaxLongitude, GeoPoint.MaxLongitude),
             Math.Clamp((south + north) / 2, -GeoPoint.MaxLatitude, GeoPoint.MaxLatitude));
     }
 
     /// <summary>Returns the bounds of the cell, in degrees.</summary>
-    public (double West, double South, double East, double North) Borders()
+    public (double West, double South, double East, double North) GetBounds()
     {
         var (latitude, longitude) = (Gather(Bits), Gather(Bits >> 1));
         return (
-            Border(longitude, GeoPoint.MaxLongitude), Border(latitude, GeoPoint.MaxLatitude),
-            Border(longitude + 1, GeoPoint.MaxLongitude), Border(latitude + 1, GeoPoint.MaxLatitude));
+            GetBound(longitude, GeoPoint.MaxLongitude), GetBound(latitude, GeoPoint.MaxLatitude),
+            GetBound(longitude + 1, GeoPoint.MaxLongitude), GetBound(latitude + 1, GeoPoint.MaxLatitude));
     }
 
     /// <summary>
@@ -67,7 +67,7 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
         return this with { Bits = Spread(latitude) | (Spread(longitude) << 1) };
     }
 
-    private double Border(uint index, double max) => -max + (index * 1.0 / (1UL << Steps) * (max - -max));
+    private double GetBound(uint index, double max) => -max + (index * 1.0 / (1UL << Steps) * (max - -max));
 
     /// <summary>Spreads the bits of a value into the even bit positions of the result.</summary>
     private static ulong Spread(uint value)

@@ -21,13 +21,13 @@ internal static class GeoCommands
     private const int MaxScoresOnStack = 16;
 
     /// <summary>The number of GEOADD arguments per member: longitude, latitude, and name.</summary>
-    private const int WordsOfMember = 3;
+    private const int ArgumentsPerMember = 3;
 
     private static ReadOnlySpan<byte> HashAlphabet => "0123456789bcdefghjkmnpqrstuvwxyz"u8;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("geoadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update),
+        new("geoadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update),
             Add)
         {
             Summary = "Add one or more geospatial items in the geospatial index represented using a sorted set",
@@ -57,18 +57,18 @@ internal static class GeoCommands
     private static void Add(CommandContext context)
     {
         var options = AddOptions.ReadGeo(context);
-        var words = context.Count - options.First;
-        if (words == 0 || words % WordsOfMember != 0 || options.IsContradiction)
+        var argumentCount = context.Count - options.First;
+        if (argumentCount == 0 || argumentCount % ArgumentsPerMember != 0 || options.HasConflict)
         {
             context.Fail(Errors.Syntax);
             return;
         }
 
-        var count = words / WordsOfMember;
+        var count = argumentCount / ArgumentsPerMember;
         var scores = count <= MaxScoresOnStack ? stackalloc double[MaxScoresOnStack] : new double[count];
         for (var i = 0; i < count; i++)
         {
-            if (!GeoUnits.TryReadPoint(context, options.First + (WordsOfMember * i), out var point))
+            if (!GeoUnits.TryReadPoint(context, options.First + (ArgumentsPerMember * i), out var point))
             {
                 return;
             }
@@ -78,7 +78,7 @@ internal static class GeoCommands
 
         if (ElementCommands.TryFind(context, context[1], out ZsetValue? found))
         {
-            AddCommands.Add(context, options, found, scores[..count], WordsOfMember);
+            AddCommands.Add(context, options, found, scores[..count], ArgumentsPerMember);
             Propagate(context, options, scores[..count]);
         }
     }
@@ -101,20 +101,20 @@ internal static class GeoCommands
         for (var i = 0; i < scores.Length; i++)
         {
             request.WriteBulkInteger((long)scores[i]);
-            request.WriteBulkString(context[options.First + (WordsOfMember * (i + 1)) - 1]);
+            request.WriteBulkString(context[options.First + (ArgumentsPerMember * (i + 1)) - 1]);
         }
     }
 
     private static void GetDistance(CommandContext context)
     {
-        var metres = 1.0;
+        var meters = 1.0;
         if (context.Count > 5)
         {
             context.Fail(Errors.Syntax);
             return;
         }
 
-        if ((context.Count == 5 && !GeoUnits.TryReadUnit(context, 4, out metres))
+        if ((context.Count == 5 && !GeoUnits.TryReadUnit(context, 4, out meters))
             || !ElementCommands.TryFind(context, context[1], out ZsetValue? found))
         {
             return;
@@ -122,7 +122,7 @@ internal static class GeoCommands
 
         if (TryFind(found, context[2], out var one) && TryFind(found, context[3], out var other))
         {
-            context.Reply.WriteDistance(one.DistanceTo(other) / metres);
+            context.Reply.WriteDistance(one.DistanceTo(other) / meters);
         }
         else
         {

@@ -18,14 +18,14 @@ internal readonly record struct GeoMatch(byte[] Member, double Score, GeoPoint P
     {
         Span<GeoCell> cells = stackalloc GeoCell[MaxCells];
         var found = new List<GeoMatch>();
-        var most = options.TakesAny ? options.Limit : long.MaxValue;
+        var limit = options.IsAny ? options.Limit : long.MaxValue;
         foreach (var cell in cells[..options.Shape.Cover(cells)])
         {
-            AddAll(found, zset, cell, options.Shape, most);
+            AddAll(found, zset, cell, options.Shape, limit);
         }
 
         var matches = found.ToArray();
-        if ((options.IsAscending ?? (options.Limit > 0 && !options.TakesAny ? true : null)) is { } isAscending)
+        if ((options.IsAscending ?? (options.Limit > 0 && !options.IsAny ? true : null)) is { } isAscending)
         {
             Sort(matches, isAscending);
         }
@@ -33,7 +33,7 @@ internal readonly record struct GeoMatch(byte[] Member, double Score, GeoPoint P
         return options.Limit > 0 && options.Limit < matches.Length ? matches.AsSpan(0, (int)options.Limit) : matches;
     }
 
-    private static void AddAll(List<GeoMatch> found, ZsetValue zset, GeoCell cell, in GeoShape shape, long most)
+    private static void AddAll(List<GeoMatch> found, ZsetValue zset, GeoCell cell, in GeoShape shape, long limit)
     {
         var range = RankRange.Between(zset.CountBelow(cell.FirstScore, orEqual: false), zset.CountBelow(cell.EndScore, orEqual: false));
         if (range.Count == 0)
@@ -42,7 +42,7 @@ internal readonly record struct GeoMatch(byte[] Member, double Score, GeoPoint P
         }
 
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-        for (var cursor = zset.Walk(range); !cursor.IsEnd && found.Count < most; cursor.MoveNext())
+        for (var cursor = zset.CreateCursor(range); !cursor.IsEnd && found.Count < limit; cursor.MoveNext())
         {
             var point = GeoCell.Of(cursor.Score).Center();
             if (shape.Contains(point, out var distance))

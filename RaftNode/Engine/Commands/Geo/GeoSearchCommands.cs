@@ -23,7 +23,7 @@ internal static class GeoSearchCommands
     private const string Point = $"key longitude:double latitude:double radius:double {Unit} {With} {Count} {Order}";
     private const string Member = $"key member radius:double {Unit} {With} {Count} {Order}";
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("georadius", -6, Write, StoringAfter(6), context => Search(context, GeoSearchForm.Point, mayStore: true))
         {
@@ -51,15 +51,15 @@ internal static class GeoSearchCommands
             Summary = "A read-only variant for GEORADIUSBYMEMBER", Since = "3.2.10", Complexity = Complexity,
             Arguments = Member,
         },
-        new("geosearch", -7, CommandFlags.ReadOnly, KeySpecification.One, context => Search(context, GeoSearchForm.Words, mayStore: false))
+        new("geosearch", -7, CommandFlags.ReadOnly, KeySpecification.One, context => Search(context, GeoSearchForm.Keywords, mayStore: false))
         {
             Summary = "Query a sorted set representing a geospatial index to fetch members inside an area of a box or a circle",
             Since = "6.2.0",
             Complexity = Complexity,
             Arguments = $"key {Shape} {Order} {Count} {With}",
         },
-        new("geosearchstore", -8, Write, KeySpecification.Two.For(Replaces, Reads),
-            context => Search(context, GeoSearchForm.Words, mayStore: true))
+        new("geosearchstore", -8, Write, KeySpecification.Two.WithUse(Replaces, Reads),
+            context => Search(context, GeoSearchForm.Keywords, mayStore: true))
         {
             Summary = "Query a sorted set representing a geospatial index to fetch members inside an area of a box or a circle, "
                 + "and store the result in another key",
@@ -73,7 +73,7 @@ internal static class GeoSearchCommands
         new KeySpecification(KeyRange.At(1), KeyRange.After("STORE", position), KeyRange.After("STOREDIST", position))
         {
             Finder = (in request, found) => FindKeys(request, position, found),
-        }.For(Reads, Replaces);
+        }.WithUse(Reads, Replaces);
 
     /// <summary>
     /// Finds the source key and every STORE or STOREDIST key. The key ranges alone would match only the first occurrence of each option,
@@ -98,7 +98,7 @@ internal static class GeoSearchCommands
 
     private static void Search(CommandContext context, GeoSearchForm form, bool mayStore)
     {
-        var source = context[form == GeoSearchForm.Words && mayStore ? 2 : 1];
+        var source = context[form == GeoSearchForm.Keywords && mayStore ? 2 : 1];
         if (!ElementCommands.TryFind(context, source, out ZsetValue? zset, isRead: true)
             || !GeoSearchOptions.TryRead(context, form, mayStore, zset, out var options))
         {
@@ -108,15 +108,15 @@ internal static class GeoSearchCommands
         var matches = zset is { } found ? GeoMatch.Find(found, options) : [];
         if (options.Target > 0)
         {
-            Keep(context, options, matches, form == GeoSearchForm.Words ? "geosearchstore"u8 : "georadiusstore"u8);
+            StoreMatches(context, options, matches, form == GeoSearchForm.Keywords ? "geosearchstore"u8 : "georadiusstore"u8);
         }
         else
         {
-            Answer(context.Reply, options, matches);
+            WriteMatches(context.Reply, options, matches);
         }
     }
 
-    private static void Answer(RespWriter reply, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches)
+    private static void WriteMatches(RespWriter reply, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches)
     {
         var parts = 1 + (options.WithDistance ? 1 : 0) + (options.WithHash ? 1 : 0) + (options.WithPoint ? 1 : 0);
         reply.WriteArrayHeader(matches.Length);
@@ -130,7 +130,7 @@ internal static class GeoSearchCommands
             reply.WriteBulkString(match.Member);
             if (options.WithDistance)
             {
-                reply.WriteDistance(match.Distance / options.Metres);
+                reply.WriteDistance(match.Distance / options.UnitMeters);
             }
 
             if (options.WithHash)
@@ -145,16 +145,16 @@ internal static class GeoSearchCommands
         }
     }
 
-    private static void Keep(CommandContext context, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches, ReadOnlySpan<byte> eventName)
+    private static void StoreMatches(CommandContext context, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches, ReadOnlySpan<byte> eventName)
     {
         var key = context[options.Target];
         var members = new RankedSet();
         foreach (var match in matches)
         {
-            members.Add(match.Member, ScoreOf(match, options));
+            members.Add(match.Member, GetScore(match, options));
         }
 
-        StoredResult.Answer(
+        StoredResult.StoreAndReply(
             context, key, matches.Length, KeyEvents.SortedSet, eventName, changes: matches.Length,
             (in place, target) => ZsetValue.Store(context.Database, place, target, members, context.Settings));
         if (matches.IsEmpty)
@@ -168,8 +168,8 @@ internal static class GeoSearchCommands
         }
     }
 
-    private static double ScoreOf(GeoMatch match, GeoSearchOptions options) =>
-        options.StoresDistances ? match.Distance / options.Metres : match.Score;
+    private static double GetScore(GeoMatch match, GeoSearchOptions options) =>
+        options.StoresDistances ? match.Distance / options.UnitMeters : match.Score;
 
     /// <summary>
     /// Propagates the search result instead of the command. Trigonometric functions can round differently on another machine, which could
@@ -190,7 +190,7 @@ internal static class GeoSearchCommands
         request.WriteBulkString(key);
         foreach (var match in matches)
         {
-            request.WriteBulkString(score[..DoubleText.Format(ScoreOf(match, options), score)]);
+            request.WriteBulkString(score[..DoubleText.Format(GetScore(match, options), score)]);
             request.WriteBulkString(match.Member);
         }
     }

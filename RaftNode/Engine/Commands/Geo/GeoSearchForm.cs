@@ -10,5 +10,5 @@ internal enum GeoSearchForm
     Member,
 
     /// <summary>The GEOSEARCH syntax, which uses keywords to specify the center and the shape.</summary>
-    Words,
+    Keywords,
 }

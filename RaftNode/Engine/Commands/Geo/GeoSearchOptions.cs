@@ -22,14 +22,14 @@ internal sealed class GeoSearchOptions
     private GeoSearchOptions(CommandContext context, GeoSearchForm form, bool mayStore, ZsetValue? zset)
     {
         (_context, _form, _mayStore, _zset) = (context, form, mayStore, zset);
-        Metres = 1;
+        UnitMeters = 1;
     }
 
     /// <summary>The area to search.</summary>
     public GeoShape Shape { get; private set; }
 
     /// <summary>The length of the requested distance unit, in meters.</summary>
-    public double Metres { get; private set; }
+    public double UnitMeters { get; private set; }
 
     /// <summary>The argument index of the destination key, or 0 if the result isn't stored.</summary>
     public int Target { get; private set; }
@@ -47,7 +47,7 @@ internal sealed class GeoSearchOptions
     public long Limit { get; private set; }
 
     /// <summary>Whether the search stops as soon as it has enough matches, even if they aren't the nearest (ANY).</summary>
-    public bool TakesAny { get; private set; }
+    public bool IsAny { get; private set; }
 
     /// <summary>True to sort from nearest to farthest, false for the reverse order, or null if no order was specified.</summary>
     public bool? IsAscending { get; private set; }
@@ -63,7 +63,7 @@ internal sealed class GeoSearchOptions
 
         while (options._next < context.Count)
         {
-            if (!options.TryReadWord())
+            if (!options.TryReadOption())
             {
                 if (!context.HasFailed)
                 {
@@ -74,7 +74,7 @@ internal sealed class GeoSearchOptions
             }
         }
 
-        return options.AreComplete();
+        return options.Validate();
     }
 
     /// <summary>Parses the positional arguments.</summary>
@@ -82,7 +82,7 @@ internal sealed class GeoSearchOptions
     {
         switch (_form)
         {
-            case GeoSearchForm.Words:
+            case GeoSearchForm.Keywords:
                 Target = _mayStore ? 1 : 0;
                 _next = _mayStore ? 3 : 2;
                 return true;
@@ -95,7 +95,7 @@ internal sealed class GeoSearchOptions
         }
     }
 
-    private bool TryReadWord()
+    private bool TryReadOption()
     {
         if (Is("WITHDIST"u8))
         {
@@ -111,7 +111,7 @@ internal sealed class GeoSearchOptions
         }
         else if (Is("ANY"u8))
         {
-            TakesAny = true;
+            IsAny = true;
         }
         else if (Is("ASC"u8) || Is("DESC"u8))
         {
@@ -123,7 +123,7 @@ internal sealed class GeoSearchOptions
         }
         else
         {
-            return _form == GeoSearchForm.Words ? TryReadSearchWord() : TryReadTarget();
+            return _form == GeoSearchForm.Keywords ? TryReadSearchOption() : TryReadTarget();
         }
 
         _next++;
@@ -162,7 +162,7 @@ internal sealed class GeoSearchOptions
     }
 
     /// <summary>Parses an option that is specific to GEOSEARCH.</summary>
-    private bool TryReadSearchWord()
+    private bool TryReadSearchOption()
     {
         if (_mayStore && Is("STOREDIST"u8))
         {
@@ -246,18 +246,18 @@ internal sealed class GeoSearchOptions
             return false;
         }
 
-        var isRead = GeoUnits.TryReadUnit(_context, unitIndex, out var metres);
-        Metres = metres;
-        Shape = new GeoShape(Shape.Center, width * metres, height * metres, isBox);
+        var isRead = GeoUnits.TryReadUnit(_context, unitIndex, out var meters);
+        UnitMeters = meters;
+        Shape = new GeoShape(Shape.Center, width * meters, height * meters, isBox);
         return isRead;
     }
 
     /// <summary>
     /// Checks that the required options are present and that no options conflict. Replies with an error if the check fails.
     /// </summary>
-    private bool AreComplete()
+    private bool Validate()
     {
-        var isSearch = _form == GeoSearchForm.Words;
+        var isSearch = _form == GeoSearchForm.Keywords;
         if (Target > 0 && (WithDistance || WithHash || WithPoint))
         {
             _context.Fail(
@@ -266,13 +266,13 @@ internal sealed class GeoSearchOptions
         }
         else if (isSearch && !_hasCenter)
         {
-            _context.Fail($"ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for {Errors.Repeated(_context[0])}");
+            _context.Fail($"ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for {Errors.Quote(_context[0])}");
         }
         else if (isSearch && !_hasSize)
         {
-            _context.Fail($"ERR exactly one of BYRADIUS and BYBOX can be specified for {Errors.Repeated(_context[0])}");
+            _context.Fail($"ERR exactly one of BYRADIUS and BYBOX can be specified for {Errors.Quote(_context[0])}");
         }
-        else if (TakesAny && Limit == 0)
+        else if (IsAny && Limit == 0)
         {
             _context.Fail("ERR the ANY argument requires COUNT argument"u8);
         }

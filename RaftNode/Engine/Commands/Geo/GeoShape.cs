@@ -39,18 +39,18 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     /// <returns>The number of cells.</returns>
     public int Cover(Span<GeoCell> cells)
     {
-        var (west, south, east, north) = Borders();
-        var center = GeoCell.Of(Center, Steps());
+        var (west, south, east, north) = GetBounds();
+        var center = GeoCell.Of(Center, EstimateSteps());
         if (center.Steps > 1 && !Reaches(center, west, south, east, north))
         {
             center = GeoCell.Of(Center, center.Steps - 1);
         }
 
         // The comparisons are negated so that NaN bounds, such as those of an infinite radius, don't exclude any neighbor.
-        var borders = center.Borders();
+        var bounds = center.GetBounds();
         var areSmall = center.Steps > 1;
-        var (needsWest, needsSouth) = (!areSmall || !(borders.West < west), !areSmall || !(borders.South < south));
-        var (needsEast, needsNorth) = (!areSmall || !(borders.East > east), !areSmall || !(borders.North > north));
+        var (needsWest, needsSouth) = (!areSmall || !(bounds.West < west), !areSmall || !(bounds.South < south));
+        var (needsEast, needsNorth) = (!areSmall || !(bounds.East > east), !areSmall || !(bounds.North > north));
         var count = 0;
         cells[count++] = center;
         Add(cells, ref count, center.Move(0, 1), needsNorth);
@@ -78,11 +78,11 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
 
     /// <summary>Returns whether a cell and its neighbors fully cover the given bounds.</summary>
     private static bool Reaches(GeoCell center, double west, double south, double east, double north) =>
-        !(center.Move(0, 1).Borders().North < north) && !(center.Move(0, -1).Borders().South > south)
-        && !(center.Move(1, 0).Borders().East < east) && !(center.Move(-1, 0).Borders().West > west);
+        !(center.Move(0, 1).GetBounds().North < north) && !(center.Move(0, -1).GetBounds().South > south)
+        && !(center.Move(1, 0).GetBounds().East < east) && !(center.Move(-1, 0).GetBounds().West > west);
 
     /// <summary>Estimates the highest geohash precision at which nine cells still cover the shape.</summary>
-    private int Steps()
+    private int EstimateSteps()
     {
         var range = IsBox ? Math.Sqrt((HalfWidth * HalfWidth) + (HalfHeight * HalfHeight)) : Width;
         if (range == 0)
@@ -103,7 +103,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     }
 
     /// <summary>Returns the bounding box of the shape in degrees, using the latitude at which the shape spans the most longitude.</summary>
-    private (double West, double South, double East, double North) Borders()
+    private (double West, double South, double East, double North) GetBounds()
     {
         var height = GeoPoint.ToDegrees(HalfHeight / GeoPoint.EarthRadius);
         var widest = Center.Latitude < 0 ? Center.Latitude - height : Center.Latitude + height;

@@ -6,19 +6,19 @@ namespace RaftNode.Commands.Geo;
 internal static class GeoUnits
 {
     /// <summary>Parses a distance unit and returns its length in meters, or replies with an error.</summary>
-    public static bool TryReadUnit(CommandContext context, int index, out double metres)
+    public static bool TryReadUnit(CommandContext context, int index, out double meters)
     {
-        metres = context.Is(index, "m"u8) ? 1
+        meters = context.Is(index, "m"u8) ? 1
             : context.Is(index, "km"u8) ? 1000
             : context.Is(index, "ft"u8) ? 0.3048
             : context.Is(index, "mi"u8) ? 1609.34
             : 0;
-        if (metres == 0)
+        if (meters == 0)
         {
             context.Fail("ERR unsupported unit provided. please use M, KM, FT, MI"u8);
         }
 
-        return metres > 0;
+        return meters > 0;
     }
 
     /// <summary>Parses a longitude and latitude pair, or replies with an error.</summary>

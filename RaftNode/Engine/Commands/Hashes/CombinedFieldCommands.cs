@@ -15,14 +15,14 @@ internal static class CombinedFieldCommands
     private const string Expiry =
         "EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time";
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("hgetdel", -5, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), GetAndDelete)
+        new("hgetdel", -5, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), GetAndDelete)
         {
             Summary = "Get the values of hash fields and delete the fields", Since = Since, Complexity = Complexity,
             Arguments = "key FIELDS (numfields:integer field...)",
         },
-        new("hgetex", -5, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Get)
+        new("hgetex", -5, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Get)
         {
             Summary = "Get the values of hash fields and optionally change their expiration time", Since = Since, Complexity = Complexity,
             Arguments = $"key [{Expiry} | PERSIST] FIELDS (numfields:integer field...)",
@@ -37,10 +37,10 @@ internal static class CombinedFieldCommands
     private static void GetAndDelete(CommandContext context)
     {
         if (ElementCommands.TryFind(context, context[1], out HashValue? hash)
-            && FieldTimeCommands.TryReadFields(context)
+            && FieldExpiryCommands.TryReadFields(context)
             && context.RequireUpgradedGroup())
         {
-            var removed = Reply(context, hash, FieldTimeCommands.FirstField, context.Count, (found, i) => found.Remove(context[i]));
+            var removed = Reply(context, hash, FieldExpiryCommands.FirstField, context.Count, (found, i) => found.Remove(context[i]));
             FieldChanges.Removed(context, removed, hash?.Count ?? 0);
         }
     }
@@ -54,25 +54,25 @@ internal static class CombinedFieldCommands
             return;
         }
 
-        if (options.EndsAt is not { } endsAt)
+        if (options.ExpiresAt is not { } expiresAt)
         {
-            var persisted = ReplyAnd((found, i) => options.Persists && found.EndOf(context[i]) != 0 && SetEnd(found, i, 0));
+            var persisted = ReplyAnd((found, i) => options.Persists && found.GetExpiry(context[i]) != 0 && SetExpiry(found, i, 0));
             FieldChanges.Persisted(context, persisted);
         }
-        else if (context.State.IsOver(endsAt))
+        else if (context.State.IsExpired(expiresAt))
         {
             FieldChanges.Removed(context, ReplyAnd((found, i) => found.Remove(context[i])), hash?.Count ?? 0);
         }
         else
         {
-            FieldChanges.ExpirySet(context, endsAt, ReplyAnd((found, i) => SetEnd(found, i, endsAt)));
+            FieldChanges.ExpirySet(context, expiresAt, ReplyAnd((found, i) => SetExpiry(found, i, expiresAt)));
         }
 
         List<int> ReplyAnd(Func<HashValue, int, bool> change) => Reply(context, hash, options.First, options.End, change);
 
-        bool SetEnd(HashValue found, int field, long time)
+        bool SetExpiry(HashValue found, int field, long time)
         {
-            found.SetEnd(context.Database, context[field], time);
+            found.SetExpiry(context.Database, context[field], time);
             return true;
         }
     }
@@ -85,7 +85,7 @@ internal static class CombinedFieldCommands
         context.Reply.WriteArrayHeader(end - first);
         for (var i = first; i < end; i++)
         {
-            HashCommands.AnswerValue(context, hash, context[i]);
+            HashCommands.ReplyValue(context, hash, context[i]);
             if (hash is { } found && found.Contains(context[i]) && change(found, i))
             {
                 changed.Add(i);
@@ -136,19 +136,19 @@ internal static class CombinedFieldCommands
         if (options.KeepsExpiry)
         {
             // The propagated HSET clears the fields' expiration times, so propagate those times again.
-            foreach (var group in fields.GroupBy(i => hash.EndOf(context[i])).Where(group => group.Key != 0))
+            foreach (var group in fields.GroupBy(i => hash.GetExpiry(context[i])).Where(group => group.Key != 0))
             {
                 FieldChanges.PropagateExpiry(context, group.Key, [.. group]);
             }
         }
-        else if (options.EndsAt is { } past && context.State.IsOver(past))
+        else if (options.ExpiresAt is { } past && context.State.IsExpired(past))
         {
             FieldChanges.Removed(context, fields.FindAll(i => hash.Remove(context[i])), hash.Count);
         }
-        else if (options.EndsAt is { } endsAt)
+        else if (options.ExpiresAt is { } expiresAt)
         {
-            fields.ForEach(i => hash.SetEnd(context.Database, context[i], endsAt));
-            FieldChanges.ExpirySet(context, endsAt, fields);
+            fields.ForEach(i => hash.SetExpiry(context.Database, context[i], expiresAt));
+            FieldChanges.ExpirySet(context, expiresAt, fields);
         }
     }
 }

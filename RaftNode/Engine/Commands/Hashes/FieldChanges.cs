@@ -4,20 +4,20 @@ namespace RaftNode.Commands.Hashes;
 /// <remarks>Changes are propagated as HDEL, HPEXPIREAT, or HPERSIST, so that earlier releases and Redis 7.4 can apply them.</remarks>
 internal static class FieldChanges
 {
-    public static void PropagateExpiry(CommandContext context, long endsAt, List<int> fields)
+    public static void PropagateExpiry(CommandContext context, long expiresAt, List<int> fields)
     {
         var request = context.Propagation.Add(5 + fields.Count);
         request.WriteBulkString("HPEXPIREAT"u8);
         request.WriteBulkString(context[1]);
-        request.WriteBulkInteger(endsAt);
+        request.WriteBulkInteger(expiresAt);
         WriteFields(context, request, fields);
     }
 
-    public static void ExpirySet(CommandContext context, long endsAt, List<int> fields)
+    public static void ExpirySet(CommandContext context, long expiresAt, List<int> fields)
     {
         if (fields.Count > 0)
         {
-            PropagateExpiry(context, endsAt, fields);
+            PropagateExpiry(context, expiresAt, fields);
             context.Changed(context[1], KeyEvents.Hash, "hexpire"u8, fields.Count);
         }
     }

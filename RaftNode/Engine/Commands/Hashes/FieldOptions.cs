@@ -24,7 +24,7 @@ internal enum FieldCommand
 internal struct FieldOptions
 {
     /// <summary>The latest field expiration time that Redis accepts, in Unix milliseconds.</summary>
-    private const long LastTime = (1L << 46) - 1;
+    private const long MaxExpiry = (1L << 46) - 1;
 
     private ExpiryConditions _conditions;
 
@@ -35,7 +35,7 @@ internal struct FieldOptions
     public int End { get; private set; }
 
     /// <summary>The expiration time in Unix milliseconds, or null if the request doesn't specify one.</summary>
-    public long? EndsAt { get; private set; }
+    public long? ExpiresAt { get; private set; }
 
     /// <summary>Whether the KEEPTTL option of HSETEX was specified.</summary>
     public bool KeepsExpiry { get; private set; }
@@ -74,9 +74,9 @@ internal struct FieldOptions
     }
 
     /// <summary>Parses a time argument and converts it to Unix milliseconds, or replies with an error.</summary>
-    public static bool TryReadTime(CommandContext context, int index, ExpiryUnit unit, out long endsAt)
+    public static bool TryReadTime(CommandContext context, int index, ExpiryUnit unit, out long expiresAt)
     {
-        if (!context.TryReadInteger(index, out endsAt))
+        if (!context.TryReadInteger(index, out expiresAt))
         {
             return false;
         }
@@ -84,11 +84,11 @@ internal struct FieldOptions
         if (context.State.IsReplaying && unit == ExpiryUnit.AtMilliseconds)
         {
             // Clamp instead of failing, because a Valkey log can contain later expiration times than Redis accepts.
-            endsAt = Math.Clamp(endsAt, 1, LoadedTimes.LastTime);
+            expiresAt = Math.Clamp(expiresAt, 1, RdbHashTtlReader.MaxExpiresAt);
             return true;
         }
 
-        if (endsAt < 0)
+        if (expiresAt < 0)
         {
             context.Fail("ERR invalid expire time, must be >= 0"u8);
             return false;
@@ -96,19 +96,19 @@ internal struct FieldOptions
 
         var start = unit is ExpiryUnit.Seconds or ExpiryUnit.Milliseconds ? context.Now : 0;
         var scale = unit is ExpiryUnit.Seconds or ExpiryUnit.AtSeconds ? 1000 : 1;
-        if (endsAt > (LastTime - start) / scale)
+        if (expiresAt > (MaxExpiry - start) / scale)
         {
             context.Fail(Errors.InvalidExpireTime(context.Command.Name));
             return false;
         }
 
         // Use a minimum of 1, because 0 means that the field doesn't expire.
-        endsAt = Math.Max(1, start + (endsAt * scale));
+        expiresAt = Math.Max(1, start + (expiresAt * scale));
         return true;
     }
 
     private static void FailUnknown(CommandContext context, int at) =>
-        context.Fail($"ERR unknown argument: {Errors.Repeated(context[at])}");
+        context.Fail($"ERR unknown argument: {Errors.Quote(context[at])}");
 
     /// <summary>Parses the field list and returns the index of the next option.</summary>
     private int ReadFields(CommandContext context, FieldCommand command, int at)
@@ -148,7 +148,7 @@ internal struct FieldOptions
         {
             FailUnknown(context, at);
         }
-        else if (!before.AreNone && before != _conditions && !context.State.IsReplaying)
+        else if (!before.IsEmpty && before != _conditions && !context.State.IsReplaying)
         {
             // Combinations such as XX GT are allowed only during replay, because Valkey accepts and logs them.
             context.Fail("ERR Multiple condition flags specified"u8);
@@ -160,7 +160,7 @@ internal struct FieldOptions
     private int ReadOption(CommandContext context, FieldCommand command, int at)
     {
         var isSet = command == FieldCommand.Set;
-        var unit = ExpiryWords.UnitOf(context, at);
+        var unit = ExpiryOptions.ParseUnit(context, at);
         if (unit != ExpiryUnit.None || context.Is(at, isSet ? "KEEPTTL"u8 : "PERSIST"u8))
         {
             return ReadExpiry(context, isSet, unit, at);
@@ -194,7 +194,7 @@ internal struct FieldOptions
 
     private int ReadExpiry(CommandContext context, bool isSet, ExpiryUnit unit, int at)
     {
-        if (EndsAt is not null || KeepsExpiry || Persists)
+        if (ExpiresAt is not null || KeepsExpiry || Persists)
         {
             context.Fail($"ERR Only one of EX, PX, EXAT, PXAT or {(isSet ? "KEEPTTL" : "PERSIST")} arguments can be specified");
         }
@@ -207,9 +207,9 @@ internal struct FieldOptions
         {
             context.Fail("ERR missing expire time"u8);
         }
-        else if (TryReadTime(context, at + 1, unit, out var endsAt))
+        else if (TryReadTime(context, at + 1, unit, out var expiresAt))
         {
-            EndsAt = endsAt;
+            ExpiresAt = expiresAt;
         }
 
         return at + 2;

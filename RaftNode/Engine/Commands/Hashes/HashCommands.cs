@@ -12,15 +12,15 @@ internal static class HashCommands
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("hdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+        new("hdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete),
             context => ElementCommands.Remove<HashValue>(context, KeyEvents.Hash, "hdel"u8))
         {
             Summary = "Delete one or more hash fields", Since = "2.0.0", Complexity = "O(N) where N is the number of specified fields",
             Arguments = "key field...",
         },
-        new("hexists", 3, Read, KeySpecification.One.For(KeyUse.ReadOnly), Exists)
+        new("hexists", 3, Read, KeySpecification.One.WithUse(KeyUse.ReadOnly), Exists)
         {
             Summary = "Determine if a hash field exists", Since = "2.0.0", Complexity = "O(1)",
             Arguments = "key field",
@@ -36,12 +36,12 @@ internal static class HashCommands
             Arguments = "key",
             Tips = ["nondeterministic_output_order"],
         },
-        new("hincrby", 4, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Increment)
+        new("hincrby", 4, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Increment)
         {
             Summary = "Increment the integer value of a hash field by the given number", Since = "2.0.0", Complexity = "O(1)",
             Arguments = "key field increment:integer",
         },
-        new("hincrbyfloat", 4, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), IncrementFloat)
+        new("hincrbyfloat", 4, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), IncrementFloat)
         {
             Summary = "Increment the float value of a hash field by the given amount", Since = "2.6.0", Complexity = "O(1)",
             Arguments = "key field increment:double",
@@ -52,7 +52,7 @@ internal static class HashCommands
             Arguments = "key",
             Tips = ["nondeterministic_output_order"],
         },
-        new("hlen", 2, Read, KeySpecification.One.For(KeyUse.ReadOnly), ElementCommands.Count<HashValue>)
+        new("hlen", 2, Read, KeySpecification.One.WithUse(KeyUse.ReadOnly), ElementCommands.Count<HashValue>)
         {
             Summary = "Get the number of fields in a hash", Since = "2.0.0", Complexity = "O(1)",
             Arguments = "key",
@@ -89,12 +89,12 @@ internal static class HashCommands
             Complexity = "O(N) where N is the number of specified fields",
             Arguments = "key (field value)...",
         },
-        new("hsetnx", 4, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert), SetIfAbsent)
+        new("hsetnx", 4, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert), SetIfAbsent)
         {
             Summary = "Set the value of a hash field, only if the field does not exist", Since = "2.0.0", Complexity = "O(1)",
             Arguments = "key field value",
         },
-        new("hstrlen", 3, Read, KeySpecification.One.For(KeyUse.ReadOnly), ValueLength)
+        new("hstrlen", 3, Read, KeySpecification.One.WithUse(KeyUse.ReadOnly), ValueLength)
         {
             Summary = "Get the length of the value of a hash field", Since = "3.2.0", Complexity = "O(1)",
             Arguments = "key field",
@@ -112,15 +112,15 @@ internal static class HashCommands
     /// </summary>
     public static bool TryFindOrCreate(CommandContext context, out HashValue hash)
     {
-        var isRight = context.TryFind(context[1], DataType.Hash, out var entry);
-        if (isRight && entry.IsNone)
+        var isValid = context.TryFind(context[1], DataType.Hash, out var entry);
+        if (isValid && entry.IsNone)
         {
             var place = context.Database.Locate(context[1]);
             entry = context.Database.SetBlock(place, context[1], DataType.Hash, DataEncoding.Listpack, Listpack.Create().Block);
         }
 
         hash = new HashValue(entry, context.State.Objects);
-        return isRight;
+        return isValid;
     }
 
     private static void Set(CommandContext context)
@@ -160,7 +160,7 @@ internal static class HashCommands
             return;
         }
 
-        if (found is { } here && here.Contains(context[2]))
+        if (found is { } existing && existing.Contains(context[2]))
         {
             context.Reply.WriteInteger(0);
             return;
@@ -178,7 +178,7 @@ internal static class HashCommands
     {
         if (ElementCommands.TryFind(context, context[1], out HashValue? hash))
         {
-            AnswerValue(context, hash, context[2]);
+            ReplyValue(context, hash, context[2]);
         }
     }
 
@@ -192,14 +192,14 @@ internal static class HashCommands
         context.Reply.WriteArrayHeader(context.Count - 2);
         for (var i = 2; i < context.Count; i++)
         {
-            AnswerValue(context, hash, context[i]);
+            ReplyValue(context, hash, context[i]);
         }
     }
 
-    public static void AnswerValue(CommandContext context, HashValue? hash, ReadOnlySpan<byte> field)
+    public static void ReplyValue(CommandContext context, HashValue? hash, ReadOnlySpan<byte> field)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-        if (hash is { } here && here.TryGet(field, scratch, out var value))
+        if (hash is { } existing && existing.TryGet(field, scratch, out var value))
         {
             context.Reply.WriteBulkString(value);
         }
@@ -244,7 +244,7 @@ internal static class HashCommands
     {
         if (ElementCommands.TryFind(context, context[1], out HashValue? hash))
         {
-            context.Reply.WriteInteger(hash is { } here && here.Contains(context[2]) ? 1 : 0);
+            context.Reply.WriteInteger(hash is { } existing && existing.Contains(context[2]) ? 1 : 0);
         }
     }
 
@@ -253,7 +253,7 @@ internal static class HashCommands
         if (ElementCommands.TryFind(context, context[1], out HashValue? hash))
         {
             Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-            context.Reply.WriteInteger(hash is { } here && here.TryGet(context[2], scratch, out var value) ? value.Length : 0);
+            context.Reply.WriteInteger(hash is { } existing && existing.TryGet(context[2], scratch, out var value) ? value.Length : 0);
         }
     }
 
@@ -266,7 +266,7 @@ internal static class HashCommands
 
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         long number = 0;
-        if (hash is { } here && here.TryGet(context[2], scratch, out var value) && !IntegerText.TryParse(value, out number))
+        if (hash is { } existing && existing.TryGet(context[2], scratch, out var value) && !IntegerText.TryParse(value, out number))
         {
             context.Fail("ERR hash value is not an integer"u8);
             return;
@@ -304,7 +304,7 @@ internal static class HashCommands
 
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         ExtendedFloat number = default;
-        if (hash is { } here && here.TryGet(context[2], scratch, out var value) && !ExtendedFloat.TryParse(value, out number))
+        if (hash is { } existing && existing.TryGet(context[2], scratch, out var value) && !ExtendedFloat.TryParse(value, out number))
         {
             context.Fail("ERR hash value is not a float"u8);
             return;
@@ -325,10 +325,10 @@ internal static class HashCommands
         request.WriteBulkString(context[1]);
         request.WriteBulkString(context[2]);
         request.WriteBulkString(text);
-        if (hash?.EndOf(context[2]) is > 0 and var endsAt)
+        if (hash?.GetExpiry(context[2]) is > 0 and var expiresAt)
         {
             // The propagated HSET clears the field's expiration time, so propagate that time again.
-            FieldChanges.PropagateExpiry(context, endsAt, [2]);
+            FieldChanges.PropagateExpiry(context, expiresAt, [2]);
         }
     }
 
@@ -336,11 +336,11 @@ internal static class HashCommands
     {
         if (TryFindOrCreate(context, out var hash))
         {
-            hash.Set(context[2], value, context.Settings, keepsEnd: true);
+            hash.Set(context[2], value, context.Settings, keepTtl: true);
             context.Changed(context[1], KeyEvents.Hash, name);
         }
     }
 
     private static void PickFields(CommandContext context) =>
-        ElementPicks.Answer<HashValue>(context, "WITHVALUES"u8, static (reply, value) => reply.WriteBulkString(value));
+        RandomElements.Reply<HashValue>(context, "WITHVALUES"u8, static (reply, value) => reply.WriteBulkString(value));
 }

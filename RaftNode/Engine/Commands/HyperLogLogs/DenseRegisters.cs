@@ -54,11 +54,11 @@ internal static class DenseRegisters
     {
         for (var i = 0; i < Count / GroupCount; i++)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(target[(i * GroupCount)..], Unpack(GroupOf(registers, i)));
+            BinaryPrimitives.WriteUInt64LittleEndian(target[(i * GroupCount)..], Unpack(ReadGroup(registers, i)));
         }
     }
 
-    private static ulong GroupOf(ReadOnlySpan<byte> registers, int index)
+    private static ulong ReadGroup(ReadOnlySpan<byte> registers, int index)
     {
         // For the last group, an 8-byte read would run past the end of the buffer. Read the final 8 bytes and shift instead.
         var at = index * GroupBytes;

@@ -7,14 +7,14 @@ internal static class HyperLogLogCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("pfadd", -2, Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert), Add)
+        new("pfadd", -2, Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert), Add)
         {
             Summary = "Adds the specified elements to the specified HyperLogLog", Since = "2.8.9", Complexity = "O(1) for each element",
             Arguments = "key [element]...",
         },
-        new("pfcount", -2, CommandFlags.ReadOnly | CommandFlags.MayReplicate, KeySpecification.All.For(KeyUse.ReadWrite | KeyUse.Access),
+        new("pfcount", -2, CommandFlags.ReadOnly | CommandFlags.MayReplicate, KeySpecification.All.WithUse(KeyUse.ReadWrite | KeyUse.Access),
             Count)
         {
             Summary = "Return the approximated cardinality of the set(s) observed by the HyperLogLog at key(s)",
@@ -23,7 +23,7 @@ internal static class HyperLogLogCommands
             Arguments = "key...",
         },
         new("pfmerge", -2, Write,
-            KeySpecification.OneAndAll.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Insert, KeyUse.ReadOnly | KeyUse.Access), Merge)
+            KeySpecification.OneAndAll.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Insert, KeyUse.ReadOnly | KeyUse.Access), Merge)
         {
             Summary = "Merge N different HyperLogLogs into a single one", Since = "2.8.9",
             Complexity = "O(N) where N is the number of specified keys",
@@ -31,17 +31,17 @@ internal static class HyperLogLogCommands
         },
     ];
 
-    private static ReadOnlySpan<byte> Damaged => "INVALIDOBJ Corrupted HLL object detected"u8;
+    private static ReadOnlySpan<byte> CorruptError => "INVALIDOBJ Corrupted HLL object detected"u8;
 
     /// <summary>Returns true if the entry doesn't exist or holds a HyperLogLog. Otherwise, replies with a WRONGTYPE error.</summary>
     public static bool IsHyperLogLog(CommandContext context, Entry entry)
     {
-        if (!context.IsOf(DataType.String, entry))
+        if (!context.CheckType(DataType.String, entry))
         {
             return false;
         }
 
-        if (entry.IsNone || HyperLogLogText.IsOne(entry))
+        if (entry.IsNone || HyperLogLogFormat.IsValid(entry))
         {
             return true;
         }
@@ -50,7 +50,7 @@ internal static class HyperLogLogCommands
         return false;
     }
 
-    public static void FailDamaged(CommandContext context) => context.Fail(Damaged);
+    public static void FailCorrupt(CommandContext context) => context.Fail(CorruptError);
 
     private static void Add(CommandContext context)
     {
@@ -63,24 +63,24 @@ internal static class HyperLogLogCommands
         var isNew = place.Entry.IsNone;
         var value = isNew ? HyperLogLogValue.Create(context, place) : new HyperLogLogValue(context, place.Entry);
         var changes = isNew ? 1 : 0;
-        var isDamaged = false;
-        for (var i = 2; i < context.Count && !isDamaged; i++)
+        var isCorrupt = false;
+        for (var i = 2; i < context.Count && !isCorrupt; i++)
         {
             var hash = ElementHash.Of(context[i]);
             var change = value.Raise(hash.Register, hash.Value);
             changes += change == RegisterChange.Raised ? 1 : 0;
-            isDamaged = change == RegisterChange.Corrupt;
+            isCorrupt = change == RegisterChange.Corrupt;
         }
 
         if (changes > 0)
         {
-            HyperLogLogText.ForgetCount(value.Text);
+            HyperLogLogFormat.InvalidateCount(value.Text);
             context.Changed(context[1], KeyEvents.String, "pfadd"u8, changes);
         }
 
-        if (isDamaged)
+        if (isCorrupt)
         {
-            TellDamaged(context, value.Text, changes);
+            PropagateAndFail(context, value.Text, changes);
         }
         else
         {
@@ -91,7 +91,7 @@ internal static class HyperLogLogCommands
     /// <summary>
     /// Replies with a corruption error. Any partial update is propagated as a SET, because a command that failed can't be replayed.
     /// </summary>
-    private static void TellDamaged(CommandContext context, ReadOnlySpan<byte> text, int changes)
+    private static void PropagateAndFail(CommandContext context, ReadOnlySpan<byte> text, int changes)
     {
         if (changes > 0)
         {
@@ -102,14 +102,14 @@ internal static class HyperLogLogCommands
             request.WriteBulkString("KEEPTTL"u8);
         }
 
-        FailDamaged(context);
+        FailCorrupt(context);
     }
 
     private static void Count(CommandContext context)
     {
         if (context.Count > 2)
         {
-            CountTogether(context);
+            CountUnion(context);
             return;
         }
 
@@ -120,7 +120,7 @@ internal static class HyperLogLogCommands
         }
 
         var count = 0L;
-        if (entry.IsNone || HyperLogLogText.TryGetCount(entry.Bytes, out count))
+        if (entry.IsNone || HyperLogLogFormat.TryGetCount(entry.Bytes, out count))
         {
             context.Reply.WriteInteger(count);
             return;
@@ -128,14 +128,14 @@ internal static class HyperLogLogCommands
 
         Span<byte> registers = stackalloc byte[DenseRegisters.Count];
         registers.Clear();
-        if (!HyperLogLogText.TryRaise(entry.Bytes, registers))
+        if (!HyperLogLogFormat.TryMerge(entry.Bytes, registers))
         {
-            FailDamaged(context);
+            FailCorrupt(context);
             return;
         }
 
         count = CardinalityEstimate.Of(registers);
-        Remember(context, entry, count);
+        CacheCount(context, entry, count);
         context.Reply.WriteInteger(count);
     }
 
@@ -143,21 +143,21 @@ internal static class HyperLogLogCommands
     /// Caches the cardinality in the HyperLogLog header and propagates the PFCOUNT, so that all copies of the value stay byte-for-byte
     /// identical.
     /// </summary>
-    private static void Remember(CommandContext context, Entry entry, long count)
+    private static void CacheCount(CommandContext context, Entry entry, long count)
     {
         var value = new HyperLogLogValue(context, entry);
-        HyperLogLogText.SetCount(value.Text, count);
-        context.Came(context[1]);
+        HyperLogLogFormat.SetCount(value.Text, count);
+        context.SignalKeyReady(context[1]);
         var request = context.Propagation.Add(2);
         request.WriteBulkString("PFCOUNT"u8);
         request.WriteBulkString(context[1]);
     }
 
-    private static void CountTogether(CommandContext context)
+    private static void CountUnion(CommandContext context)
     {
         Span<byte> registers = stackalloc byte[DenseRegisters.Count];
         registers.Clear();
-        if (TryRaiseAll(context, registers, out _))
+        if (TryMergeAll(context, registers, out _))
         {
             context.Reply.WriteInteger(CardinalityEstimate.Of(registers));
         }
@@ -167,7 +167,7 @@ internal static class HyperLogLogCommands
     {
         Span<byte> registers = stackalloc byte[DenseRegisters.Count];
         registers.Clear();
-        if (!TryRaiseAll(context, registers, out var isDense))
+        if (!TryMergeAll(context, registers, out var isDense))
         {
             return;
         }
@@ -187,13 +187,13 @@ internal static class HyperLogLogCommands
             }
         }
 
-        HyperLogLogText.ForgetCount(value.Text);
+        HyperLogLogFormat.InvalidateCount(value.Text);
         context.Changed(context[1], KeyEvents.String, "pfadd"u8);
         context.Reply.WriteOk();
     }
 
     /// <summary>Merges the HyperLogLogs of all keys in the request into the given registers, or replies with an error.</summary>
-    private static bool TryRaiseAll(CommandContext context, Span<byte> registers, out bool isAnyDense)
+    private static bool TryMergeAll(CommandContext context, Span<byte> registers, out bool isAnyDense)
     {
         isAnyDense = false;
         for (var i = 1; i < context.Count; i++)
@@ -210,10 +210,10 @@ internal static class HyperLogLogCommands
                 continue;
             }
 
-            isAnyDense |= HyperLogLogText.IsDense(entry.Bytes);
-            if (!HyperLogLogText.TryRaise(entry.Bytes, registers))
+            isAnyDense |= HyperLogLogFormat.IsDense(entry.Bytes);
+            if (!HyperLogLogFormat.TryMerge(entry.Bytes, registers))
             {
-                FailDamaged(context);
+                FailCorrupt(context);
                 return false;
             }
         }

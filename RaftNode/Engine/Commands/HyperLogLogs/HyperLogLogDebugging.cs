@@ -11,10 +11,10 @@ internal static class HyperLogLogDebugging
     /// </summary>
     private const int MaxShownRuns = 1_000_000;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("pfdebug", 3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Admin,
-            KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Access), Look)
+            KeySpecification.Second.WithUse(KeyUse.ReadWrite | KeyUse.Access), RunDebug)
         {
             Summary = "Internal commands for debugging HyperLogLog values", Since = "2.8.9",
             Complexity = "O(N) where N is the number of registers",
@@ -27,7 +27,7 @@ internal static class HyperLogLogDebugging
         },
     ];
 
-    private static void Look(CommandContext context)
+    private static void RunDebug(CommandContext context)
     {
         var entry = context.Database.Find(context[2]);
         if (entry.IsNone)
@@ -36,27 +36,27 @@ internal static class HyperLogLogDebugging
         }
         else if (HyperLogLogCommands.IsHyperLogLog(context, entry))
         {
-            Look(context, new HyperLogLogValue(context, entry));
+            RunDebug(context, new HyperLogLogValue(context, entry));
         }
     }
 
-    private static void Look(CommandContext context, HyperLogLogValue value)
+    private static void RunDebug(CommandContext context, HyperLogLogValue value)
     {
         if (context.Is(1, "GETREG"u8))
         {
-            AnswerRegisters(context, value);
+            ReplyRegisters(context, value);
         }
         else if (context.Is(1, "DECODE"u8))
         {
-            AnswerRuns(context, value.Text);
+            ReplyRuns(context, value.Text);
         }
         else if (context.Is(1, "ENCODING"u8))
         {
-            context.Reply.WriteSimpleString(HyperLogLogText.IsDense(value.Text) ? "dense"u8 : "sparse"u8);
+            context.Reply.WriteSimpleString(HyperLogLogFormat.IsDense(value.Text) ? "dense"u8 : "sparse"u8);
         }
         else if (context.Is(1, "TODENSE"u8))
         {
-            var wasDense = HyperLogLogText.IsDense(value.Text);
+            var wasDense = HyperLogLogFormat.IsDense(value.Text);
             if (TryMakeDense(context, ref value))
             {
                 context.Reply.WriteInteger(wasDense ? 0 : 1);
@@ -64,20 +64,20 @@ internal static class HyperLogLogDebugging
         }
         else
         {
-            context.Fail($"ERR Unknown PFDEBUG subcommand '{Errors.Repeated(context[1])}'");
+            context.Fail($"ERR Unknown PFDEBUG subcommand '{Errors.Quote(context[1])}'");
         }
     }
 
     private static bool TryMakeDense(CommandContext context, ref HyperLogLogValue value)
     {
-        if (HyperLogLogText.IsDense(value.Text))
+        if (HyperLogLogFormat.IsDense(value.Text))
         {
             return true;
         }
 
         if (!value.TryMakeDense())
         {
-            HyperLogLogCommands.FailDamaged(context);
+            HyperLogLogCommands.FailCorrupt(context);
             return false;
         }
 
@@ -86,7 +86,7 @@ internal static class HyperLogLogDebugging
         return true;
     }
 
-    private static void AnswerRegisters(CommandContext context, HyperLogLogValue value)
+    private static void ReplyRegisters(CommandContext context, HyperLogLogValue value)
     {
         if (!TryMakeDense(context, ref value))
         {
@@ -94,7 +94,7 @@ internal static class HyperLogLogDebugging
         }
 
         Span<byte> registers = stackalloc byte[DenseRegisters.Count];
-        DenseRegisters.Unpack(value.Text[HyperLogLogText.HeaderBytes..], registers);
+        DenseRegisters.Unpack(value.Text[HyperLogLogFormat.HeaderBytes..], registers);
         context.Reply.WriteArrayHeader(registers.Length);
         foreach (var register in registers)
         {
@@ -106,15 +106,15 @@ internal static class HyperLogLogDebugging
     /// Replies with a text representation of the sparse runs, such as <c>Z:100 v:1,2 z:30</c>. <c>Z</c> and <c>z</c> are runs of zeros, and
     /// <c>v:1,2</c> is a run of two registers with the value 1.
     /// </summary>
-    private static void AnswerRuns(CommandContext context, ReadOnlySpan<byte> text)
+    private static void ReplyRuns(CommandContext context, ReadOnlySpan<byte> text)
     {
-        if (HyperLogLogText.IsDense(text))
+        if (HyperLogLogFormat.IsDense(text))
         {
             context.Fail("ERR HLL encoding is not sparse"u8);
             return;
         }
 
-        var runs = text[HyperLogLogText.HeaderBytes..];
+        var runs = text[HyperLogLogFormat.HeaderBytes..];
         var decoded = new StringBuilder();
 
         for (var (at, shown) = (0, 0); at < runs.Length && shown < MaxShownRuns; shown++)
@@ -129,9 +129,9 @@ internal static class HyperLogLogDebugging
 
     private static void Test(CommandContext context)
     {
-        if (HyperLogLogSelfTest.Run(context.Random, context.Settings.HllSparseMaxBytes) is { } problem)
+        if (HyperLogLogSelfTest.Run(context.Random, context.Settings.HllSparseMaxBytes) is { } error)
         {
-            context.Fail($"ERR TESTFAILED {problem}");
+            context.Fail($"ERR TESTFAILED {error}");
         }
         else
         {

@@ -61,9 +61,9 @@ internal static class HyperLogLogSelfTest
                 continue;
             }
 
-            if (ProblemOf(dense, isSparse ? sparse.AsSpan(0, length) : default, count, sparseMaxBytes) is { } problem)
+            if (CheckEstimate(dense, isSparse ? sparse.AsSpan(0, length) : default, count, sparseMaxBytes) is { } error)
             {
-                return problem;
+                return error;
             }
 
             checkpoint *= 10;
@@ -72,7 +72,7 @@ internal static class HyperLogLogSelfTest
         return null;
     }
 
-    private static string? ProblemOf(ReadOnlySpan<byte> dense, ReadOnlySpan<byte> sparse, int count, int sparseMaxBytes)
+    private static string? CheckEstimate(ReadOnlySpan<byte> dense, ReadOnlySpan<byte> sparse, int count, int sparseMaxBytes)
     {
         var registers = new byte[DenseRegisters.Count];
         DenseRegisters.Unpack(dense, registers);
@@ -83,14 +83,14 @@ internal static class HyperLogLogSelfTest
         }
 
         Array.Clear(registers);
-        if (!sparse.IsEmpty && (!SparseRegisters.TryRaise(sparse, registers) || CardinalityEstimate.Of(registers) != estimate))
+        if (!sparse.IsEmpty && (!SparseRegisters.TryMergeInto(sparse, registers) || CardinalityEstimate.Of(registers) != estimate))
         {
             return "dense/sparse disagree";
         }
 
         // With 10 elements, allow an error of 1, because two elements can hash to the same register.
         var standardError = 1.04 / Math.Sqrt(DenseRegisters.Count);
-        var most = count == 10 ? 1 : Math.Ceiling(standardError * MaxErrors * count);
-        return Math.Abs(estimate - count) > most ? $"Too big error. card:{count} abserr:{Math.Abs(estimate - count)}" : null;
+        var maxError = count == 10 ? 1 : Math.Ceiling(standardError * MaxErrors * count);
+        return Math.Abs(estimate - count) > maxError ? $"Too big error. card:{count} abserr:{Math.Abs(estimate - count)}" : null;
     }
 }

@@ -15,7 +15,7 @@ internal ref struct HyperLogLogValue
     private readonly CommandContext _context;
     private Entry _entry;
 
-    /// <summary>Wraps an entry that has already been validated with <see cref="HyperLogLogText.IsOne"/>.</summary>
+    /// <summary>Wraps an entry that has already been validated with <see cref="HyperLogLogFormat.IsValid"/>.</summary>
     public HyperLogLogValue(CommandContext context, Entry entry)
     {
         _context = context;
@@ -26,24 +26,24 @@ internal ref struct HyperLogLogValue
     public readonly Span<byte> Text => _entry.Bytes;
 
     /// <summary>Creates an empty HyperLogLog at a key that doesn't exist.</summary>
-    public static HyperLogLogValue Create(CommandContext context, in KeyPlace place)
+    public static HyperLogLogValue Create(CommandContext context, in KeyLookup place)
     {
-        Span<byte> text = stackalloc byte[HyperLogLogText.EmptyBytes];
-        HyperLogLogText.WriteEmpty(text);
+        Span<byte> text = stackalloc byte[HyperLogLogFormat.EmptyBytes];
+        HyperLogLogFormat.WriteEmpty(text);
         return new HyperLogLogValue(context, context.Database.SetString(place, context[1], text));
     }
 
     /// <summary>Sets a register to the given value if its current value is lower.</summary>
     public RegisterChange Raise(int register, int value)
     {
-        var change = HyperLogLogText.IsDense(Text) ? RegisterChange.NeedsDense : RaiseSparse(register, value);
+        var change = HyperLogLogFormat.IsDense(Text) ? RegisterChange.NeedsDense : RaiseSparse(register, value);
         if (change != RegisterChange.NeedsDense)
         {
             return change;
         }
 
         return !TryMakeDense() ? RegisterChange.Corrupt
-            : DenseRegisters.Raise(Text[HyperLogLogText.HeaderBytes..], register, value) ? RegisterChange.Raised
+            : DenseRegisters.Raise(Text[HyperLogLogFormat.HeaderBytes..], register, value) ? RegisterChange.Raised
             : RegisterChange.None;
     }
 
@@ -52,28 +52,28 @@ internal ref struct HyperLogLogValue
     /// </summary>
     public bool TryMakeDense()
     {
-        if (HyperLogLogText.IsDense(Text))
+        if (HyperLogLogFormat.IsDense(Text))
         {
             return true;
         }
 
         // A sparse value with many single-register runs can be longer than the dense encoding, so don't shrink it before converting.
         var length = _entry.ValueLength;
-        Resize(Math.Max(length, HyperLogLogText.DenseBytes));
-        var isDense = HyperLogLogText.TryMakeDense(Text, length);
-        Resize(isDense ? HyperLogLogText.DenseBytes : length);
+        Resize(Math.Max(length, HyperLogLogFormat.DenseBytes));
+        var isDense = HyperLogLogFormat.TryMakeDense(Text, length);
+        Resize(isDense ? HyperLogLogFormat.DenseBytes : length);
         return isDense;
     }
 
     private RegisterChange RaiseSparse(int register, int value)
     {
-        var length = _entry.ValueLength - HyperLogLogText.HeaderBytes;
+        var length = _entry.ValueLength - HyperLogLogFormat.HeaderBytes;
         Resize(_entry.ValueLength + SparseRegisters.MaxGrowth, Math.Min(length, MaxSpareBytes));
-        var most = _context.Settings.HllSparseMaxBytes - HyperLogLogText.HeaderBytes;
-        var change = SparseRegisters.Raise(Text[HyperLogLogText.HeaderBytes..], ref length, register, value, most);
-        Resize(HyperLogLogText.HeaderBytes + length, Entry.MaxSpareBytes);
+        var maxBytes = _context.Settings.HllSparseMaxBytes - HyperLogLogFormat.HeaderBytes;
+        var change = SparseRegisters.Raise(Text[HyperLogLogFormat.HeaderBytes..], ref length, register, value, maxBytes);
+        Resize(HyperLogLogFormat.HeaderBytes + length, Entry.MaxSpareBytes);
         return change;
     }
 
-    private void Resize(int length, int spare = 0) => _entry = ChangeableString.Resize(_context, _entry, length, spare);
+    private void Resize(int length, int spare = 0) => _entry = MutableString.Resize(_context, _entry, length, spare);
 }

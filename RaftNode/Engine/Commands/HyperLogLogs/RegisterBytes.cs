@@ -7,7 +7,7 @@ namespace RaftNode.Commands.HyperLogLogs;
 internal static class RegisterBytes
 {
     /// <summary>Sets each register to the maximum of its own value and the corresponding register in <paramref name="others"/>.</summary>
-    public static void Raise(Span<byte> registers, ReadOnlySpan<byte> others)
+    public static void Merge(Span<byte> registers, ReadOnlySpan<byte> others)
     {
         var vectors = MemoryMarshal.Cast<byte, Vector<byte>>(registers);
         var otherVectors = MemoryMarshal.Cast<byte, Vector<byte>>(others);

@@ -50,7 +50,7 @@ internal static class SparseRegisters
     /// </summary>
     /// <param name="runs">The encoded runs.</param>
     /// <param name="target">The unpacked registers to update, one byte each.</param>
-    public static bool TryRaise(ReadOnlySpan<byte> runs, Span<byte> target)
+    public static bool TryMergeInto(ReadOnlySpan<byte> runs, Span<byte> target)
     {
         var first = 0;
         for (var at = 0; at < runs.Length;)
@@ -81,8 +81,8 @@ internal static class SparseRegisters
     /// <param name="length">The length of the encoded runs, in bytes.</param>
     /// <param name="index">The register index.</param>
     /// <param name="value">The new value.</param>
-    /// <param name="most">The maximum length of the encoded runs, in bytes.</param>
-    public static RegisterChange Raise(Span<byte> buffer, ref int length, int index, int value, int most)
+    /// <param name="maxBytes">The maximum length of the encoded runs, in bytes.</param>
+    public static RegisterChange Raise(Span<byte> buffer, ref int length, int index, int value, int maxBytes)
     {
         if (value > MaxValue)
         {
@@ -105,7 +105,7 @@ internal static class SparseRegisters
         var written = WriteRun(split, old, index - first);
         written += WriteRun(split[written..], value, 1);
         written += WriteRun(split[written..], old, first + count - 1 - index);
-        if (written > bytes && length + written - bytes > most)
+        if (written > bytes && length + written - bytes > maxBytes)
         {
             return RegisterChange.NeedsDense;
         }

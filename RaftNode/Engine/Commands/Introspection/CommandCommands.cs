@@ -36,9 +36,9 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         "    Prints this help.",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("command", -1, Flags, KeySpecification.None, context => AnswerInfo(context, table().All))
+        new("command", -1, Flags, KeySpecification.None, context => ReplyInfo(context, table().All))
         {
             Summary = "Get array of Redis command details", Since = "2.8.13", Complexity = "O(N) where N is the total number of commands",
             Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"], Subcommands = Subcommands,
@@ -51,18 +51,18 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         {
             Summary = "Get total number of Redis commands", Since = "2.8.13", Complexity = "O(1)", Categories = AclCategories.Connection,
         },
-        new("command|docs", -2, Flags, KeySpecification.None, AnswerDocumentation)
+        new("command|docs", -2, Flags, KeySpecification.None, ReplyDocs)
         {
             Summary = "Get array of specific Redis command documentation", Since = "7.0.0",
             Complexity = "O(N) where N is the number of commands requested",
             Arguments = "[command-name...]", Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"],
         },
-        new("command|getkeys", -4, Flags, KeySpecification.None, context => AnswerKeys(context, withUses: false))
+        new("command|getkeys", -4, Flags, KeySpecification.None, context => ReplyKeys(context, withUses: false))
         {
             Summary = "Extract keys given a full Redis command", Since = "2.8.13", Complexity = "O(N) where N is the number of arguments",
             Categories = AclCategories.Connection,
         },
-        new("command|getkeysandflags", -4, Flags, KeySpecification.None, context => AnswerKeys(context, withUses: true))
+        new("command|getkeysandflags", -4, Flags, KeySpecification.None, context => ReplyKeys(context, withUses: true))
         {
             Summary = "Extract keys and access flags given a full Redis command", Since = "7.0.0",
             Complexity = "O(N) where N is the number of arguments",
@@ -73,13 +73,13 @@ internal sealed class CommandCommands(Func<CommandTable> table)
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
             Categories = AclCategories.Connection,
         },
-        new("command|info", -2, Flags, KeySpecification.None, AnswerInfo)
+        new("command|info", -2, Flags, KeySpecification.None, ReplyInfo)
         {
             Summary = "Get array of specific Redis command details, or all when no argument is given.", Since = "2.8.13",
             Complexity = "O(N) where N is the number of commands requested",
             Arguments = "[command-name...]", Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"],
         },
-        new("command|list", -2, Flags, KeySpecification.None, AnswerList)
+        new("command|list", -2, Flags, KeySpecification.None, ReplyList)
         {
             Summary = "Get an array of Redis command names", Since = "7.0.0", Complexity = "O(N) where N is the total number of commands",
             Arguments = "[FILTERBY (MODULE module-name | ACLCAT category | PATTERN pattern:pattern)]",
@@ -87,11 +87,11 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         },
     ];
 
-    private void AnswerInfo(CommandContext context)
+    private void ReplyInfo(CommandContext context)
     {
         if (context.Count == 2)
         {
-            AnswerInfo(context, table().All);
+            ReplyInfo(context, table().All);
             return;
         }
 
@@ -109,7 +109,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         }
     }
 
-    private static void AnswerInfo(CommandContext context, IReadOnlyCollection<Command> commands)
+    private static void ReplyInfo(CommandContext context, IReadOnlyCollection<Command> commands)
     {
         context.Reply.WriteArrayHeader(commands.Count);
         foreach (var command in commands)
@@ -118,7 +118,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         }
     }
 
-    private void AnswerDocumentation(CommandContext context)
+    private void ReplyDocs(CommandContext context)
     {
         var commands = new List<Command>(context.Count == 2 ? table().All : []);
         for (var i = 2; i < context.Count; i++)
@@ -136,12 +136,12 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         }
     }
 
-    private void AnswerList(CommandContext context)
+    private void ReplyList(CommandContext context)
     {
-        Func<Command, bool> takes;
+        Func<Command, bool> filter;
         if (context.Count == 2)
         {
-            takes = static _ => true;
+            filter = static _ => true;
         }
         else if (context.Count != 5 || !context.Is(2, "FILTERBY"u8))
         {
@@ -150,18 +150,18 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         }
         else if (context.Is(3, "MODULE"u8))
         {
-            takes = static _ => false;
+            filter = static _ => false;
         }
         else if (context.Is(3, "ACLCAT"u8))
         {
-            var category = CommandWords.CategoryOf(Encoding.UTF8.GetString(context[4]));
-            takes = command => category is { } wanted && command.AllCategories.HasFlag(wanted);
+            var category = CommandFlagNames.FindCategory(Encoding.UTF8.GetString(context[4]));
+            filter = command => category is { } wanted && command.AllCategories.HasFlag(wanted);
         }
         else if (context.Is(3, "PATTERN"u8))
         {
             // Command names are lowercase, so lowercase the pattern to match case-insensitively.
             var pattern = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(context[4]).ToLowerInvariant());
-            takes = command => Glob.Matches(pattern, Encoding.ASCII.GetBytes(command.Name));
+            filter = command => Glob.Matches(pattern, Encoding.ASCII.GetBytes(command.Name));
         }
         else
         {
@@ -170,7 +170,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         }
 
         var names =
-            table().All.SelectMany(command => command.Subcommands.Prepend(command)).Where(takes).Select(command => command.Name).ToArray();
+            table().All.SelectMany(command => command.Subcommands.Prepend(command)).Where(filter).Select(command => command.Name).ToArray();
         context.Reply.WriteArrayHeader(names.Length);
         foreach (var name in names)
         {
@@ -178,7 +178,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         }
     }
 
-    private void AnswerKeys(CommandContext context, bool withUses)
+    private void ReplyKeys(CommandContext context, bool withUses)
     {
         var request = context.Request.From(2);
         var found = new List<KeyPosition>();
@@ -211,7 +211,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
                 context.Reply.WriteBulkString(request[position]);
                 if (withUses)
                 {
-                    CommandDescriptions.WriteWords(context.Reply, CommandWords.Of(use));
+                    CommandDescriptions.WriteNames(context.Reply, CommandFlagNames.Of(use));
                 }
             }
         }

@@ -14,11 +14,11 @@ internal static class CommandDescriptions
         reply.WriteArrayHeader(10);
         reply.WriteBulkString(command.Name);
         reply.WriteInteger(command.Arity);
-        WriteWords(reply, CommandWords.OfFlags(command));
+        WriteNames(reply, CommandFlagNames.GetFlagNames(command));
         reply.WriteInteger(first);
         reply.WriteInteger(last);
         reply.WriteInteger(step);
-        WriteWords(reply, CommandWords.Of(command.AllCategories));
+        WriteNames(reply, CommandFlagNames.Of(command.AllCategories));
         reply.WriteSetHeader(command.Tips.Count);
         foreach (var tip in command.Tips)
         {
@@ -39,10 +39,10 @@ internal static class CommandDescriptions
     }
 
     /// <summary>Writes a list of flag names as a set of simple strings.</summary>
-    public static void WriteWords(RespWriter reply, IReadOnlyList<string> words)
+    public static void WriteNames(RespWriter reply, IReadOnlyList<string> names)
     {
-        reply.WriteSetHeader(words.Count);
-        foreach (var word in words)
+        reply.WriteSetHeader(names.Count);
+        foreach (var word in names)
         {
             reply.WriteSimpleString(Encoding.ASCII.GetBytes(word));
         }
@@ -58,7 +58,7 @@ internal static class CommandDescriptions
         }
 
         reply.WriteBulkString("flags"u8);
-        WriteWords(reply, CommandWords.Of(range.Use));
+        WriteNames(reply, CommandFlagNames.Of(range.Use));
         reply.WriteBulkString("begin_search"u8);
         WriteBegin(reply, range);
         reply.WriteBulkString("find_keys"u8);

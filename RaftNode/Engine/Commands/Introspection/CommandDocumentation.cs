@@ -53,7 +53,7 @@ internal static class CommandDocumentation
         ];
         reply.WriteMapHeader(2 + (argument.Token is null ? 0 : 1) + (flags.Length > 0 ? 1 : 0) + (argument.Parts.Count > 0 ? 1 : 0));
         WriteText(reply, "name"u8, argument.Name);
-        WriteText(reply, "type"u8, CommandWords.Of(argument.Type));
+        WriteText(reply, "type"u8, CommandFlagNames.Of(argument.Type));
         if (argument.Token is { } token)
         {
             WriteText(reply, "token"u8, token);
@@ -62,7 +62,7 @@ internal static class CommandDocumentation
         if (flags.Length > 0)
         {
             reply.WriteBulkString("flags"u8);
-            CommandDescriptions.WriteWords(reply, flags);
+            CommandDescriptions.WriteNames(reply, flags);
         }
 
         if (argument.Parts.Count > 0)

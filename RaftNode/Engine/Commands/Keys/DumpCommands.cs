@@ -11,7 +11,7 @@ internal sealed class DumpCommands(RdbSettings settings)
 {
     private const int FirstOption = 4;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("dump", 2, CommandFlags.ReadOnly, KeySpecification.One, Dump)
         {
@@ -21,7 +21,7 @@ internal sealed class DumpCommands(RdbSettings settings)
             Tips = ["nondeterministic_output"],
             Difference = "Returns an error if the value exceeds 2 GB before compression, because the payload is built in a single buffer.",
         },
-        new("restore", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
+        new("restore", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.WithUse(KeyUse.Overwrite | KeyUse.Update),
             Restore)
         {
             Summary = "Create a key using the provided serialized value, previously obtained using DUMP.", Since = "2.6.0",
@@ -96,56 +96,56 @@ internal sealed class DumpCommands(RdbSettings settings)
 
     private void Restore(CommandContext context, Options options, long expiresAt)
     {
-        var aside = context.Aside ??= new Keyspace(context.State, context.Database.Number) { KeepsEnded = true };
+        var scratch = context.ScratchKeyspace ??= new Keyspace(context.State, context.Database.Number) { KeepsExpiredFields = true };
         byte[]? ownPayload;
         try
         {
-            var entry = DumpPayload.Read(context[3], aside, context[1], context.State, context.Settings);
+            var entry = DumpPayload.Read(context[3], scratch, context[1], context.State, context.Settings);
 
-            var version = RdbVersions.Of(entry, context.State.Objects);
-            if (version > RdbFormat.VersionWithTimes && !context.RequireUpgradedGroup())
+            var version = RdbVersions.GetRequired(entry, context.State.Objects);
+            if (version > RdbFormat.VersionWithFieldTtl && !context.RequireUpgradedGroup())
             {
-                aside.Remove(context[1]);
+                scratch.Remove(context[1]);
                 return;
             }
 
             // Propagate the payload in the oldest RDB format that can hold the value. Hash field expiration times are propagated as
             // separate commands, because Redis and Valkey serialize them differently.
-            var isConverted = DumpPayload.IsForeign(context[3]) && (!context.State.IsReplaying || context.Propagation.CarriesMessages);
-            version = version == RdbFormat.VersionWithTimes ? RdbFormat.Version : version;
+            var isConverted = DumpPayload.NeedsNewerRelease(context[3]) && (!context.State.IsReplaying || context.Propagation.ForwardsMessages);
+            version = version == RdbFormat.VersionWithFieldTtl ? RdbFormat.Version : version;
             ownPayload = isConverted ? DumpPayload.Create(entry, context.State.Objects, settings, version) : null;
         }
         catch (IOException)
         {
-            aside.Remove(context[1]);
+            scratch.Remove(context[1]);
             context.Fail(TooLong);
             return;
         }
-        catch (RdbException problem)
+        catch (RdbException exception)
         {
-            context.Fail(problem.IsUnsupported ? $"ERR Bad data format: {problem.Problem}" : "ERR Bad data format");
+            context.Fail(exception.IsUnsupported ? $"ERR Bad data format: {exception.Reason}" : "ERR Bad data format");
             return;
         }
 
-        var isOld = context.Database.Remove(context[1]);
-        if (expiresAt != 0 && context.State.IsOver(expiresAt))
+        var existed = context.Database.Remove(context[1]);
+        if (expiresAt != 0 && context.State.IsExpired(expiresAt))
         {
-            aside.Remove(context[1]);
-            NoteExpired(context, isOld);
+            scratch.Remove(context[1]);
+            HandleExpired(context, existed);
         }
         else
         {
             // Use the entry that the move returns. Looking up the key again would remove its expired elements and propagate that removal
             // before the RESTORE.
-            Finish(context, aside.MoveTo(context.Database, aside.Locate(context[1]), context[1]), options, expiresAt, ownPayload);
+            Finish(context, scratch.MoveTo(context.Database, scratch.Locate(context[1]), context[1]), options, expiresAt, ownPayload);
         }
 
         context.Reply.WriteOk();
     }
 
-    private static void NoteExpired(CommandContext context, bool isOld)
+    private static void HandleExpired(CommandContext context, bool existed)
     {
-        if (isOld)
+        if (existed)
         {
             context.Propagation.AddDelete(context[1]);
             context.Changed(context[1], KeyEvents.Generic, "del"u8);
@@ -154,7 +154,7 @@ internal sealed class DumpCommands(RdbSettings settings)
 
     private static void Finish(CommandContext context, Entry entry, Options options, long expiresAt, byte[]? ownPayload)
     {
-        entry.Access = context.State.Uses.Restored(options.IdleSeconds, (int?)options.Frequency, context.Now);
+        entry.Access = context.State.AccessTracker.Restore(options.IdleSeconds, (int?)options.Frequency, context.Now);
         if (expiresAt != 0)
         {
             context.Database.SetExpiry(entry, expiresAt);
@@ -165,7 +165,7 @@ internal sealed class DumpCommands(RdbSettings settings)
             Propagate(context, expiresAt, ownPayload ?? context[3]);
         }
 
-        if (ownPayload is not null && entry.Encoding == DataEncoding.TableWithTimes)
+        if (ownPayload is not null && entry.Encoding == DataEncoding.TableWithTtls)
         {
             PropagateFieldExpiration(context, new HashValue(entry, context.State.Objects));
         }
@@ -175,7 +175,7 @@ internal sealed class DumpCommands(RdbSettings settings)
 
     private static void PropagateFieldExpiration(CommandContext context, HashValue hash) => hash.ForEach((field, _) =>
     {
-        if (hash.EndOf(field) is > 0 and var endsAt)
+        if (hash.GetExpiry(field) is > 0 and var endsAt)
         {
             var request = context.Propagation.Add(6);
             request.WriteBulkString("HPEXPIREAT"u8);
@@ -229,7 +229,7 @@ internal sealed class DumpCommands(RdbSettings settings)
             else if (hasMore && options.IdleSeconds is null && context.Is(i, "FREQ"u8))
             {
                 if (!TryRead(
-                    context, ++i, KeyUses.MostFrequency, "ERR Invalid FREQ value, must be >= 0 and <= 255"u8, out options.Frequency))
+                    context, ++i, KeyAccessTracker.MaxFrequency, "ERR Invalid FREQ value, must be >= 0 and <= 255"u8, out options.Frequency))
                 {
                     return false;
                 }
@@ -244,7 +244,7 @@ internal sealed class DumpCommands(RdbSettings settings)
         return true;
     }
 
-    private static bool TryRead(CommandContext context, int index, long most, ReadOnlySpan<byte> error, out long? number)
+    private static bool TryRead(CommandContext context, int index, long max, ReadOnlySpan<byte> error, out long? number)
     {
         number = null;
         if (!context.TryReadInteger(index, out var read))
@@ -252,7 +252,7 @@ internal sealed class DumpCommands(RdbSettings settings)
             return false;
         }
 
-        if (read < 0 || read > most)
+        if (read < 0 || read > max)
         {
             context.Fail(error);
             return false;

@@ -16,7 +16,7 @@ internal static class ExpiryCommands
     /// <summary>The value that TTL and related commands return if the key has no expiration time.</summary>
     private const int NoExpiry = -1;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("expire", -3, Write, KeySpecification.One, context => Expire(context, isSeconds: true, isRelative: true))
         {
@@ -28,7 +28,7 @@ internal static class ExpiryCommands
             Summary = "Set the expiration for a key as a UNIX timestamp", Since = "1.2.0", Complexity = "O(1)",
             Arguments = "key unix-time-seconds:time [NX | XX | GT | LT]",
         },
-        new("expiretime", 2, Read, KeySpecification.One, context => Answer(context, entry => InSeconds(entry.ExpiresAt)))
+        new("expiretime", 2, Read, KeySpecification.One, context => ReplyExpiry(context, entry => InSeconds(entry.ExpiresAt)))
         {
             Summary = "Get the expiration Unix timestamp for a key", Since = "7.0.0", Complexity = "O(1)",
             Arguments = "key",
@@ -48,19 +48,19 @@ internal static class ExpiryCommands
             Summary = "Set the expiration for a key as a UNIX timestamp specified in milliseconds", Since = "2.6.0", Complexity = "O(1)",
             Arguments = "key unix-time-milliseconds:time [NX | XX | GT | LT]",
         },
-        new("pexpiretime", 2, Read, KeySpecification.One, context => Answer(context, entry => entry.ExpiresAt))
+        new("pexpiretime", 2, Read, KeySpecification.One, context => ReplyExpiry(context, entry => entry.ExpiresAt))
         {
             Summary = "Get the expiration Unix timestamp for a key in milliseconds", Since = "7.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("pttl", 2, Read, KeySpecification.One, context => Answer(context, entry => Math.Max(0, entry.ExpiresAt - context.Now)))
+        new("pttl", 2, Read, KeySpecification.One, context => ReplyExpiry(context, entry => Math.Max(0, entry.ExpiresAt - context.Now)))
         {
             Summary = "Get the time to live for a key in milliseconds", Since = "2.6.0", Complexity = "O(1)",
             Arguments = "key",
             Tips = ["nondeterministic_output"],
         },
         new("ttl", 2, Read, KeySpecification.One,
-            context => Answer(context, entry => InSeconds(Math.Max(0, entry.ExpiresAt - context.Now))))
+            context => ReplyExpiry(context, entry => InSeconds(Math.Max(0, entry.ExpiresAt - context.Now))))
         {
             Summary = "Get the time to live for a key in seconds", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
@@ -70,10 +70,10 @@ internal static class ExpiryCommands
 
     private static long InSeconds(long milliseconds) => (milliseconds + 500) / 1000;
 
-    private static void Answer(CommandContext context, Func<Entry, long> answer)
+    private static void ReplyExpiry(CommandContext context, Func<Entry, long> convert)
     {
         var entry = context.Database.Peek(context[1]);
-        context.Reply.WriteInteger(entry.IsNone ? NoKey : entry.ExpiresAt == 0 ? NoExpiry : answer(entry));
+        context.Reply.WriteInteger(entry.IsNone ? NoKey : entry.ExpiresAt == 0 ? NoExpiry : convert(entry));
     }
 
     private static void Persist(CommandContext context)
@@ -103,7 +103,7 @@ internal static class ExpiryCommands
             return;
         }
 
-        if (context.State.IsOver(expiresAt))
+        if (context.State.IsExpired(expiresAt))
         {
             context.Database.Remove(context[1]);
             context.Propagation.AddDelete(context[1]);
@@ -143,14 +143,14 @@ internal static class ExpiryCommands
             return false;
         }
 
-        var isRight = !isSeconds || expiresAt is <= long.MaxValue / 1000 and >= long.MinValue / 1000;
-        if (isRight && isSeconds)
+        var isValid = !isSeconds || expiresAt is <= long.MaxValue / 1000 and >= long.MinValue / 1000;
+        if (isValid && isSeconds)
         {
             expiresAt *= 1000;
         }
 
         var start = isRelative ? context.Now : 0;
-        if (!isRight || expiresAt > long.MaxValue - start)
+        if (!isValid || expiresAt > long.MaxValue - start)
         {
             context.Fail(Errors.InvalidExpireTime(context.Command.Name));
             return false;
@@ -167,7 +167,7 @@ internal static class ExpiryCommands
         {
             if (!conditions.TryAdd(context[i]))
             {
-                context.Fail($"ERR Unsupported option {Errors.Repeated(context[i])}");
+                context.Fail($"ERR Unsupported option {Errors.Quote(context[i])}");
                 return false;
             }
         }

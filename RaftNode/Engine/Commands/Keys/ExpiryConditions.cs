@@ -17,7 +17,7 @@ internal record struct ExpiryConditions
     /// <summary>Whether to set the expiration time only if it is earlier than the current expiration time (LT).</summary>
     public bool IfEarlier { get; private set; }
 
-    public readonly bool AreNone => !(IfNone || IfSome || IfLater || IfEarlier);
+    public readonly bool IsEmpty => !(IfNone || IfSome || IfLater || IfEarlier);
 
     /// <summary>Parses an NX, XX, GT, or LT option and adds it to the conditions. Returns false for any other argument.</summary>
     public bool TryAdd(ReadOnlySpan<byte> word)

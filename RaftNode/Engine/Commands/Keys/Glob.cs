@@ -10,7 +10,7 @@ internal static class Glob
     {
         // Track the most recent '*' and the text position where its match ends. On a mismatch, only that '*' needs to backtrack.
         var star = -1;
-        var taken = 0;
+        var starEnd = 0;
         var p = 0;
         var t = 0;
         while (t < text.Length)
@@ -18,7 +18,7 @@ internal static class Glob
             if (p < pattern.Length && pattern[p] == (byte)'*')
             {
                 star = ++p;
-                taken = t;
+                starEnd = t;
             }
             else if (p < pattern.Length && MatchesOne(pattern, ref p, text[t]))
             {
@@ -27,7 +27,7 @@ internal static class Glob
             else if (star >= 0)
             {
                 p = star;
-                t = ++taken;
+                t = ++starEnd;
             }
             else
             {

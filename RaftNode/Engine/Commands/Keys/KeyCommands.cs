@@ -15,10 +15,10 @@ internal static class KeyCommands
     private const string FlushComplexity =
         "O(1), or O(N) for N keys if a snapshot in progress has already written all of them. Memory is freed in the background.";
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("copy", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            KeySpecification.Two.For(KeyUse.ReadOnly | KeyUse.Access, KeyUse.Overwrite | KeyUse.Update), Copy)
+            KeySpecification.Two.WithUse(KeyUse.ReadOnly | KeyUse.Access, KeyUse.Overwrite | KeyUse.Update), Copy)
         {
             Summary = "Copy a key", Since = "6.2.0", Complexity = "O(N) for a collection of N elements, O(1) for a string",
             Arguments = "source:key destination:key [DB destination-db:integer] [REPLACE]",
@@ -29,13 +29,13 @@ internal static class KeyCommands
             Group = CommandGroup.Server, Categories = AclCategories.Keyspace,
             Tips = ["request_policy:all_shards", "response_policy:agg_sum"],
         },
-        new("del", -2, CommandFlags.Write, KeySpecification.All.For(KeyUse.Remove | KeyUse.Delete), Delete)
+        new("del", -2, CommandFlags.Write, KeySpecification.All.WithUse(KeyUse.Remove | KeyUse.Delete), Delete)
         {
             Summary = "Delete a key", Since = "1.0.0", Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_sum"],
         },
-        new("exists", -2, Read, KeySpecification.All.For(KeyUse.ReadOnly), Exists)
+        new("exists", -2, Read, KeySpecification.All.WithUse(KeyUse.ReadOnly), Exists)
         {
             Summary = "Determine if a key exists", Since = "1.0.0", Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
@@ -63,7 +63,7 @@ internal static class KeyCommands
             Categories = AclCategories.Dangerous | AclCategories.Keyspace,
             Tips = ["request_policy:all_shards", "nondeterministic_output_order"],
         },
-        new("move", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+        new("move", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
             Move)
         {
             Summary = "Move a key to another database", Since = "1.0.0", Complexity = "O(1)",
@@ -75,14 +75,14 @@ internal static class KeyCommands
             Tips = ["request_policy:all_shards", "nondeterministic_output"],
         },
         new("rename", 3, CommandFlags.Write,
-            KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Update),
+            KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Update),
             context => Rename(context, replaces: true))
         {
             Summary = "Rename a key", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key newkey:key",
         },
         new("renamenx", 3, CommandFlags.Write | CommandFlags.Fast,
-            KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Insert),
+            KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Insert),
             context => Rename(context, replaces: false))
         {
             Summary = "Rename a key, only if the new key does not exist", Since = "1.0.0", Complexity = "O(1)",
@@ -100,19 +100,19 @@ internal static class KeyCommands
             Arguments = "index1:integer index2:integer",
             Group = CommandGroup.Server, Categories = AclCategories.Dangerous | AclCategories.Keyspace,
         },
-        new("touch", -2, Read, KeySpecification.All.For(KeyUse.ReadOnly), Touch)
+        new("touch", -2, Read, KeySpecification.All.WithUse(KeyUse.ReadOnly), Touch)
         {
             Summary = "Alters the last access time of a key(s)", Since = "3.2.1",
             Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_sum"],
         },
-        new("type", 2, Read, KeySpecification.One.For(KeyUse.ReadOnly), AnswerType)
+        new("type", 2, Read, KeySpecification.One.WithUse(KeyUse.ReadOnly), ReplyType)
         {
             Summary = "Determine the type stored at key", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("unlink", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.All.For(KeyUse.Remove | KeyUse.Delete), Delete)
+        new("unlink", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.All.WithUse(KeyUse.Remove | KeyUse.Delete), Delete)
         {
             Summary = "Delete a key asynchronously in another thread", Since = "4.0.0",
             Complexity = "O(N) where N is the number of specified keys",
@@ -141,12 +141,12 @@ internal static class KeyCommands
     /// <summary>Implements TOUCH, which updates the access time even if CLIENT NO-TOUCH is on.</summary>
     private static void Touch(CommandContext context)
     {
-        context.State.Uses.IsPaused = false;
+        context.State.AccessTracker.IsPaused = false;
         Count(context, static (database, key) => database.Find(key));
-        context.State.Uses.IsPaused = context.Client.IsNoTouch;
+        context.State.AccessTracker.IsPaused = context.Client.IsNoTouch;
     }
 
-    private static void Count(CommandContext context, Finding find)
+    private static void Count(CommandContext context, KeyLookup find)
     {
         var count = 0;
         for (var i = 1; i < context.Count; i++)
@@ -157,10 +157,10 @@ internal static class KeyCommands
         context.Reply.WriteInteger(count);
     }
 
-    private static void AnswerType(CommandContext context)
+    private static void ReplyType(CommandContext context)
     {
         var entry = context.Database.Peek(context[1]);
-        context.Reply.WriteSimpleString(entry.IsNone ? "none"u8 : TypeTable.Of(entry).Name);
+        context.Reply.WriteSimpleString(entry.IsNone ? "none"u8 : TypeTable.Get(entry).Name);
     }
 
     private static void Flush(CommandContext context, IReadOnlyList<Keyspace> databases)
@@ -207,7 +207,7 @@ internal static class KeyCommands
 
     private static void PickKey(CommandContext context)
     {
-        var entry = context.Database.PickLive(context.Random);
+        var entry = context.Database.PickRandom(context.Random);
         if (entry.IsNone)
         {
             context.Reply.WriteNull();
@@ -371,8 +371,8 @@ internal static class KeyCommands
         }
 
         var visited = new List<Address>();
-        cursor = ScanRounds.Run(context.Database.Scan, cursor, options.Count, visited);
-        visited.RemoveAll(block => !options.Takes(context.Database, new Entry(block)));
+        cursor = ScanBatch.Run(context.Database.Scan, cursor, options.Count, visited);
+        visited.RemoveAll(block => !options.Matches(context.Database, new Entry(block)));
         context.Reply.WriteArrayHeader(2);
         context.Reply.WriteBulkString(cursor.ToString());
         context.Reply.WriteArrayHeader(visited.Count);
@@ -382,5 +382,5 @@ internal static class KeyCommands
         }
     }
 
-    private delegate Entry Finding(Keyspace database, ReadOnlySpan<byte> key);
+    private delegate Entry KeyLookup(Keyspace database, ReadOnlySpan<byte> key);
 }

@@ -50,7 +50,7 @@ internal sealed class MigrateRequest
 
     public static KeySpecification KeySpecification { get; } =
         new KeySpecification(KeyRange.At(SingleKey), KeyRange.After("KEYS", searchFrom: -2, last: -1)) { Finder = FindKeys }
-            .For(Use, Use | KeyUse.Incomplete);
+            .WithUse(Use, Use | KeyUse.Incomplete);
 
     /// <summary>The error to reply with, or null if the options are valid.</summary>
     public string? Error { get; }

@@ -33,7 +33,7 @@ internal static class ObjectCommands
         "    Prints this help.",
     ];
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("object", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
@@ -44,30 +44,30 @@ internal static class ObjectCommands
     ];
 
     /// <summary>Returns the number of seconds since the key was last accessed.</summary>
-    public static long IdleSecondsOf(Entry entry, CommandContext context) => KeyUses.IdleSecondsOf(entry.Access, context.Now);
+    public static long GetIdleSeconds(Entry entry, CommandContext context) => KeyAccessTracker.GetIdleSeconds(entry.Access, context.Now);
 
     /// <summary>
     /// Returns the reference count that Redis would report for a value. Redis doesn't share integer objects under an LRU or LFU eviction
     /// policy.
     /// </summary>
-    public static int ReferencesOf(Entry entry, EvictionSettings eviction) =>
+    public static int GetRefCount(Entry entry, EvictionSettings eviction) =>
         entry.Encoding == DataEncoding.Integer
             && entry.Number is >= 0 and < SharedNumbers
-            && eviction is { IsByIdleTime: false, IsByFrequency: false }
+            && eviction is { IsLru: false, IsLfu: false }
             ? int.MaxValue
             : 1;
 
     private static IReadOnlyList<Command> Subcommands =>
     [
-        new("object|encoding", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
-            context => Answer(context, AnswerEncoding))
+        new("object|encoding", 3, CommandFlags.ReadOnly, KeySpecification.Second.WithUse(KeyUse.ReadOnly),
+            context => Reply(context, ReplyEncoding))
         {
             Summary = "Inspect the internal encoding of a Redis object", Since = "2.2.3", Complexity = "O(1)",
             Arguments = "key",
             Tips = ["nondeterministic_output"],
         },
-        new("object|freq", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
-            context => Answer(context, AnswerFrequency))
+        new("object|freq", 3, CommandFlags.ReadOnly, KeySpecification.Second.WithUse(KeyUse.ReadOnly),
+            context => Reply(context, ReplyFrequency))
         {
             Summary = "Get the logarithmic access frequency counter of a Redis object", Since = "4.0.0", Complexity = "O(1)",
             Arguments = "key",
@@ -78,15 +78,15 @@ internal static class ObjectCommands
         {
             Summary = "Show helpful text about the different subcommands", Since = "6.2.0", Complexity = "O(1)",
         },
-        new("object|idletime", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
-            context => Answer(context, AnswerIdleTime))
+        new("object|idletime", 3, CommandFlags.ReadOnly, KeySpecification.Second.WithUse(KeyUse.ReadOnly),
+            context => Reply(context, ReplyIdleTime))
         {
             Summary = "Get the time since a Redis object was last accessed", Since = "2.2.3", Complexity = "O(1)",
             Arguments = "key",
             Tips = ["nondeterministic_output"],
         },
-        new("object|refcount", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
-            context => Answer(context, AnswerReferences))
+        new("object|refcount", 3, CommandFlags.ReadOnly, KeySpecification.Second.WithUse(KeyUse.ReadOnly),
+            context => Reply(context, ReplyRefCount))
         {
             Summary = "Get the number of references to the value of the key", Since = "2.2.3", Complexity = "O(1)",
             Arguments = "key",
@@ -94,27 +94,27 @@ internal static class ObjectCommands
         },
     ];
 
-    private static void Answer(CommandContext context, Action<CommandContext, Entry> answer)
+    private static void Reply(CommandContext context, Action<CommandContext, Entry> writeReply)
     {
-        var entry = context.Database.Peek(context[2], tellsMiss: false);
+        var entry = context.Database.Peek(context[2], notifyMiss: false);
         if (entry.IsNone)
         {
             context.Reply.WriteNull();
         }
         else
         {
-            answer(context, entry);
+            writeReply(context, entry);
         }
     }
 
-    private static void AnswerEncoding(CommandContext context, Entry entry) => context.Reply.WriteBulkString(EncodingNames.NameOf(entry));
+    private static void ReplyEncoding(CommandContext context, Entry entry) => context.Reply.WriteBulkString(EncodingNames.GetName(entry));
 
-    private static void AnswerFrequency(CommandContext context, Entry entry)
+    private static void ReplyFrequency(CommandContext context, Entry entry)
     {
-        var uses = context.State.Uses;
-        if (uses.Settings.IsByFrequency)
+        var uses = context.State.AccessTracker;
+        if (uses.Settings.IsLfu)
         {
-            context.Reply.WriteInteger(uses.FrequencyOf(entry.Access, context.Now));
+            context.Reply.WriteInteger(uses.GetFrequency(entry.Access, context.Now));
         }
         else
         {
@@ -124,9 +124,9 @@ internal static class ObjectCommands
         }
     }
 
-    private static void AnswerIdleTime(CommandContext context, Entry entry)
+    private static void ReplyIdleTime(CommandContext context, Entry entry)
     {
-        if (context.State.Uses.Settings.IsByFrequency)
+        if (context.State.AccessTracker.Settings.IsLfu)
         {
             context.Fail(
                 "ERR An LFU maxmemory policy is selected, idle time not tracked. "u8
@@ -134,10 +134,10 @@ internal static class ObjectCommands
         }
         else
         {
-            context.Reply.WriteInteger(IdleSecondsOf(entry, context));
+            context.Reply.WriteInteger(GetIdleSeconds(entry, context));
         }
     }
 
-    private static void AnswerReferences(CommandContext context, Entry entry) =>
-        context.Reply.WriteInteger(ReferencesOf(entry, context.State.Uses.Settings));
+    private static void ReplyRefCount(CommandContext context, Entry entry) =>
+        context.Reply.WriteInteger(GetRefCount(entry, context.State.AccessTracker.Settings));
 }

@@ -7,7 +7,7 @@ namespace RaftNode.Commands.Keys;
 /// <summary>The parsed options of SCAN, HSCAN, SSCAN, and ZSCAN.</summary>
 internal readonly struct ScanOptions
 {
-    private const int UsualCount = 10;
+    private const int DefaultCount = 10;
 
     /// <summary>The COUNT option, which is a hint for the number of elements to return.</summary>
     public long Count { get; private init; }
@@ -37,7 +37,7 @@ internal readonly struct ScanOptions
     public static bool TryRead(CommandContext context, int first, bool hasType, out ScanOptions options)
     {
         options = default;
-        long count = UsualCount;
+        long count = DefaultCount;
         byte[]? pattern = null;
         byte[]? type = null;
         var omitsValues = false;
@@ -76,7 +76,7 @@ internal readonly struct ScanOptions
     }
 
     /// <summary>Writes a scan reply that contains the next cursor and the matching elements.</summary>
-    public static void Answer(CommandContext context, ulong cursor, IReadOnlyList<byte[]> elements)
+    public static void Reply(CommandContext context, ulong cursor, IReadOnlyList<byte[]> elements)
     {
         context.Reply.WriteArrayHeader(2);
         context.Reply.WriteBulkString(cursor.ToString());
@@ -113,17 +113,17 @@ internal readonly struct ScanOptions
             return true;
         }
 
-        var isWhole = Utf8Parser.TryParse(digits, out cursor, out var consumed) && consumed == digits.Length;
+        var isValid = Utf8Parser.TryParse(digits, out cursor, out var consumed) && consumed == digits.Length;
         cursor = text[0] == (byte)'-' ? 0 - cursor : cursor;
-        return isWhole;
+        return isValid;
     }
 
     /// <summary>Returns whether a name matches the MATCH pattern.</summary>
-    public bool Takes(ReadOnlySpan<byte> name) => Pattern is null || Glob.Matches(Pattern, name);
+    public bool Matches(ReadOnlySpan<byte> name) => Pattern is null || Glob.Matches(Pattern, name);
 
     /// <summary>Returns whether a key is unexpired and matches the MATCH and TYPE filters.</summary>
-    public bool Takes(Keyspace database, Entry entry) =>
+    public bool Matches(Keyspace database, Entry entry) =>
         !database.HasExpired(entry)
-        && Takes(entry.Key)
-        && (Type is null || System.Text.Ascii.EqualsIgnoreCase(TypeTable.Of(entry).Name, Type));
+        && Matches(entry.Key)
+        && (Type is null || System.Text.Ascii.EqualsIgnoreCase(TypeTable.Get(entry).Name, Type));
 }

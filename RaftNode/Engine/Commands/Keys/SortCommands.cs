@@ -26,7 +26,7 @@ internal static class SortCommands
         Finder = FindKeys,
     };
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("sort", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory, Keys, context => Sort(context, mayStore: true))
         {
@@ -96,7 +96,7 @@ internal static class SortCommands
 
         var entry = context.Database.Find(context[1]);
         context.Database.CountRead(context[1], !entry.IsNone);
-        if (!entry.IsNone && !TypeTable.Of(entry).CanBeSorted)
+        if (!entry.IsNone && !TypeTable.Get(entry).CanBeSorted)
         {
             context.Fail(Errors.WrongType);
             return;
@@ -106,10 +106,10 @@ internal static class SortCommands
         {
             // Redis converts a sorted set to a skiplist before sorting, and OBJECT ENCODING exposes the conversion. SORT_RO skips this
             // step, because snapshots rely on read-only commands not modifying values.
-            ZsetValue.Of(entry, context.State.Objects).BecomeLarge();
+            ZsetValue.From(entry, context.State.Objects).ConvertToLarge();
         }
 
-        var elements = entry.IsNone ? [] : ElementsOf(context, entry);
+        var elements = entry.IsNone ? [] : GetElements(context, entry);
         var isSet = !entry.IsNone && entry.Type == DataType.Set;
         if (isSet && !options.Sorts && (options.StoreIndex > 0 || context.IsInTransaction))
         {
@@ -136,13 +136,13 @@ internal static class SortCommands
             elements.Reverse();
         }
 
-        Answer(context, options, elements[options.RangeOf(elements.Count)]);
+        Reply(context, options, elements[options.GetRange(elements.Count)]);
     }
 
-    private static List<byte[]> ElementsOf(CommandContext context, Entry entry)
+    private static List<byte[]> GetElements(CommandContext context, Entry entry)
     {
         var elements = new List<byte[]>();
-        TypeTable.Of(entry).ForEachSorted(entry, context.State.Objects, (element, _) => elements.Add(element.ToArray()));
+        TypeTable.Get(entry).ForEachSorted(entry, context.State.Objects, (element, _) => elements.Add(element.ToArray()));
         return elements;
     }
 
@@ -195,7 +195,7 @@ internal static class SortCommands
         return text.IsEmpty || DoubleText.TryParse(text.TrimStart(" \t\n\v\f\r"u8), out score);
     }
 
-    private static void Answer(CommandContext context, SortOptions options, List<byte[]> elements)
+    private static void Reply(CommandContext context, SortOptions options, List<byte[]> elements)
     {
         var results = new List<byte[]?>();
         foreach (var element in elements)
@@ -232,7 +232,7 @@ internal static class SortCommands
     }
 
     private static void Store(CommandContext context, ReadOnlySpan<byte> key, List<byte[]?> results) =>
-        StoredResult.Answer(context, key, results.Count, KeyEvents.List, "sortstore"u8, changes: results.Count, (in place, key) =>
+        StoredResult.StoreAndReply(context, key, results.Count, KeyEvents.List, "sortstore"u8, changes: results.Count, (in place, key) =>
         {
             var list = ListValue.Create(context.Database, place, key, context.State.Objects);
             foreach (var result in results)

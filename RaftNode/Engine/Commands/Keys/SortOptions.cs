@@ -79,7 +79,7 @@ internal sealed class SortOptions
     }
 
     /// <summary>Returns the range that the LIMIT option selects from a result of the given length.</summary>
-    public Range RangeOf(int length)
+    public Range GetRange(int length)
     {
         var start = (int)Math.Clamp(_first, 0, length);
         return _count < 0 ? start..length : start..(int)Math.Min(length, start + Math.Min(_count, length));

@@ -53,9 +53,9 @@ internal sealed class SortPattern
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         if (!HasField)
         {
-            return StringValues.TextOf(entry, scratch).ToArray();
+            return StringValues.GetText(entry, scratch).ToArray();
         }
 
-        return HashValue.Of(entry, context.State.Objects).TryGet(Field, scratch, out var value) ? value.ToArray() : null;
+        return HashValue.From(entry, context.State.Objects).TryGet(Field, scratch, out var value) ? value.ToArray() : null;
     }
 }

@@ -11,7 +11,7 @@ internal static class ListCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("lindex", 3, CommandFlags.ReadOnly, KeySpecification.One, GetAt)
         {
@@ -19,32 +19,32 @@ internal static class ListCommands
             Complexity = "O(N) where N is the number of elements traversed, O(1) at either end",
             Arguments = "key index:integer",
         },
-        new("linsert", 5, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert), Insert)
+        new("linsert", 5, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert), Insert)
         {
             Summary = "Insert an element before or after another element in a list", Since = "2.2.0",
             Complexity = "O(N) where N is the number of elements before the pivot",
             Arguments = "key (BEFORE | AFTER) pivot element",
         },
-        new("llen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadOnly), Length)
+        new("llen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadOnly), Length)
         {
             Summary = "Get the length of a list", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("lpos", -3, CommandFlags.ReadOnly, KeySpecification.One, ListSearch.Answer)
+        new("lpos", -3, CommandFlags.ReadOnly, KeySpecification.One, ListSearch.ReplyPositions)
         {
             Summary = "Return the index of matching elements on a list", Since = "6.0.6",
             Complexity = "O(N) where N is the number of elements compared",
             Arguments = "key element [RANK rank:integer] [COUNT num-matches:integer] [MAXLEN len:integer]",
         },
-        new("lpush", -3, Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert),
+        new("lpush", -3, Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert),
             context => Push(context, ListEnd.Left))
         {
             Summary = "Prepend one or multiple elements to a list", Since = "1.0.0",
             Complexity = "O(N) where N is the number of elements added",
             Arguments = "key element...",
         },
-        new("lpushx", -3, Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert),
-            context => Push(context, ListEnd.Left, onlyIfThere: true))
+        new("lpushx", -3, Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert),
+            context => Push(context, ListEnd.Left, onlyIfExists: true))
         {
             Summary = "Prepend an element to a list, only if the list exists", Since = "2.2.0",
             Complexity = "O(N) where N is the number of elements added",
@@ -56,7 +56,7 @@ internal static class ListCommands
             Complexity = "O(S+N) where S is the distance from the nearest end and N is the length of the range",
             Arguments = "key start:integer stop:integer",
         },
-        new("lrem", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Remove)
+        new("lrem", 4, CommandFlags.Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete), Remove)
         {
             Summary = "Remove elements from a list", Since = "1.0.0", Complexity = "O(N) where N is the length of the list",
             Arguments = "key count:integer element",
@@ -67,20 +67,20 @@ internal static class ListCommands
             Complexity = "O(N) where N is the number of elements traversed, O(1) at either end",
             Arguments = "key index:integer element",
         },
-        new("ltrim", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Trim)
+        new("ltrim", 4, CommandFlags.Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete), Trim)
         {
             Summary = "Trim a list to the specified range", Since = "1.0.0", Complexity = "O(N) where N is the number of elements removed",
             Arguments = "key start:integer stop:integer",
         },
-        new("rpush", -3, Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert),
+        new("rpush", -3, Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert),
             context => Push(context, ListEnd.Right))
         {
             Summary = "Append one or multiple elements to a list", Since = "1.0.0",
             Complexity = "O(N) where N is the number of elements added",
             Arguments = "key element...",
         },
-        new("rpushx", -3, Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert),
-            context => Push(context, ListEnd.Right, onlyIfThere: true))
+        new("rpushx", -3, Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert),
+            context => Push(context, ListEnd.Right, onlyIfExists: true))
         {
             Summary = "Append an element to a list, only if the list exists", Since = "2.2.0",
             Complexity = "O(N) where N is the number of elements added",
@@ -94,13 +94,13 @@ internal static class ListCommands
     /// </summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> key, out ListValue? list)
     {
-        var isRight = context.TryFind(key, DataType.List, out var entry);
-        list = isRight && !entry.IsNone ? new ListValue(entry, context.State.Objects) : null;
-        return isRight;
+        var isValid = context.TryFind(key, DataType.List, out var entry);
+        list = isValid && !entry.IsNone ? new ListValue(entry, context.State.Objects) : null;
+        return isValid;
     }
 
     /// <summary>Replies with the given number of list elements, starting at a position and moving away from the specified end.</summary>
-    public static void AnswerElements(CommandContext context, ListValue list, ListPosition start, long count, ListEnd from = ListEnd.Left)
+    public static void ReplyElements(CommandContext context, ListValue list, ListPosition start, long count, ListEnd from = ListEnd.Left)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         context.Reply.WriteArrayHeader((int)count);
@@ -122,15 +122,15 @@ internal static class ListCommands
     /// <summary>Returns the keyspace event name for a push to the given end of a list.</summary>
     public static ReadOnlySpan<byte> PushEvent(ListEnd end) => end == ListEnd.Left ? "lpush"u8 : "rpush"u8;
 
-    private static void Push(CommandContext context, ListEnd end, bool onlyIfThere = false)
+    private static void Push(CommandContext context, ListEnd end, bool onlyIfExists = false)
     {
         var place = context.Database.Locate(context[1]);
-        if (!context.IsOf(DataType.List, place.Entry))
+        if (!context.CheckType(DataType.List, place.Entry))
         {
             return;
         }
 
-        if (place.Entry.IsNone && onlyIfThere)
+        if (place.Entry.IsNone && onlyIfExists)
         {
             context.Reply.WriteInteger(0);
             return;
@@ -226,7 +226,7 @@ internal static class ListCommands
         if (found is { } list)
         {
             var (start, count) = IndexRange.Of(first, last, list.Count);
-            AnswerElements(context, list, list.Seek(start), count);
+            ReplyElements(context, list, list.Seek(start), count);
         }
         else
         {

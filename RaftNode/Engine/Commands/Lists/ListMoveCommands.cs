@@ -13,10 +13,10 @@ internal static class ListMoveCommands
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
     private const CommandFlags BlockingWrite = Write | CommandFlags.NoScript | CommandFlags.Blocking;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("blmove", 6, BlockingWrite,
-            KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+            KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
             context => MoveEnds(context, timeout: 5))
         {
             Summary = "Pop an element from a list, push it to another list and return it; or block until one is available", Since = "6.2.0",
@@ -24,21 +24,21 @@ internal static class ListMoveCommands
             Arguments = "source:key destination:key (LEFT | RIGHT) (LEFT | RIGHT) timeout:double",
         },
         new("brpoplpush", 4, BlockingWrite,
-            KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+            KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
             context => Move(context, ListEnd.Right, ListEnd.Left, timeout: 3))
         {
             Summary = "Pop an element from a list, push it to another list and return it; or block until one is available", Since = "2.2.0",
             Complexity = "O(1)",
             Arguments = "source:key destination:key timeout:double",
         },
-        new("lmove", 5, Write, KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+        new("lmove", 5, Write, KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
             context => MoveEnds(context))
         {
             Summary = "Pop an element from a list, push it to another list and return it", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "source:key destination:key (LEFT | RIGHT) (LEFT | RIGHT)",
         },
         new("rpoplpush", 3, Write,
-            KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+            KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
             context => Move(context, ListEnd.Right, ListEnd.Left))
         {
             Summary = "Remove the last element in a list, prepend it to another list and return it", Since = "1.2.0", Complexity = "O(1)",
@@ -93,16 +93,16 @@ internal static class ListMoveCommands
         }
 
         var target = context.Database.Locate(context[2]);
-        if (context.IsOf(DataType.List, target.Entry))
+        if (context.CheckType(DataType.List, target.Entry))
         {
             Move(context, source, from, target, to);
             PropagateWithoutTimeout(context, timeout);
         }
     }
 
-    private static void Move(CommandContext context, ListValue source, ListEnd from, in KeyPlace target, ListEnd to)
+    private static void Move(CommandContext context, ListValue source, ListEnd from, in KeyLookup target, ListEnd to)
     {
-        var value = TakeOff(source, from);
+        var value = Pop(source, from);
         var list = target.Entry.IsNone
             ? ListValue.Create(context.Database, target, context[2], context.State.Objects)
             : new ListValue(target.Entry, context.State.Objects);
@@ -112,7 +112,7 @@ internal static class ListMoveCommands
         ListPopCommands.Popped(context, context[1], source, from, count: 0);
     }
 
-    private static byte[] TakeOff(ListValue list, ListEnd end)
+    private static byte[] Pop(ListValue list, ListEnd end)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         var position = list.Seek(end);

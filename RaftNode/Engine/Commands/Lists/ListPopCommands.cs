@@ -12,43 +12,43 @@ internal static class ListPopCommands
 {
     private const CommandFlags BlockingWrite = CommandFlags.Write | CommandFlags.NoScript | CommandFlags.Blocking;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("blmpop", -5, CommandFlags.Write | CommandFlags.Blocking,
-            KeySpecification.CountedAt(2).For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), context => PopMany(context, start: 2))
+            KeySpecification.CountedAt(2).WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), context => PopMany(context, start: 2))
         {
             Summary = "Pop elements from a list, or block until one is available", Since = "7.0.0",
             Complexity = "O(N+M) for N specified keys and M returned elements",
             Arguments = "timeout:double numkeys:integer key... (LEFT | RIGHT) [COUNT count:integer]",
         },
-        new("blpop", -3, BlockingWrite, KeySpecification.AllButLast.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("blpop", -3, BlockingWrite, KeySpecification.AllButLast.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => PopFirst(context, ListEnd.Left))
         {
             Summary = "Remove and get the first element in a list, or block until one is available", Since = "2.0.0",
             Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key... timeout:double",
         },
-        new("brpop", -3, BlockingWrite, KeySpecification.AllButLast.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("brpop", -3, BlockingWrite, KeySpecification.AllButLast.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => PopFirst(context, ListEnd.Right))
         {
             Summary = "Remove and get the last element in a list, or block until one is available", Since = "2.0.0",
             Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key... timeout:double",
         },
-        new("lmpop", -4, CommandFlags.Write, KeySpecification.Counted.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("lmpop", -4, CommandFlags.Write, KeySpecification.Counted.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => PopMany(context, start: 1))
         {
             Summary = "Pop elements from a list", Since = "7.0.0", Complexity = "O(N+M) for N specified keys and M returned elements",
             Arguments = "numkeys:integer key... (LEFT | RIGHT) [COUNT count:integer]",
         },
-        new("lpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("lpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => Pop(context, ListEnd.Left))
         {
             Summary = "Remove and get the first elements in a list", Since = "1.0.0",
             Complexity = "O(N) where N is the number of elements returned",
             Arguments = "key [count:integer]",
         },
-        new("rpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("rpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => Pop(context, ListEnd.Right))
         {
             Summary = "Remove and get the last elements in a list", Since = "1.0.0",
@@ -87,11 +87,11 @@ internal static class ListPopCommands
         {
             if (context.Count == 2)
             {
-                AnswerOne(context, context[1], list, end);
+                PopOne(context, context[1], list, end);
             }
             else
             {
-                AnswerMany(context, context[1], list, end, wanted);
+                PopCount(context, context[1], list, end, wanted);
             }
         }
         else if (context.Count == 2)
@@ -123,9 +123,9 @@ internal static class ListPopCommands
 
         context.Reply.WriteArrayHeader(2);
         context.Reply.WriteBulkString(context[index]);
-        AnswerOne(context, context[index], new ListValue(entry, context.State.Objects), end);
+        PopOne(context, context[index], new ListValue(entry, context.State.Objects), end);
         var request = context.Propagation.Add(2);
-        request.WriteBulkString(NameOf(end));
+        request.WriteBulkString(GetCommandName(end));
         request.WriteBulkString(context[index]);
     }
 
@@ -134,7 +134,7 @@ internal static class ListPopCommands
     {
         var isBlocking = start == 2;
         var deadline = BlockingTimeout.Never;
-        if (!ManyPop.TryRead(context, start, "LEFT"u8, "RIGHT"u8, out var pop)
+        if (!MultiPopArguments.TryRead(context, start, "LEFT"u8, "RIGHT"u8, out var pop)
             || (isBlocking && !BlockingTimeout.TryReadSeconds(context, 1, out deadline))
             || !BlockingKeys.TryFindFirst(context, pop.FirstKey, pop.KeyCount, DataType.List, out var index, out var entry))
         {
@@ -146,9 +146,9 @@ internal static class ListPopCommands
             var end = pop.IsFirst ? ListEnd.Left : ListEnd.Right;
             context.Reply.WriteArrayHeader(2);
             context.Reply.WriteBulkString(context[index]);
-            var count = AnswerMany(context, context[index], new ListValue(entry, context.State.Objects), end, pop.Count);
+            var count = PopCount(context, context[index], new ListValue(entry, context.State.Objects), end, pop.Count);
             var request = context.Propagation.Add(3);
-            request.WriteBulkString(NameOf(end));
+            request.WriteBulkString(GetCommandName(end));
             request.WriteBulkString(context[index]);
             request.WriteBulkInteger(count);
         }
@@ -162,9 +162,9 @@ internal static class ListPopCommands
         }
     }
 
-    private static ReadOnlySpan<byte> NameOf(ListEnd end) => end == ListEnd.Left ? "LPOP"u8 : "RPOP"u8;
+    private static ReadOnlySpan<byte> GetCommandName(ListEnd end) => end == ListEnd.Left ? "LPOP"u8 : "RPOP"u8;
 
-    private static void AnswerOne(CommandContext context, ReadOnlySpan<byte> key, ListValue list, ListEnd end)
+    private static void PopOne(CommandContext context, ReadOnlySpan<byte> key, ListValue list, ListEnd end)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         var position = list.Seek(end);
@@ -176,10 +176,10 @@ internal static class ListPopCommands
     /// <summary>
     /// Pops up to the given number of elements from one end of a list and writes them to the reply. Returns the number of elements popped.
     /// </summary>
-    private static long AnswerMany(CommandContext context, ReadOnlySpan<byte> key, ListValue list, ListEnd end, long wanted)
+    private static long PopCount(CommandContext context, ReadOnlySpan<byte> key, ListValue list, ListEnd end, long wanted)
     {
         var count = Math.Min(wanted, list.Count);
-        ListCommands.AnswerElements(context, list, list.Seek(end), count, end);
+        ListCommands.ReplyElements(context, list, list.Seek(end), count, end);
         if (count > 0)
         {
             list.RemoveRange(end == ListEnd.Left ? 0 : list.Count - count, count);

@@ -11,7 +11,7 @@ internal static class ListSearch
     {
         var isNumber = IntegerText.TryParse(value, out var number);
         var cursor = list.CursorAt(list.Seek(ListEnd.Left));
-        while (!cursor.IsEnd && !cursor.Current.Is(value, isNumber, number))
+        while (!cursor.IsEnd && !cursor.Current.Matches(value, isNumber, number))
         {
             cursor.Next();
         }
@@ -27,12 +27,12 @@ internal static class ListSearch
     {
         var isNumber = IntegerText.TryParse(value, out var number);
         var isBackwards = wanted < 0;
-        var most = Math.Max(wanted, -wanted) is > 0 and var count ? count : long.MaxValue;
+        var limit = Math.Max(wanted, -wanted) is > 0 and var count ? count : long.MaxValue;
         var removed = 0L;
         var cursor = list.CursorAt(list.Seek(isBackwards ? ListEnd.Right : ListEnd.Left));
-        while (!cursor.IsEnd && removed < most)
+        while (!cursor.IsEnd && removed < limit)
         {
-            if (!cursor.Current.Is(value, isNumber, number))
+            if (!cursor.Current.Matches(value, isNumber, number))
             {
                 Step(ref cursor, isBackwards);
                 continue;
@@ -59,15 +59,15 @@ internal static class ListSearch
     }
 
     /// <summary>Implements LPOS. See https://redis.io/docs/latest/commands/lpos/</summary>
-    public static void Answer(CommandContext context)
+    public static void ReplyPositions(CommandContext context)
     {
-        if (!TryReadOptions(context, out var rank, out var count, out var most)
+        if (!TryReadOptions(context, out var rank, out var count, out var limit)
             || !ListCommands.TryFind(context, context[1], out var list))
         {
             return;
         }
 
-        var indexes = list is { } found ? IndexesOf(found, context[2], rank, count ?? 1, most) : [];
+        var indexes = list is { } found ? FindIndexes(found, context[2], rank, count ?? 1, limit) : [];
         if (count is not null)
         {
             context.Reply.WriteArrayHeader(indexes.Count);
@@ -86,7 +86,7 @@ internal static class ListSearch
         }
     }
 
-    private static List<long> IndexesOf(ListValue list, ReadOnlySpan<byte> value, long rank, long count, long most)
+    private static List<long> FindIndexes(ListValue list, ReadOnlySpan<byte> value, long rank, long count, long limit)
     {
         var isNumber = IntegerText.TryParse(value, out var number);
         var isBackwards = rank < 0;
@@ -94,9 +94,9 @@ internal static class ListSearch
         var toSkip = Math.Max(1, Math.Max(rank, -rank)) - 1;
         var indexes = new List<long>();
         var cursor = list.CursorAt(list.Seek(isBackwards ? ListEnd.Right : ListEnd.Left));
-        for (var compared = 0L; !cursor.IsEnd && (most == 0 || compared < most); compared++, Step(ref cursor, isBackwards))
+        for (var compared = 0L; !cursor.IsEnd && (limit == 0 || compared < limit); compared++, Step(ref cursor, isBackwards))
         {
-            if (!cursor.Current.Is(value, isNumber, number) || toSkip-- > 0)
+            if (!cursor.Current.Matches(value, isNumber, number) || toSkip-- > 0)
             {
                 continue;
             }
@@ -127,9 +127,9 @@ internal static class ListSearch
     /// Parses the RANK, COUNT, and MAXLEN options of LPOS, or replies with an error. The count is null if COUNT is omitted, and 0 means all
     /// matches.
     /// </summary>
-    private static bool TryReadOptions(CommandContext context, out long rank, out long? count, out long most)
+    private static bool TryReadOptions(CommandContext context, out long rank, out long? count, out long limit)
     {
-        (rank, count, most) = (1, null, 0);
+        (rank, count, limit) = (1, null, 0);
         for (var i = 3; i < context.Count; i += 2)
         {
             if (i + 1 == context.Count)
@@ -164,7 +164,7 @@ internal static class ListSearch
             }
             else if (context.Is(i, "MAXLEN"u8))
             {
-                if (!context.TryReadAtLeast(i + 1, 0, "ERR MAXLEN can't be negative"u8, out most))
+                if (!context.TryReadAtLeast(i + 1, 0, "ERR MAXLEN can't be negative"u8, out limit))
                 {
                     return false;
                 }

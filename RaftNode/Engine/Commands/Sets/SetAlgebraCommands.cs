@@ -9,24 +9,24 @@ internal static class SetAlgebraCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
 
-    private delegate void Algebra(IReadOnlyList<SetValue?> sets, ElementAction action);
+    private delegate void SetOperation(IReadOnlyList<SetValue?> sets, ElementAction action);
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("sdiff", -2, CommandFlags.ReadOnly, KeySpecification.All, context => Answer(context, Difference))
+        new("sdiff", -2, CommandFlags.ReadOnly, KeySpecification.All, context => Reply(context, Difference))
         {
             Summary = "Subtract multiple sets", Since = "1.0.0", Complexity = "O(N) where N is the total number of members in all sets",
             Arguments = "key...",
             Tips = ["nondeterministic_output_order"],
         },
-        new("sdiffstore", -3, Write, KeySpecification.OneAndAll.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+        new("sdiffstore", -3, Write, KeySpecification.OneAndAll.WithUse(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
             context => Store(context, Difference, "sdiffstore"u8))
         {
             Summary = "Subtract multiple sets and store the resulting set in a key", Since = "1.0.0",
             Complexity = "O(N) where N is the total number of members in all sets",
             Arguments = "destination:key key...",
         },
-        new("sinter", -2, CommandFlags.ReadOnly, KeySpecification.All, context => Answer(context, Intersection))
+        new("sinter", -2, CommandFlags.ReadOnly, KeySpecification.All, context => Reply(context, Intersection))
         {
             Summary = "Intersect multiple sets", Since = "1.0.0",
             Complexity = "O(N*M) where N is the size of the smallest set and M is the number of sets",
@@ -39,20 +39,20 @@ internal static class SetAlgebraCommands
             Complexity = "O(N*M) where N is the size of the smallest set and M is the number of sets",
             Arguments = "numkeys:integer key... [LIMIT limit:integer]",
         },
-        new("sinterstore", -3, Write, KeySpecification.OneAndAll.For(KeyUse.ReadWrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+        new("sinterstore", -3, Write, KeySpecification.OneAndAll.WithUse(KeyUse.ReadWrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
             context => Store(context, Intersection, "sinterstore"u8))
         {
             Summary = "Intersect multiple sets and store the resulting set in a key", Since = "1.0.0",
             Complexity = "O(N*M) where N is the size of the smallest set and M is the number of sets",
             Arguments = "destination:key key...",
         },
-        new("sunion", -2, CommandFlags.ReadOnly, KeySpecification.All, context => Answer(context, Union))
+        new("sunion", -2, CommandFlags.ReadOnly, KeySpecification.All, context => Reply(context, Union))
         {
             Summary = "Add multiple sets", Since = "1.0.0", Complexity = "O(N) where N is the total number of members in all sets",
             Arguments = "key...",
             Tips = ["nondeterministic_output_order"],
         },
-        new("sunionstore", -3, Write, KeySpecification.OneAndAll.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+        new("sunionstore", -3, Write, KeySpecification.OneAndAll.WithUse(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
             context => Store(context, Union, "sunionstore"u8))
         {
             Summary = "Add multiple sets and store the resulting set in a key", Since = "1.0.0",
@@ -68,10 +68,10 @@ internal static class SetAlgebraCommands
             return;
         }
 
-        var bySize = BySize(sets);
+        var bySize = OrderBySize(sets);
         bySize[0].ForEach((member, _) =>
         {
-            if (AllHave(bySize, member))
+            if (AllContain(bySize, member))
             {
                 action(member, default);
             }
@@ -82,10 +82,10 @@ internal static class SetAlgebraCommands
     /// Orders the sets by size, smallest first. An intersection iterates over the smallest set, and testing the smaller sets first rejects
     /// nonmembers sooner.
     /// </summary>
-    private static SetValue[] BySize(IReadOnlyList<SetValue?> sets) => [.. sets.Select(set => set!.Value).OrderBy(set => set.Count)];
+    private static SetValue[] OrderBySize(IReadOnlyList<SetValue?> sets) => [.. sets.Select(set => set!.Value).OrderBy(set => set.Count)];
 
     /// <summary>Returns whether a member of the first set is also in all the other sets.</summary>
-    private static bool AllHave(SetValue[] sets, ReadOnlySpan<byte> member)
+    private static bool AllContain(SetValue[] sets, ReadOnlySpan<byte> member)
     {
         for (var i = 1; i < sets.Length; i++)
         {
@@ -127,14 +127,14 @@ internal static class SetAlgebraCommands
             action(member, default);
         });
 
-    private static void Answer(CommandContext context, Algebra algebra)
+    private static void Reply(CommandContext context, SetOperation operation)
     {
         if (!TryFindAll(context, first: 1, context.Count - 1, out var sets))
         {
             return;
         }
 
-        var members = MembersOf(sets, algebra);
+        var members = GetMembers(sets, operation);
         context.Reply.WriteSetHeader(members.Count);
         foreach (var member in members)
         {
@@ -142,7 +142,7 @@ internal static class SetAlgebraCommands
         }
     }
 
-    private static void Store(CommandContext context, Algebra algebra, ReadOnlySpan<byte> name)
+    private static void Store(CommandContext context, SetOperation operation, ReadOnlySpan<byte> name)
     {
         if (!TryFindAll(context, first: 2, context.Count - 2, out var sets))
         {
@@ -150,8 +150,8 @@ internal static class SetAlgebraCommands
         }
 
         // Compute the full result before overwriting the destination, because the destination may also be a source.
-        var members = MembersOf(sets, algebra);
-        StoredResult.Answer(context, context[1], members.Count, KeyEvents.Set, name, changes: 1, (in place, key) =>
+        var members = GetMembers(sets, operation);
+        StoredResult.StoreAndReply(context, context[1], members.Count, KeyEvents.Set, name, changes: 1, (in place, key) =>
         {
             var target = SetValue.Create(context.Database, place, key, context.State.Objects);
             foreach (var member in members)
@@ -216,20 +216,20 @@ internal static class SetAlgebraCommands
         }
 
         var count = 0L;
-        var bySize = BySize(sets);
+        var bySize = OrderBySize(sets);
         var cursor = 0UL;
         do
         {
-            cursor = bySize[0].Scan(cursor, ElementCommands.MembersAtOnce, (member, _) => count += AllHave(bySize, member) ? 1 : 0);
+            cursor = bySize[0].Scan(cursor, ElementCommands.ScanBatchSize, (member, _) => count += AllContain(bySize, member) ? 1 : 0);
         }
         while (cursor != 0 && count < limit);
         return Math.Min(count, limit);
     }
 
-    private static List<byte[]> MembersOf(IReadOnlyList<SetValue?> sets, Algebra algebra)
+    private static List<byte[]> GetMembers(IReadOnlyList<SetValue?> sets, SetOperation operation)
     {
         var members = new List<byte[]>();
-        algebra(sets, (member, _) => members.Add(member.ToArray()));
+        operation(sets, (member, _) => members.Add(member.ToArray()));
         return members;
     }
 

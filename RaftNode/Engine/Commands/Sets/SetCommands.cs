@@ -9,19 +9,19 @@ internal static class SetCommands
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.Fast;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("sadd", -3, Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert), Add)
+        new("sadd", -3, Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert), Add)
         {
             Summary = "Add one or more members to a set", Since = "1.0.0", Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
-        new("scard", 2, Read, KeySpecification.One.For(KeyUse.ReadOnly), ElementCommands.Count<SetValue>)
+        new("scard", 2, Read, KeySpecification.One.WithUse(KeyUse.ReadOnly), ElementCommands.Count<SetValue>)
         {
             Summary = "Get the number of members in a set", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("sismember", 3, Read, KeySpecification.One.For(KeyUse.ReadOnly), Contains)
+        new("sismember", 3, Read, KeySpecification.One.WithUse(KeyUse.ReadOnly), Contains)
         {
             Summary = "Determine if a given value is a member of a set", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key member",
@@ -38,13 +38,13 @@ internal static class SetCommands
             Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
-        new("smove", 4, Write, KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+        new("smove", 4, Write, KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
             Move)
         {
             Summary = "Move a member from one set to another", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "source:key destination:key member",
         },
-        new("spop", -2, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), Pop)
+        new("spop", -2, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), Pop)
         {
             Summary = "Remove and return one or multiple random members from a set", Since = "1.0.0",
             Complexity = "O(N) where N is the number of members returned",
@@ -58,7 +58,7 @@ internal static class SetCommands
             Arguments = "key [count:integer]",
             Tips = ["nondeterministic_output"],
         },
-        new("srem", -3, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+        new("srem", -3, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete),
             context => ElementCommands.Remove<SetValue>(context, KeyEvents.Set, "srem"u8))
         {
             Summary = "Remove one or more members from a set", Since = "1.0.0",
@@ -142,7 +142,7 @@ internal static class SetCommands
     {
         if (ElementCommands.TryFind(context, context[1], out SetValue? set))
         {
-            context.Reply.WriteInteger(set is { } here && here.Contains(context[2]) ? 1 : 0);
+            context.Reply.WriteInteger(set is { } existing && existing.Contains(context[2]) ? 1 : 0);
         }
     }
 
@@ -156,7 +156,7 @@ internal static class SetCommands
         context.Reply.WriteArrayHeader(context.Count - 2);
         for (var i = 2; i < context.Count; i++)
         {
-            context.Reply.WriteInteger(set is { } here && here.Contains(context[i]) ? 1 : 0);
+            context.Reply.WriteInteger(set is { } existing && existing.Contains(context[i]) ? 1 : 0);
         }
     }
 
@@ -186,7 +186,7 @@ internal static class SetCommands
 
         if (found is not { } set || count == 0)
         {
-            AnswerNone(context);
+            ReplyEmpty(context);
         }
         else if (context.Count == 2)
         {
@@ -202,13 +202,13 @@ internal static class SetCommands
         }
         else
         {
-            var answered = (int)Math.Min(count, set.Count);
-            context.Reply.WriteArrayHeader(answered);
-            set.PickDifferent(context.Random, answered, (member, _) => context.Reply.WriteBulkString(member));
+            var replyCount = (int)Math.Min(count, set.Count);
+            context.Reply.WriteArrayHeader(replyCount);
+            set.PickDistinct(context.Random, replyCount, (member, _) => context.Reply.WriteBulkString(member));
         }
     }
 
-    private static void AnswerNone(CommandContext context)
+    private static void ReplyEmpty(CommandContext context)
     {
         if (context.Count == 2)
         {
@@ -259,7 +259,7 @@ internal static class SetCommands
     private static void Pop(CommandContext context, SetValue set, int count)
     {
         var popped = new List<byte[]>(count);
-        set.PickDifferent(context.Random, count, (member, _) => popped.Add(member.ToArray()));
+        set.PickDistinct(context.Random, count, (member, _) => popped.Add(member.ToArray()));
         if (context.Count == 3)
         {
             context.Reply.WriteSetHeader(count);

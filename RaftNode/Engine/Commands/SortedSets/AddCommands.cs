@@ -12,7 +12,7 @@ internal static class AddCommands
     /// <summary>The maximum number of scores to allocate on the stack.</summary>
     private const int MaxScoresOnStack = 16;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("zadd", -4, Write, KeySpecification.One, context => Add(context, increments: false))
         {
@@ -21,7 +21,7 @@ internal static class AddCommands
             Complexity = "O(log(N)) per member, where N is the size of the sorted set",
             Arguments = "key [NX | XX] [GT | LT] [CH] [INCR] (score:double member)...",
         },
-        new("zincrby", 4, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+        new("zincrby", 4, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
             context => Add(context, increments: true))
         {
             Summary = "Increment the score of a member in a sorted set", Since = "1.2.0",
@@ -60,9 +60,9 @@ internal static class AddCommands
     /// <param name="options">The parsed options.</param>
     /// <param name="found">The sorted set, or null if the key doesn't exist.</param>
     /// <param name="scores">The score for each member.</param>
-    /// <param name="wordsOfMember">The number of arguments per member. The member name is the last of these arguments.</param>
+    /// <param name="argumentsPerMember">The number of arguments per member. The member name is the last of these arguments.</param>
     public static void Add(
-        CommandContext context, in AddOptions options, ZsetValue? found, ReadOnlySpan<double> scores, int wordsOfMember = 2)
+        CommandContext context, in AddOptions options, ZsetValue? found, ReadOnlySpan<double> scores, int argumentsPerMember = 2)
     {
         var changes = default(AddedScores);
         if (found is not null || !options.OnlyExisting)
@@ -70,7 +70,7 @@ internal static class AddCommands
             var zset = found ?? ZsetValue.Create(context.Database, context.Database.Locate(context[1]), context[1], context.State.Objects);
             for (var i = 0; i < scores.Length; i++)
             {
-                if (!TrySet(context, options, zset, context[options.First + (wordsOfMember * (i + 1)) - 1], scores[i], ref changes))
+                if (!TrySet(context, options, zset, context[options.First + (argumentsPerMember * (i + 1)) - 1], scores[i], ref changes))
                 {
                     return;
                 }
@@ -82,7 +82,7 @@ internal static class AddCommands
             context.Changed(context[1], KeyEvents.SortedSet, options.IsIncrement ? "zincr"u8 : "zadd"u8, changes.Added + changes.Changed);
         }
 
-        Answer(context, options, changes);
+        Reply(context, options, changes);
     }
 
     /// <summary>
@@ -92,7 +92,7 @@ internal static class AddCommands
         CommandContext context, in AddOptions options, ZsetValue zset, ReadOnlySpan<byte> member, double score, ref AddedScores changes)
     {
         var place = zset.Find(member);
-        if (!options.Takes(place))
+        if (!options.Allows(place))
         {
             return true;
         }
@@ -105,7 +105,7 @@ internal static class AddCommands
             return false;
         }
 
-        if (place.IsFound && !options.Takes(place.Score, score))
+        if (place.IsFound && !options.Allows(place.Score, score))
         {
             return true;
         }
@@ -125,7 +125,7 @@ internal static class AddCommands
         return true;
     }
 
-    private static void Answer(CommandContext context, in AddOptions options, AddedScores changes)
+    private static void Reply(CommandContext context, in AddOptions options, AddedScores changes)
     {
         if (!options.IsIncrement)
         {

@@ -18,7 +18,7 @@ internal readonly struct AddOptions
     public bool OnlyExisting { get; private init; }
 
     /// <summary>Whether the mutually exclusive NX and XX options were both specified.</summary>
-    public bool IsContradiction => OnlyNew && OnlyExisting;
+    public bool HasConflict => OnlyNew && OnlyExisting;
 
     /// <summary>The argument index at which the scores and members begin.</summary>
     public int First { get; private init; }
@@ -44,7 +44,7 @@ internal readonly struct AddOptions
         {
             context.Fail(Errors.Syntax);
         }
-        else if (options.IsContradiction)
+        else if (options.HasConflict)
         {
             context.Fail("ERR XX and NX options at the same time are not compatible"u8);
         }
@@ -74,10 +74,10 @@ internal readonly struct AddOptions
     }
 
     /// <summary>Returns whether the NX and XX options allow a member to be added or updated.</summary>
-    public bool Takes(in ZsetPlace place) => place.IsFound ? !OnlyNew : !OnlyExisting;
+    public bool Allows(in ZsetLookup place) => place.IsFound ? !OnlyNew : !OnlyExisting;
 
     /// <summary>Returns whether the GT and LT options allow the old score to be replaced with the new score.</summary>
-    public bool Takes(double old, double score) => !(OnlyGreater && score <= old) && !(OnlyLess && score >= old);
+    public bool Allows(double old, double score) => !(OnlyGreater && score <= old) && !(OnlyLess && score >= old);
 
     private static AddOptions Read(CommandContext context, bool increments)
     {

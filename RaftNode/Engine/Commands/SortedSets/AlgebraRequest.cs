@@ -25,8 +25,8 @@ internal sealed class AlgebraRequest
     /// <summary>Parses the request and looks up its input sets. On failure, replies with an error and returns null.</summary>
     /// <param name="context">The command context.</param>
     /// <param name="start">The index of the <c>numkeys</c> argument.</param>
-    /// <param name="words">The options that the command supports.</param>
-    public static AlgebraRequest? Read(CommandContext context, int start, AlgebraWords words)
+    /// <param name="options">The options that the command supports.</param>
+    public static AlgebraRequest? Read(CommandContext context, int start, AlgebraOptions options)
     {
         if (!context.TryReadInteger(start, out var keys))
         {
@@ -54,15 +54,15 @@ internal sealed class AlgebraRequest
             }
         }
 
-        return request.TryReadWords(context, start + 1 + (int)keys, words) ? request : null;
+        return request.TryReadOptions(context, start + 1 + (int)keys, options) ? request : null;
     }
 
-    private bool TryReadWords(CommandContext context, int first, AlgebraWords words)
+    private bool TryReadOptions(CommandContext context, int first, AlgebraOptions options)
     {
         var at = first;
         while (at < context.Count)
         {
-            var read = ReadWord(context, at, words);
+            var read = ReadOption(context, at, options);
             if (read == 0 && !context.HasFailed)
             {
                 context.Fail(Errors.Syntax);
@@ -82,28 +82,28 @@ internal sealed class AlgebraRequest
     /// <summary>
     /// Parses one option and its values. Returns the number of arguments consumed, or 0 if the option is invalid for the command.
     /// </summary>
-    private int ReadWord(CommandContext context, int at, AlgebraWords words)
+    private int ReadOption(CommandContext context, int at, AlgebraOptions options)
     {
         var left = context.Count - at - 1;
-        if (words.HasFlag(AlgebraWords.Weights) && left >= Sources.Length && context.Is(at, "WEIGHTS"u8))
+        if (options.HasFlag(AlgebraOptions.Weights) && left >= Sources.Length && context.Is(at, "WEIGHTS"u8))
         {
             ReadWeights(context, at + 1);
             return 1 + Sources.Length;
         }
 
-        if (words.HasFlag(AlgebraWords.Aggregate) && left >= 1 && context.Is(at, "AGGREGATE"u8))
+        if (options.HasFlag(AlgebraOptions.Aggregate) && left >= 1 && context.Is(at, "AGGREGATE"u8))
         {
             return TryReadAggregate(context[at + 1]) ? 2 : 0;
         }
 
-        if (words.HasFlag(AlgebraWords.Limit) && left >= 1 && context.Is(at, "LIMIT"u8))
+        if (options.HasFlag(AlgebraOptions.Limit) && left >= 1 && context.Is(at, "LIMIT"u8))
         {
             context.TryReadAtLeast(at + 1, 0, "ERR LIMIT can't be negative"u8, out var limit);
             Limit = limit;
             return 2;
         }
 
-        if (words.HasFlag(AlgebraWords.WithScores) && context.Is(at, "WITHSCORES"u8))
+        if (options.HasFlag(AlgebraOptions.WithScores) && context.Is(at, "WITHSCORES"u8))
         {
             WithScores = true;
             return 1;

@@ -16,16 +16,16 @@ internal static class PopCommands
     private const CommandFlags BlockingWrite = Write | CommandFlags.NoScript | CommandFlags.Blocking;
     private const string Complexity = "O(log(N)*M) for N members in the sorted set and M members popped";
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("bzmpop", -5, CommandFlags.Write | CommandFlags.Blocking,
-            KeySpecification.CountedAt(2).For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), context => PopMany(context, start: 2))
+            KeySpecification.CountedAt(2).WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), context => PopMany(context, start: 2))
         {
             Summary = "Remove and return members with scores in a sorted set or block until one is available", Since = "7.0.0",
             Complexity = Complexity,
             Arguments = "timeout:double numkeys:integer key... (MIN | MAX) [COUNT count:integer]",
         },
-        new("bzpopmax", -3, BlockingWrite, KeySpecification.AllButLast.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("bzpopmax", -3, BlockingWrite, KeySpecification.AllButLast.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => PopFirst(context, isHighest: true))
         {
             Summary = "Remove and return the member with the highest score from one or more sorted sets, or block until one is available",
@@ -33,7 +33,7 @@ internal static class PopCommands
             Complexity = Complexity,
             Arguments = "key... timeout:double",
         },
-        new("bzpopmin", -3, BlockingWrite, KeySpecification.AllButLast.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("bzpopmin", -3, BlockingWrite, KeySpecification.AllButLast.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => PopFirst(context, isHighest: false))
         {
             Summary = "Remove and return the member with the lowest score from one or more sorted sets, or block until one is available",
@@ -41,19 +41,19 @@ internal static class PopCommands
             Complexity = Complexity,
             Arguments = "key... timeout:double",
         },
-        new("zmpop", -4, CommandFlags.Write, KeySpecification.Counted.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("zmpop", -4, CommandFlags.Write, KeySpecification.Counted.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => PopMany(context, start: 1))
         {
             Summary = "Remove and return members with scores in a sorted set", Since = "7.0.0", Complexity = Complexity,
             Arguments = "numkeys:integer key... (MIN | MAX) [COUNT count:integer]",
         },
-        new("zpopmax", -2, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("zpopmax", -2, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => Pop(context, isHighest: true))
         {
             Summary = "Remove and return members with the highest scores in a sorted set", Since = "5.0.0", Complexity = Complexity,
             Arguments = "key [count:integer]",
         },
-        new("zpopmin", -2, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("zpopmin", -2, Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => Pop(context, isHighest: false))
         {
             Summary = "Remove and return members with the lowest scores in a sorted set", Since = "5.0.0", Complexity = Complexity,
@@ -109,9 +109,9 @@ internal static class PopCommands
 
         context.Reply.WriteArrayHeader(3);
         context.Reply.WriteBulkString(context[index]);
-        Take(context, context[index], ZsetValue.Of(entry, context.State.Objects), isHighest, count: 1, arePairs: false);
+        Take(context, context[index], ZsetValue.From(entry, context.State.Objects), isHighest, count: 1, arePairs: false);
         var request = context.Propagation.Add(2);
-        request.WriteBulkString(NameOf(isHighest));
+        request.WriteBulkString(GetCommandName(isHighest));
         request.WriteBulkString(context[index]);
     }
 
@@ -120,7 +120,7 @@ internal static class PopCommands
     {
         var isBlocking = start == 2;
         var deadline = BlockingTimeout.Never;
-        if (!ManyPop.TryRead(context, start, "MIN"u8, "MAX"u8, out var pop)
+        if (!MultiPopArguments.TryRead(context, start, "MIN"u8, "MAX"u8, out var pop)
             || (isBlocking && !BlockingTimeout.TryReadSeconds(context, 1, out deadline))
             || !BlockingKeys.TryFindFirst(context, pop.FirstKey, pop.KeyCount, DataType.SortedSet, out var index, out var entry))
         {
@@ -129,7 +129,7 @@ internal static class PopCommands
 
         if (!entry.IsNone)
         {
-            PopMany(context, context[index], ZsetValue.Of(entry, context.State.Objects), isHighest: !pop.IsFirst, pop.Count);
+            PopMany(context, context[index], ZsetValue.From(entry, context.State.Objects), isHighest: !pop.IsFirst, pop.Count);
         }
         else if (isBlocking)
         {
@@ -149,7 +149,7 @@ internal static class PopCommands
         context.Reply.WriteArrayHeader(count);
         Take(context, key, zset, isHighest, count, arePairs: true);
         var request = context.Propagation.Add(3);
-        request.WriteBulkString(NameOf(isHighest));
+        request.WriteBulkString(GetCommandName(isHighest));
         request.WriteBulkString(key);
         request.WriteBulkInteger(count);
     }
@@ -158,7 +158,7 @@ internal static class PopCommands
     private static void Take(CommandContext context, ReadOnlySpan<byte> key, ZsetValue zset, bool isHighest, int count, bool arePairs)
     {
         var range = new RankRange(isHighest ? zset.Count - count : 0, count);
-        for (var cursor = zset.Walk(range, isHighest); !cursor.IsEnd; cursor.MoveNext())
+        for (var cursor = zset.CreateCursor(range, isHighest); !cursor.IsEnd; cursor.MoveNext())
         {
             if (arePairs)
             {
@@ -174,5 +174,5 @@ internal static class PopCommands
         context.RemoveIfEmpty(key, zset.Count);
     }
 
-    private static ReadOnlySpan<byte> NameOf(bool isHighest) => isHighest ? "ZPOPMAX"u8 : "ZPOPMIN"u8;
+    private static ReadOnlySpan<byte> GetCommandName(bool isHighest) => isHighest ? "ZPOPMAX"u8 : "ZPOPMIN"u8;
 }

@@ -13,9 +13,9 @@ internal static class RangeCommands
     private const CommandFlags Read = CommandFlags.ReadOnly;
     private const string Complexity = "O(log(N)+M) for N members in the sorted set and M members in the range";
 
-    private static RangeOptions ByWords => new(Kind: null, IsReverse: null);
+    private static RangeOptions Unspecified => new(Kind: null, IsReverse: null);
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("zcount", 4, Read | CommandFlags.Fast, KeySpecification.One, context => Count(context, RangeKind.Score))
         {
@@ -30,60 +30,60 @@ internal static class RangeCommands
             Complexity = "O(log(N)) where N is the size of the sorted set",
             Arguments = "key min max",
         },
-        new("zrange", -4, Read, KeySpecification.One, context => Answer(context, ByWords))
+        new("zrange", -4, Read, KeySpecification.One, context => Reply(context, Unspecified))
         {
             Summary = "Return a range of members in a sorted set", Since = "1.2.0", Complexity = Complexity,
             Arguments = "key start stop [BYSCORE | BYLEX] [REV] [LIMIT (offset:integer count:integer)] [WITHSCORES]",
         },
-        new("zrangebylex", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Member, IsReverse: false)))
+        new("zrangebylex", -4, Read, KeySpecification.One, context => Reply(context, new(RangeKind.Member, IsReverse: false)))
         {
             Summary = "Return a range of members in a sorted set, by lexicographical range", Since = "2.8.9", Complexity = Complexity,
             Arguments = "key min max [LIMIT (offset:integer count:integer)]",
         },
-        new("zrangebyscore", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Score, IsReverse: false)))
+        new("zrangebyscore", -4, Read, KeySpecification.One, context => Reply(context, new(RangeKind.Score, IsReverse: false)))
         {
             Summary = "Return a range of members in a sorted set, by score", Since = "1.0.5", Complexity = Complexity,
             Arguments = "key min:double max:double [WITHSCORES] [LIMIT (offset:integer count:integer)]",
         },
         new("zrangestore", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            KeySpecification.Two.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Store)
+            KeySpecification.Two.WithUse(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Store)
         {
             Summary = "Store a range of members from sorted set into another key", Since = "6.2.0", Complexity = Complexity,
             Arguments = "dst:key src:key min max [BYSCORE | BYLEX] [REV] [LIMIT (offset:integer count:integer)]",
         },
-        new("zremrangebylex", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+        new("zremrangebylex", 4, CommandFlags.Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete),
             context => Remove(context, RangeKind.Member, "zremrangebylex"u8))
         {
             Summary = "Remove all members in a sorted set between the given lexicographical range", Since = "2.8.9",
             Complexity = Complexity,
             Arguments = "key min max",
         },
-        new("zremrangebyrank", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+        new("zremrangebyrank", 4, CommandFlags.Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete),
             context => Remove(context, RangeKind.Rank, "zremrangebyrank"u8))
         {
             Summary = "Remove all members in a sorted set within the given indexes", Since = "2.0.0", Complexity = Complexity,
             Arguments = "key start:integer stop:integer",
         },
-        new("zremrangebyscore", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+        new("zremrangebyscore", 4, CommandFlags.Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete),
             context => Remove(context, RangeKind.Score, "zremrangebyscore"u8))
         {
             Summary = "Remove all members in a sorted set within the given scores", Since = "1.2.0", Complexity = Complexity,
             Arguments = "key min:double max:double",
         },
-        new("zrevrange", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Rank, IsReverse: true)))
+        new("zrevrange", -4, Read, KeySpecification.One, context => Reply(context, new(RangeKind.Rank, IsReverse: true)))
         {
             Summary = "Return a range of members in a sorted set, by index, with scores ordered from high to low", Since = "1.2.0",
             Complexity = Complexity,
             Arguments = "key start:integer stop:integer [WITHSCORES]",
         },
-        new("zrevrangebylex", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Member, IsReverse: true)))
+        new("zrevrangebylex", -4, Read, KeySpecification.One, context => Reply(context, new(RangeKind.Member, IsReverse: true)))
         {
             Summary = "Return a range of members in a sorted set, by lexicographical range, ordered from higher to lower strings.",
             Since = "2.8.9",
             Complexity = Complexity,
             Arguments = "key max min [LIMIT (offset:integer count:integer)]",
         },
-        new("zrevrangebyscore", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Score, IsReverse: true)))
+        new("zrevrangebyscore", -4, Read, KeySpecification.One, context => Reply(context, new(RangeKind.Score, IsReverse: true)))
         {
             Summary = "Return a range of members in a sorted set, by score, with scores ordered from high to low", Since = "2.2.0",
             Complexity = Complexity,
@@ -123,20 +123,20 @@ internal static class RangeCommands
         context.Reply.WriteInteger(removed.Count);
     }
 
-    private static void Answer(CommandContext context, RangeOptions known)
+    private static void Reply(CommandContext context, RangeOptions known)
     {
         if (!TryFind(context, key: 1, known, stores: false, out var options, out var found, out var range))
         {
             return;
         }
 
-        var cursor = found is { } zset ? zset.Walk(range, options.IsReverse == true) : default;
+        var cursor = found is { } zset ? zset.CreateCursor(range, options.IsReverse == true) : default;
         context.Reply.WriteMembers(cursor, range.Count, options.WithScores);
     }
 
     private static void Store(CommandContext context)
     {
-        if (!TryFind(context, key: 2, ByWords, stores: true, out _, out var found, out var range))
+        if (!TryFind(context, key: 2, Unspecified, stores: true, out _, out var found, out var range))
         {
             return;
         }
@@ -145,13 +145,13 @@ internal static class RangeCommands
         var members = new RankedSet();
         if (found is { } zset)
         {
-            for (var cursor = zset.Walk(range); !cursor.IsEnd; cursor.MoveNext())
+            for (var cursor = zset.CreateCursor(range); !cursor.IsEnd; cursor.MoveNext())
             {
                 members.Add(cursor.Member(scratch), cursor.Score);
             }
         }
 
-        StoredMembers.Answer(context, members, "zrangestore"u8);
+        StoredMembers.StoreAndReply(context, members, "zrangestore"u8);
     }
 
     /// <summary>Parses a range request and resolves it to a range of ranks, or replies with an error.</summary>
@@ -179,7 +179,7 @@ internal static class RangeCommands
         if (found is { } zset)
         {
             range = given.In(zset, isReverse);
-            range = kind == RangeKind.Rank ? range : range.Limit(options.Skipped, options.Limit, isReverse);
+            range = kind == RangeKind.Rank ? range : range.Limit(options.Offset, options.Limit, isReverse);
         }
 
         return true;

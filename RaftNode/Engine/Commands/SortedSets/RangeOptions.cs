@@ -11,7 +11,7 @@ internal readonly record struct RangeOptions(RangeKind? Kind, bool? IsReverse)
     public bool WithScores { get; private init; }
 
     /// <summary>The number of members to skip (the offset of the LIMIT option).</summary>
-    public long Skipped { get; private init; }
+    public long Offset { get; private init; }
 
     /// <summary>The maximum number of members to return (the count of the LIMIT option). A negative value means no limit.</summary>
     public long Limit { get; private init; } = NoLimit;
@@ -32,12 +32,12 @@ internal readonly record struct RangeOptions(RangeKind? Kind, bool? IsReverse)
             }
             else if (context.Is(i, "LIMIT"u8) && i + 2 < context.Count)
             {
-                if (!context.TryReadInteger(i + 1, out var skipped) || !context.TryReadInteger(i + 2, out var limit))
+                if (!context.TryReadInteger(i + 1, out var offset) || !context.TryReadInteger(i + 2, out var limit))
                 {
                     return false;
                 }
 
-                options = options with { Skipped = skipped, Limit = limit };
+                options = options with { Offset = offset, Limit = limit };
                 i += 2;
             }
             else if (options.IsReverse is null && context.Is(i, "REV"u8))

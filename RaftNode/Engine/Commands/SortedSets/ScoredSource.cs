@@ -38,8 +38,8 @@ internal readonly struct ScoredSource
         var isZset = !entry.IsNone && entry.Type == DataType.SortedSet;
         var isSet = !entry.IsNone && entry.Type == DataType.Set;
         source = new ScoredSource(
-            isZset ? ZsetValue.Of(entry, context.State.Objects) : null,
-            isSet ? SetValue.Of(entry, context.State.Objects) : null,
+            isZset ? ZsetValue.From(entry, context.State.Objects) : null,
+            isSet ? SetValue.From(entry, context.State.Objects) : null,
             weight: 1);
         if (entry.IsNone || isZset || isSet)
         {
@@ -80,7 +80,7 @@ internal readonly struct ScoredSource
         }
 
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-        for (var cursor = zset.Walk(); !cursor.IsEnd; cursor.MoveNext())
+        for (var cursor = zset.CreateCursor(); !cursor.IsEnd; cursor.MoveNext())
         {
             action(cursor.Member(scratch), cursor.Score);
         }

@@ -11,9 +11,9 @@ internal static class SortedSetCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("zcard", 2, Read, KeySpecification.One.For(KeyUse.ReadOnly), ElementCommands.Count<ZsetValue>)
+        new("zcard", 2, Read, KeySpecification.One.WithUse(KeyUse.ReadOnly), ElementCommands.Count<ZsetValue>)
         {
             Summary = "Get the number of members in a sorted set", Since = "1.2.0", Complexity = "O(1)",
             Arguments = "key",
@@ -37,7 +37,7 @@ internal static class SortedSetCommands
             Complexity = "O(log(N)) where N is the size of the sorted set",
             Arguments = "key member [WITHSCORE]",
         },
-        new("zrem", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Remove)
+        new("zrem", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete), Remove)
         {
             Summary = "Remove one or more members from a sorted set", Since = "1.2.0",
             Complexity = "O(log(N)) per member, where N is the size of the sorted set",
@@ -68,7 +68,7 @@ internal static class SortedSetCommands
     {
         if (ElementCommands.TryFind(context, context[1], out ZsetValue? found))
         {
-            AnswerScore(context, found, context[2]);
+            ReplyScore(context, found, context[2]);
         }
     }
 
@@ -82,11 +82,11 @@ internal static class SortedSetCommands
         context.Reply.WriteArrayHeader(context.Count - 2);
         for (var i = 2; i < context.Count; i++)
         {
-            AnswerScore(context, found, context[i]);
+            ReplyScore(context, found, context[i]);
         }
     }
 
-    private static void AnswerScore(CommandContext context, ZsetValue? found, ReadOnlySpan<byte> member)
+    private static void ReplyScore(CommandContext context, ZsetValue? found, ReadOnlySpan<byte> member)
     {
         if (found is { } zset && zset.Find(member) is { IsFound: true } place)
         {
@@ -103,7 +103,7 @@ internal static class SortedSetCommands
         var withScore = context.Count > 3;
         if (context.Count > 4 || (withScore && !context.Is(3, "WITHSCORE"u8)))
         {
-            context.Fail(context.Count > 4 ? Errors.BytesOf(Errors.WrongArity(context.Command.Name)) : Errors.Syntax);
+            context.Fail(context.Count > 4 ? Errors.GetBytes(Errors.WrongArity(context.Command.Name)) : Errors.Syntax);
             return;
         }
 
@@ -114,7 +114,7 @@ internal static class SortedSetCommands
 
         if (found is { } zset && zset.Find(context[2]) is { IsFound: true } place)
         {
-            var rank = isReverse ? zset.Count - 1 - zset.RankOf(place) : zset.RankOf(place);
+            var rank = isReverse ? zset.Count - 1 - zset.GetRank(place) : zset.GetRank(place);
             if (withScore)
             {
                 context.Reply.WriteArrayHeader(2);
@@ -139,5 +139,5 @@ internal static class SortedSetCommands
     private static void Remove(CommandContext context) => ElementCommands.Remove<ZsetValue>(context, KeyEvents.SortedSet, "zrem"u8);
 
     private static void PickMembers(CommandContext context) =>
-        ElementPicks.Answer<ZsetValue>(context, "WITHSCORES"u8, static (reply, text) => reply.WriteScore(DoubleText.Parse(text)));
+        RandomElements.Reply<ZsetValue>(context, "WITHSCORES"u8, static (reply, text) => reply.WriteScore(DoubleText.Parse(text)));
 }

@@ -12,7 +12,7 @@ internal static class StoredMembers
     private const int MembersInRequest = 1024;
 
     /// <summary>
-    /// Propagates the result as DEL and ZADD commands instead of the original request. Call this before <see cref="Answer"/>.
+    /// Propagates the result as DEL and ZADD commands instead of the original request. Call this before <see cref="StoreAndReply"/>.
     /// </summary>
     public static void Propagate(CommandContext context, RankedSet members)
     {
@@ -41,10 +41,10 @@ internal static class StoredMembers
     /// Stores the members at the destination key, or deletes that key if there are no members, and replies with the member count. This
     /// method takes ownership of <paramref name="members"/>.
     /// </summary>
-    public static void Answer(CommandContext context, RankedSet members, ReadOnlySpan<byte> eventName)
+    public static void StoreAndReply(CommandContext context, RankedSet members, ReadOnlySpan<byte> eventName)
     {
         var count = members.Count;
-        StoredResult.Answer(
+        StoredResult.StoreAndReply(
             context, context[1], count, KeyEvents.SortedSet, eventName, changes: 1,
             (in place, key) => ZsetValue.Store(context.Database, place, key, members, context.Settings));
         if (count == 0)

@@ -11,13 +11,13 @@ internal readonly ref struct ZsetRange
 
     private long Stop { get; init; }
 
-    private ScoreBorder Lowest { get; init; }
+    private ScoreBound Lowest { get; init; }
 
-    private ScoreBorder Highest { get; init; }
+    private ScoreBound Highest { get; init; }
 
-    private MemberBorder First { get; init; }
+    private LexBound First { get; init; }
 
-    private MemberBorder Last { get; init; }
+    private LexBound Last { get; init; }
 
     /// <summary>Parses a range, or replies with an error.</summary>
     /// <param name="context">The command context.</param>
@@ -31,7 +31,7 @@ internal readonly ref struct ZsetRange
         switch (kind)
         {
             case RangeKind.Score:
-                if (!ScoreBorder.TryParse(context[from], out var lowest) || !ScoreBorder.TryParse(context[to], out var highest))
+                if (!ScoreBound.TryParse(context[from], out var lowest) || !ScoreBound.TryParse(context[to], out var highest))
                 {
                     context.Fail("ERR min or max is not a float"u8);
                     return false;
@@ -40,7 +40,7 @@ internal readonly ref struct ZsetRange
                 range = new ZsetRange { Kind = kind, Lowest = lowest, Highest = highest };
                 return true;
             case RangeKind.Member:
-                if (!MemberBorder.TryParse(context[from], out var first) || !MemberBorder.TryParse(context[to], out var last))
+                if (!LexBound.TryParse(context[from], out var first) || !LexBound.TryParse(context[to], out var last))
                 {
                     context.Fail("ERR min or max not valid string range item"u8);
                     return false;
@@ -66,12 +66,12 @@ internal readonly ref struct ZsetRange
     {
         RangeKind.Score => RankRange.Between(Lowest.CountBefore(zset), Highest.CountUpTo(zset)),
         RangeKind.Member => RankRange.Between(First.CountBefore(zset), Last.CountUpTo(zset)),
-        _ => AtPlaces(zset.Count, isReverse),
+        _ => ByRank(zset.Count, isReverse),
     };
 
-    private RankRange AtPlaces(int count, bool isReverse)
+    private RankRange ByRank(int count, bool isReverse)
     {
-        var places = IndexRange.Of(Start, Stop, count);
-        return new RankRange((int)(isReverse ? count - places.Start - places.Count : places.Start), (int)places.Count);
+        var ranks = IndexRange.Of(Start, Stop, count);
+        return new RankRange((int)(isReverse ? count - ranks.Start - ranks.Count : ranks.Start), (int)ranks.Count);
     }
 }

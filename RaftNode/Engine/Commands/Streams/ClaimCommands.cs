@@ -10,24 +10,24 @@ namespace RaftNode.Commands.Streams;
 internal static class ClaimCommands
 {
     /// <summary>The default value of the COUNT option of XAUTOCLAIM.</summary>
-    private const long UsualCount = 100;
+    private const long DefaultCount = 100;
 
     /// <summary>The multiplier applied to COUNT to limit how many pending entries XAUTOCLAIM scans.</summary>
-    private const int LooksByEntry = 10;
+    private const int ScanFactor = 10;
 
     /// <summary>The maximum value of the COUNT option. Redis derives this limit from the size of a stream ID.</summary>
-    private const long MostCount = long.MaxValue / StreamId.ByteCount;
+    private const long MaxCount = long.MaxValue / StreamId.ByteCount;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("xautoclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), ClaimIdle)
+        new("xautoclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete), ClaimIdle)
         {
             Summary = "Transfer ownership of idle pending entries to a consumer", Since = "6.2.0",
             Complexity = "O(1) if COUNT is small",
             Arguments = "key group consumer min-idle-time start [COUNT count:integer] [JUSTID]",
             Tips = ["nondeterministic_output"],
         },
-        new("xclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Claim)
+        new("xclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update), Claim)
         {
             Summary = "Transfer ownership of the specified pending entries to a consumer", Since = "5.0.0",
             Complexity = "O(log(N)) where N is the number of pending entries",
@@ -53,30 +53,30 @@ internal static class ClaimCommands
             GroupReplies.PropagatePosition(context, context[1], group);
         }
 
-        var (claimed, gone) = (new List<StreamId>(options.IdCount), new List<StreamId>());
+        var (claimed, deleted) = (new List<StreamId>(options.IdCount), new List<StreamId>());
         for (var i = 0; i < options.IdCount; i++)
         {
-            var id = StreamIds.Known(context[ClaimOptions.FirstId + i]);
+            var id = StreamIds.ParseValidated(context[ClaimOptions.FirstId + i]);
             var entry = group.Pending.Find(id);
-            if (!stream.Has(id))
+            if (!stream.Contains(id))
             {
                 if (!entry.IsNone)
                 {
                     group.Remove(entry);
-                    gone.Add(id);
+                    deleted.Add(id);
                 }
             }
-            else if (entry.IsNone ? options.TakesNew : entry.IsIdle(options.LeastIdle, context.Now))
+            else if (entry.IsNone ? options.IsForced : entry.IsIdle(options.MinIdle, context.Now))
             {
                 entry = entry.IsNone ? group.AddPending(id) : entry;
-                var deliveries = options.Deliveries ?? entry.DeliveriesAfter((entry.Owner == 0 ? 1 : 0) + (options.AnswersIds ? 0 : 1));
-                group.Give(entry, GroupReplies.ConsumerOf(context, context[1], group, context[3]), options.DeliveredAt, deliveries);
+                var deliveries = options.Deliveries ?? entry.DeliveriesAfter((entry.Owner == 0 ? 1 : 0) + (options.IdsOnly ? 0 : 1));
+                group.Deliver(entry, GroupReplies.GetOrCreateConsumer(context, context[1], group, context[3]), options.DeliveredAt, deliveries);
                 claimed.Add(id);
             }
         }
 
-        AnswerClaimed(context, stream, claimed, options.AnswersIds);
-        Propagate(context, group, claimed, gone);
+        ReplyClaimed(context, stream, claimed, options.IdsOnly);
+        Propagate(context, group, claimed, deleted);
     }
 
     private static void ClaimIdle(CommandContext context)
@@ -84,31 +84,31 @@ internal static class ClaimCommands
         context.Propagation.Replace();
         if (!context.TryReadInteger(4, "ERR Invalid min-idle-time argument for XAUTOCLAIM"u8, out var idle)
             || !StreamIds.TryReadFirst(context, 5, out var first)
-            || !TryReadOptions(context, out var count, out var answersIds)
+            || !TryReadOptions(context, out var count, out var idsOnly)
             || !GroupReplies.TryFind(context, context[1], context[2], out var stream, out var group, isRead: true))
         {
             return;
         }
 
-        var (claimed, gone) = (new List<StreamId>(), new List<StreamId>());
-        var looks = count > long.MaxValue / LooksByEntry ? long.MaxValue : count * LooksByEntry;
+        var (claimed, deleted) = (new List<StreamId>(), new List<StreamId>());
+        var attempts = count > long.MaxValue / ScanFactor ? long.MaxValue : count * ScanFactor;
         var cursor = group.Pending.From(first);
-        for (; looks > 0 && claimed.Count + gone.Count < count && !cursor.IsEnd; looks--)
+        for (; attempts > 0 && claimed.Count + deleted.Count < count && !cursor.IsEnd; attempts--)
         {
             var entry = new PendingEntry(cursor.Block);
             var id = entry.Id;
-            if (!stream.Has(id))
+            if (!stream.Contains(id))
             {
                 group.Remove(entry);
-                gone.Add(id);
+                deleted.Add(id);
                 cursor = group.Pending.From(id);
                 continue;
             }
 
             if (entry.IsIdle(idle, context.Now))
             {
-                var deliveries = entry.DeliveriesAfter(answersIds ? 0 : 1);
-                group.Give(entry, GroupReplies.ConsumerOf(context, context[1], group, context[3]), context.Now, deliveries);
+                var deliveries = entry.DeliveriesAfter(idsOnly ? 0 : 1);
+                group.Deliver(entry, GroupReplies.GetOrCreateConsumer(context, context[1], group, context[3]), context.Now, deliveries);
                 claimed.Add(id);
             }
 
@@ -117,27 +117,27 @@ internal static class ClaimCommands
 
         context.Reply.WriteArrayHeader(3);
         context.Reply.WriteStreamId(cursor.IsEnd ? StreamId.Zero : new PendingEntry(cursor.Block).Id);
-        AnswerClaimed(context, stream, claimed, answersIds);
-        AnswerIds(context, gone);
-        Propagate(context, group, claimed, gone);
+        ReplyClaimed(context, stream, claimed, idsOnly);
+        ReplyIds(context, deleted);
+        Propagate(context, group, claimed, deleted);
     }
 
-    private static void AnswerClaimed(CommandContext context, StreamValue stream, List<StreamId> claimed, bool answersIds)
+    private static void ReplyClaimed(CommandContext context, StreamValue stream, List<StreamId> claimed, bool idsOnly)
     {
-        if (answersIds)
+        if (idsOnly)
         {
-            AnswerIds(context, claimed);
+            ReplyIds(context, claimed);
             return;
         }
 
         context.Reply.WriteArrayHeader(claimed.Count);
         foreach (var id in claimed)
         {
-            StreamReplies.AnswerEntry(context.Reply, stream.Walk(id, id));
+            StreamReplies.ReplyEntry(context.Reply, stream.CreateCursor(id, id));
         }
     }
 
-    private static void AnswerIds(CommandContext context, List<StreamId> ids)
+    private static void ReplyIds(CommandContext context, List<StreamId> ids)
     {
         context.Reply.WriteArrayHeader(ids.Count);
         foreach (var id in ids)
@@ -146,10 +146,10 @@ internal static class ClaimCommands
         }
     }
 
-    private static void Propagate(CommandContext context, StreamGroup group, List<StreamId> claimed, List<StreamId> gone)
+    private static void Propagate(CommandContext context, StreamGroup group, List<StreamId> claimed, List<StreamId> deleted)
     {
-        context.CountChanges(claimed.Count + gone.Count);
-        GroupReplies.PropagateRemoval(context, context[1], group, CollectionsMarshal.AsSpan(gone));
+        context.CountChanges(claimed.Count + deleted.Count);
+        GroupReplies.PropagateRemoval(context, context[1], group, CollectionsMarshal.AsSpan(deleted));
         if (claimed.Count > 0)
         {
             var consumer = group.Consumers.Find(context[3])!;
@@ -158,10 +158,10 @@ internal static class ClaimCommands
         }
     }
 
-    private static bool TryReadOptions(CommandContext context, out long count, out bool answersIds)
+    private static bool TryReadOptions(CommandContext context, out long count, out bool idsOnly)
     {
-        count = UsualCount;
-        answersIds = false;
+        count = DefaultCount;
+        idsOnly = false;
         for (var i = 6; i < context.Count; i++)
         {
             if (i + 1 < context.Count && context.Is(i, "COUNT"u8))
@@ -171,7 +171,7 @@ internal static class ClaimCommands
                     return false;
                 }
 
-                if (count > MostCount)
+                if (count > MaxCount)
                 {
                     context.Fail("ERR COUNT must be > 0"u8);
                     return false;
@@ -179,7 +179,7 @@ internal static class ClaimCommands
             }
             else if (context.Is(i, "JUSTID"u8))
             {
-                answersIds = true;
+                idsOnly = true;
             }
             else
             {

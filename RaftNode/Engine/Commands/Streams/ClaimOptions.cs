@@ -14,7 +14,7 @@ internal struct ClaimOptions
     public const int FirstId = 5;
 
     /// <summary>The minimum time, in milliseconds, that an entry must have been idle to be claimed.</summary>
-    public long LeastIdle { get; private set; }
+    public long MinIdle { get; private set; }
 
     public int IdCount { get; private set; }
 
@@ -25,10 +25,10 @@ internal struct ClaimOptions
     public long? Deliveries { get; private set; }
 
     /// <summary>Whether to also claim entries that aren't pending (FORCE).</summary>
-    public bool TakesNew { get; private set; }
+    public bool IsForced { get; private set; }
 
     /// <summary>Whether to return only the IDs, without incrementing the delivery count (JUSTID).</summary>
-    public bool AnswersIds { get; private set; }
+    public bool IdsOnly { get; private set; }
 
     /// <summary>The LASTID option. It replaces the group's last delivered ID only if it is greater than that ID.</summary>
     public StreamId LastId { get; private set; }
@@ -42,7 +42,7 @@ internal struct ClaimOptions
             return false;
         }
 
-        options.LeastIdle = Math.Max(0, idle);
+        options.MinIdle = Math.Max(0, idle);
         while (FirstId + options.IdCount < context.Count && StreamIds.TryParse(context[FirstId + options.IdCount], 0, out _))
         {
             options.IdCount++;
@@ -51,7 +51,7 @@ internal struct ClaimOptions
         options.DeliveredAt = context.Now;
         for (var i = FirstId + options.IdCount; i < context.Count; i++)
         {
-            if (!options.TryReadWord(context, ref i))
+            if (!options.TryReadOption(context, ref i))
             {
                 return false;
             }
@@ -60,30 +60,30 @@ internal struct ClaimOptions
         return true;
     }
 
-    private bool TryReadWord(CommandContext context, ref int index)
+    private bool TryReadOption(CommandContext context, ref int index)
     {
         var hasMore = index + 1 < context.Count;
         if (context.Is(index, "FORCE"u8))
         {
-            return TakesNew = true;
+            return IsForced = true;
         }
 
         if (context.Is(index, "JUSTID"u8))
         {
-            return AnswersIds = true;
+            return IdsOnly = true;
         }
 
         if (hasMore && context.Is(index, "IDLE"u8))
         {
             var isRead = context.TryReadInteger(++index, "ERR Invalid IDLE option argument for XCLAIM"u8, out var idle);
-            DeliveredAt = TimeOf(context, unchecked(context.Now - idle));
+            DeliveredAt = ClampTime(context, unchecked(context.Now - idle));
             return isRead;
         }
 
         if (hasMore && context.Is(index, "TIME"u8))
         {
             var isRead = context.TryReadInteger(++index, "ERR Invalid TIME option argument for XCLAIM"u8, out var time);
-            DeliveredAt = TimeOf(context, time);
+            DeliveredAt = ClampTime(context, time);
             return isRead;
         }
 
@@ -101,7 +101,7 @@ internal struct ClaimOptions
             return isRead;
         }
 
-        context.Fail($"ERR Unrecognized XCLAIM option '{Errors.Repeated(context[index])}'");
+        context.Fail($"ERR Unrecognized XCLAIM option '{Errors.Quote(context[index])}'");
         return false;
     }
 
@@ -109,6 +109,6 @@ internal struct ClaimOptions
     /// Replaces a negative or future delivery time with the current time, because a client's clock may differ from the server's. Future
     /// times are kept during log replay.
     /// </summary>
-    private static long TimeOf(CommandContext context, long time) =>
+    private static long ClampTime(CommandContext context, long time) =>
         time >= 0 && (time <= context.Now || context.State.IsReplaying) ? time : context.Now;
 }

@@ -21,7 +21,7 @@ internal static class ClaimWait
     /// Returns the name of the wait queue for a blocked client. Clients share a queue only if they use the same group and minimum idle
     /// time.
     /// </summary>
-    public static string QueueOf(ReadOnlySpan<byte> group, long? minIdle) => minIdle is { } idle
+    public static string GetQueueName(ReadOnlySpan<byte> group, long? minIdle) => minIdle is { } idle
         ? string.Create(CultureInfo.InvariantCulture, $"{Encoding.Latin1.GetString(group)}{Separator}{idle}")
         : Encoding.Latin1.GetString(group);
 

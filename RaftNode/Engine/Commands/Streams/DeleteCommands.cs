@@ -14,16 +14,16 @@ internal static class DeleteCommands
     private const CommandFlags Flags = CommandFlags.Write | CommandFlags.Fast;
     private const string Options = $"{ReferencePolicies.Syntax} IDS (numids:integer id...)";
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("xackdel", -6, Flags, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update | KeyUse.Delete),
+        new("xackdel", -6, Flags, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update | KeyUse.Delete),
             static context => Delete(context, hasGroup: true))
         {
             Summary = "Acknowledge entries for a consumer group and delete them", Since = "8.2.0",
             Complexity = "O(N*G*log(M)) for N IDs, G consumer groups, and M pending entries",
             Arguments = $"key group {Options}",
         },
-        new("xdelex", -5, Flags, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+        new("xdelex", -5, Flags, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete),
             static context => Delete(context, hasGroup: false))
         {
             Summary = "Delete entries, with control over the consumer groups that reference them", Since = "8.2.0",

@@ -26,7 +26,7 @@ internal static class GroupCommands
         "    Prints this help.",
     ];
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("xgroup", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
@@ -43,24 +43,24 @@ internal static class GroupCommands
     private static IReadOnlyList<Command> Subcommands =>
     [
         new("xgroup|create", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), Create)
+            KeySpecification.Second.WithUse(KeyUse.ReadWrite | KeyUse.Insert), Create)
         {
             Summary = "Create a consumer group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname (id | $) [MKSTREAM] [ENTRIESREAD entries_read:integer]",
         },
         new("xgroup|createconsumer", 5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), CreateConsumer)
+            KeySpecification.Second.WithUse(KeyUse.ReadWrite | KeyUse.Insert), CreateConsumer)
         {
             Summary = "Create a consumer in a consumer group", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "key groupname consumername",
         },
-        new("xgroup|delconsumer", 5, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Delete), DeleteConsumer)
+        new("xgroup|delconsumer", 5, CommandFlags.Write, KeySpecification.Second.WithUse(KeyUse.ReadWrite | KeyUse.Delete), DeleteConsumer)
         {
             Summary = "Delete a consumer and its pending entries from a consumer group", Since = "5.0.0",
             Complexity = "O(N*log(M)) where the consumer has N of the group's M pending entries",
             Arguments = "key groupname consumername",
         },
-        new("xgroup|destroy", 4, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Delete), Destroy)
+        new("xgroup|destroy", 4, CommandFlags.Write, KeySpecification.Second.WithUse(KeyUse.ReadWrite | KeyUse.Delete), Destroy)
         {
             Summary = "Destroy a consumer group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname",
@@ -70,7 +70,7 @@ internal static class GroupCommands
         {
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
         },
-        new("xgroup|setid", -5, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Update), SetId)
+        new("xgroup|setid", -5, CommandFlags.Write, KeySpecification.Second.WithUse(KeyUse.ReadWrite | KeyUse.Update), SetId)
         {
             Summary = "Set the last delivered ID of a consumer group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname (id | $) [ENTRIESREAD entries_read:integer]",
@@ -99,7 +99,7 @@ internal static class GroupCommands
         if (stream is null)
         {
             stream = StreamReplies.Create(context, context[2]);
-            context.Came(context[2]);
+            context.SignalKeyReady(context[2]);
         }
 
         if (!stream.Groups.TryAdd(new StreamGroup(context[3].ToArray(), last, read)))
@@ -171,7 +171,7 @@ internal static class GroupCommands
         }
 
         stream.Groups.Remove(group);
-        if (group.Watcher?.KeepsGroup() != true)
+        if (group.Watcher?.TryRetainGroup() != true)
         {
             context.State.Observer.Discarded(group);
         }
@@ -179,7 +179,7 @@ internal static class GroupCommands
         Changed(context, "xgroup-destroy"u8);
 
         // Wake the clients that are blocked on the destroyed group.
-        context.Came(context[2]);
+        context.SignalKeyReady(context[2]);
         context.Reply.WriteInteger(1);
     }
 
@@ -235,7 +235,7 @@ internal static class GroupCommands
             return true;
         }
 
-        if (!isStrict && StreamIds.TryParseBorder(context[4], 0, out last))
+        if (!isStrict && StreamIds.TryParseBound(context[4], 0, out last))
         {
             return true;
         }
@@ -259,7 +259,7 @@ internal static class GroupCommands
 
         if (found.Groups.Find(context[3]) is not { } named)
         {
-            context.Fail($"NOGROUP No such consumer group '{Errors.Repeated(context[3])}' for key name '{Errors.Repeated(context[2])}'");
+            context.Fail($"NOGROUP No such consumer group '{Errors.Quote(context[3])}' for key name '{Errors.Quote(context[2])}'");
             return false;
         }
 

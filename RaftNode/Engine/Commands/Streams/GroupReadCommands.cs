@@ -14,7 +14,7 @@ internal static class GroupReadCommands
     /// </summary>
     private static readonly StreamId New = StreamId.Last;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("xreadgroup", -7, CommandFlags.Write | CommandFlags.Blocking, ReadCommands.KeysAfter(searchFrom: 4), Read)
         {
@@ -29,7 +29,7 @@ internal static class GroupReadCommands
     private static void Read(CommandContext context)
     {
         context.Propagation.Replace();
-        if (!ReadOptions.TryRead(context, isOfGroup: true, out var options))
+        if (!ReadOptions.TryRead(context, isGroupRead: true, out var options))
         {
             return;
         }
@@ -48,21 +48,21 @@ internal static class GroupReadCommands
             // Count a second keyspace hit for each stream, as Redis does.
             var key = context[options.FirstKey + i];
             context.Database.CountRead(key, isFound: true);
-            if (options.MinIdle is not null && IsAsked(context, key))
+            if (options.MinIdle is not null && ShouldRead(context, key))
             {
                 // Redis 8 creates the consumer even if there is nothing to deliver.
                 var group = StreamReplies.Of(context, context.Database.Inspect(key)).Groups.Find(context[options.GroupIndex])!;
-                GroupReplies.ConsumerOf(context, key, group, context[options.GroupIndex + 1]);
+                GroupReplies.GetOrCreateConsumer(context, key, group, context[options.GroupIndex + 1]);
             }
         }
 
         if (ready > 0)
         {
-            AnswerAll(context, options, ids, ready);
+            ReplyAll(context, options, ids, ready);
         }
         else if (options.Deadline is { } deadline)
         {
-            var queue = ClaimWait.QueueOf(context[options.GroupIndex], options.MinIdle);
+            var queue = ClaimWait.GetQueueName(context[options.GroupIndex], options.MinIdle);
             context.Block(DataType.Stream, options.FirstKey, options.KeyCount, deadline, group: queue);
         }
         else
@@ -72,25 +72,25 @@ internal static class GroupReadCommands
     }
 
     /// <summary>Replies with the entries available to the consumer from each stream.</summary>
-    private static void AnswerAll(CommandContext context, ReadOptions options, ReadOnlySpan<StreamId> ids, int ready)
+    private static void ReplyAll(CommandContext context, ReadOptions options, ReadOnlySpan<StreamId> ids, int ready)
     {
         var reply = context.Reply;
         var start = reply.WrittenCount;
         ReadCommands.BeginStreams(reply, ready);
         var first = reply.WrittenCount;
-        var answered = 0;
+        var written = 0;
         for (var i = 0; i < ids.Length; i++)
         {
-            answered += TryAnswer(context, options, context[options.FirstKey + i], ids[i]) ? 1 : 0;
+            written += TryReply(context, options, context[options.FirstKey + i], ids[i]) ? 1 : 0;
         }
 
-        if (answered < ready && !reply.IsOverflowed)
+        if (written < ready && !reply.IsOverflowed)
         {
             // If a stream is listed twice, the first read may have consumed all its new entries. Rewrite the header with the actual stream
             // count.
             var streams = reply.Written[first..].ToArray();
             reply.DropLast(reply.WrittenCount - start);
-            ReadCommands.BeginStreams(reply, answered);
+            ReadCommands.BeginStreams(reply, written);
             reply.WriteRaw(streams);
         }
     }
@@ -105,7 +105,7 @@ internal static class GroupReadCommands
         for (var i = 0; i < ids.Length; i++)
         {
             var key = context[options.FirstKey + i];
-            if (!IsAsked(context, key))
+            if (!ShouldRead(context, key))
             {
                 continue;
             }
@@ -133,7 +133,7 @@ internal static class GroupReadCommands
                 return false;
             }
 
-            ready += HasFor(context, options, stream, group, ids[i]) ? 1 : 0;
+            ready += HasData(context, options, stream, group, ids[i]) ? 1 : 0;
         }
 
         return true;
@@ -171,40 +171,40 @@ internal static class GroupReadCommands
         return true;
     }
 
-    private static bool IsAsked(CommandContext context, ReadOnlySpan<byte> key) =>
+    private static bool ShouldRead(CommandContext context, ReadOnlySpan<byte> key) =>
         context.ReadyKey is not { } ready || key.SequenceEqual(ready);
 
     /// <summary>
     /// Returns whether the stream can be read without blocking. A request for the consumer's pending entries never blocks.
     /// </summary>
-    private static bool HasFor(CommandContext context, ReadOptions options, StreamValue stream, StreamGroup group, StreamId id) =>
+    private static bool HasData(CommandContext context, ReadOptions options, StreamValue stream, StreamGroup group, StreamId id) =>
         id != New || stream.LastPresentId() > group.LastId
         || (options.MinIdle is { } idle && stream.Claimable(group, idle, context.Now).Any());
 
     /// <summary>Writes one stream's entries to the reply. Returns false if the stream has nothing for the consumer.</summary>
-    private static bool TryAnswer(CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamId id)
+    private static bool TryReply(CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamId id)
     {
-        if (!IsAsked(context, key))
+        if (!ShouldRead(context, key))
         {
             return false;
         }
 
         var stream = StreamReplies.Of(context, context.Database.Find(key));
         var group = stream.Groups.Find(context[options.GroupIndex])!;
-        if (!HasFor(context, options, stream, group, id))
+        if (!HasData(context, options, stream, group, id))
         {
             return false;
         }
 
-        var consumer = GroupReplies.ConsumerOf(context, key, group, context[options.GroupIndex + 1]);
+        var consumer = GroupReplies.GetOrCreateConsumer(context, key, group, context[options.GroupIndex + 1]);
         ReadCommands.BeginStream(context.Reply, key);
         if (id == New)
         {
-            AnswerNew(context, options, key, stream, group, consumer);
+            ReplyNew(context, options, key, stream, group, consumer);
         }
         else
         {
-            AnswerPending(context, options.Count, key, stream, group, consumer, id);
+            ReplyPending(context, options.Count, key, stream, group, consumer, id);
         }
 
         context.CountChanges(1);
@@ -212,40 +212,40 @@ internal static class GroupReadCommands
     }
 
     /// <summary>Replies with any entries claimed through the CLAIM option, followed by new entries.</summary>
-    private static void AnswerNew(
+    private static void ReplyNew(
         CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer)
     {
-        var limit = StreamReplies.LimitOf(options.Count);
+        var limit = StreamReplies.ToLimit(options.Count);
         PendingEntry[] claimed = options.MinIdle is { } idle ? [.. stream.Claimable(group, idle, context.Now).Take(limit)] : [];
         var hasNext = group.LastId.TryNext(out var first) && claimed.Length < limit;
-        var cursor = stream.Walk(first, StreamId.Last);
+        var cursor = stream.CreateCursor(first, StreamId.Last);
         var count = hasNext && cursor.MoveNext() ? cursor.CountUpTo(limit - claimed.Length) : 0;
-        var given = new List<StreamId>(claimed.Length + (options.NeedsNoAcknowledgement ? 0 : count));
+        var delivered = new List<StreamId>(claimed.Length + (options.IsNoAck ? 0 : count));
         context.Reply.WriteArrayHeader(claimed.Length + count);
         foreach (var entry in claimed)
         {
-            var found = stream.Walk(entry.Id, entry.Id);
+            var found = stream.CreateCursor(entry.Id, entry.Id);
             found.MoveNext();
             StreamReplies.WriteEntry(context.Reply, ref found, (Math.Max(0, context.Now - entry.DeliveredAt), entry.Deliveries));
-            group.Give(entry, consumer, context.Now, entry.DeliveriesAfter(1));
-            given.Add(entry.Id);
+            group.Deliver(entry, consumer, context.Now, entry.DeliveriesAfter(1));
+            delivered.Add(entry.Id);
         }
 
         for (var i = 0; i < count; i++)
         {
             stream.Advance(group, cursor.Id);
-            if (!options.NeedsNoAcknowledgement)
+            if (!options.IsNoAck)
             {
-                Give(context, group, consumer, cursor.Id);
-                given.Add(cursor.Id);
+                Deliver(context, group, consumer, cursor.Id);
+                delivered.Add(cursor.Id);
             }
 
             StreamReplies.WriteEntry(context.Reply, ref cursor, options.MinIdle is null ? null : (0, 0));
             cursor.MoveNext();
         }
 
-        consumer.ActiveAt = given.Count > 0 ? context.Now : consumer.ActiveAt;
-        GroupReplies.PropagateClaims(context, key, group, consumer, CollectionsMarshal.AsSpan(given));
+        consumer.ActiveAt = delivered.Count > 0 ? context.Now : consumer.ActiveAt;
+        GroupReplies.PropagateClaims(context, key, group, consumer, CollectionsMarshal.AsSpan(delivered));
         if (count > 0)
         {
             GroupReplies.PropagatePosition(context, key, group);
@@ -256,7 +256,7 @@ internal static class GroupReadCommands
     /// Adds a newly delivered entry to the consumer's pending entries. If the group's last delivered ID was moved back, the entry may be
     /// reassigned from another consumer.
     /// </summary>
-    private static void Give(CommandContext context, StreamGroup group, StreamConsumer consumer, StreamId id)
+    private static void Deliver(CommandContext context, StreamGroup group, StreamConsumer consumer, StreamId id)
     {
         var entry = group.Pending.Find(id);
         if (entry.IsNone)
@@ -264,20 +264,20 @@ internal static class GroupReadCommands
             entry = group.AddPending(id);
         }
 
-        group.Give(entry, consumer, context.Now, deliveries: 1);
+        group.Deliver(entry, consumer, context.Now, deliveries: 1);
     }
 
     /// <summary>
     /// Replies with the consumer's pending entries. For entries that were deleted from the stream, only the ID is returned.
     /// </summary>
-    private static void AnswerPending(
-        CommandContext context, long most, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer,
+    private static void ReplyPending(
+        CommandContext context, long limit, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer,
         StreamId last)
     {
-        var given = new List<StreamId>();
+        var delivered = new List<StreamId>();
         var pending = new List<PendingEntry>();
         last.TryNext(out var first);
-        for (var place = consumer.Pending.From(first); !place.IsEnd && pending.Count < StreamReplies.LimitOf(most); place.MoveNext())
+        for (var place = consumer.Pending.From(first); !place.IsEnd && pending.Count < StreamReplies.ToLimit(limit); place.MoveNext())
         {
             pending.Add(new PendingEntry(place.Block));
         }
@@ -285,12 +285,12 @@ internal static class GroupReadCommands
         context.Reply.WriteArrayHeader(pending.Count);
         foreach (var entry in pending)
         {
-            var cursor = stream.Walk(entry.Id, entry.Id);
+            var cursor = stream.CreateCursor(entry.Id, entry.Id);
             if (cursor.MoveNext())
             {
                 StreamReplies.WriteEntry(context.Reply, ref cursor);
-                group.Give(entry, consumer, context.Now, entry.DeliveriesAfter(1));
-                given.Add(entry.Id);
+                group.Deliver(entry, consumer, context.Now, entry.DeliveriesAfter(1));
+                delivered.Add(entry.Id);
             }
             else
             {
@@ -300,6 +300,6 @@ internal static class GroupReadCommands
             }
         }
 
-        GroupReplies.PropagateClaims(context, key, group, consumer, CollectionsMarshal.AsSpan(given));
+        GroupReplies.PropagateClaims(context, key, group, consumer, CollectionsMarshal.AsSpan(delivered));
     }
 }

@@ -11,11 +11,11 @@ internal static class GroupReplies
     /// <param name="name">The name of the group.</param>
     /// <param name="stream">The stream that was found.</param>
     /// <param name="group">The group that was found.</param>
-    /// <param name="errorEnd">Text to append to the NOGROUP error.</param>
+    /// <param name="errorSuffix">Text to append to the NOGROUP error.</param>
     /// <param name="isRead">True to count the lookup as a keyspace hit or miss even in a write command.</param>
     public static bool TryFind(
         CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name, out StreamValue stream, out StreamGroup group,
-        string errorEnd = "", bool isRead = false)
+        string errorSuffix = "", bool isRead = false)
     {
         (stream, group) = (null!, null!);
         if (!StreamReplies.TryFind(context, key, out var found, isRead))
@@ -25,7 +25,7 @@ internal static class GroupReplies
 
         if (found?.Groups.Find(name) is not { } named)
         {
-            context.Fail($"NOGROUP No such key '{Errors.Repeated(key)}' or consumer group '{Errors.Repeated(name)}'{errorEnd}");
+            context.Fail($"NOGROUP No such key '{Errors.Quote(key)}' or consumer group '{Errors.Quote(name)}'{errorSuffix}");
             return false;
         }
 
@@ -34,7 +34,7 @@ internal static class GroupReplies
     }
 
     /// <summary>Gets or creates the consumer with the given name, and updates its last-seen time.</summary>
-    public static StreamConsumer ConsumerOf(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> name)
+    public static StreamConsumer GetOrCreateConsumer(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> name)
     {
         if (group.Consumers.Find(name) is { } consumer)
         {

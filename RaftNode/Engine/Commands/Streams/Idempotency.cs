@@ -17,7 +17,7 @@ internal static class Idempotency
     /// Computes the idempotent ID for IDMPAUTO from an entry's fields, ignoring their order. The algorithm matches Redis, so IDs remain
     /// valid after a migration.
     /// </summary>
-    public static byte[] IdOf(in RequestFields fields)
+    public static byte[] ComputeId(in RequestFields fields)
     {
         var hasher = new XxHash128();
         ulong sumLow = 0, sumHigh = 0, xorLow = 0, xorHigh = 0;

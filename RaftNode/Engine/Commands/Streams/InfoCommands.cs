@@ -9,7 +9,7 @@ namespace RaftNode.Commands.Streams;
 internal static class InfoCommands
 {
     /// <summary>The default number of stream entries and pending entries that XINFO STREAM FULL returns in each list.</summary>
-    private const long UsualCount = 10;
+    private const long DefaultCount = 10;
 
     private static readonly string[] Help =
     [
@@ -24,7 +24,7 @@ internal static class InfoCommands
         "    Prints this help.",
     ];
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("xinfo", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
@@ -36,13 +36,13 @@ internal static class InfoCommands
 
     private static IReadOnlyList<Command> Subcommands =>
     [
-        new("xinfo|consumers", 4, CommandFlags.ReadOnly, KeySpecification.Second, AnswerConsumers)
+        new("xinfo|consumers", 4, CommandFlags.ReadOnly, KeySpecification.Second, ReplyConsumers)
         {
             Summary = "List the consumers in a consumer group", Since = "5.0.0", Complexity = "O(N) where N is the number of consumers",
             Arguments = "key groupname",
             Tips = ["nondeterministic_output"],
         },
-        new("xinfo|groups", 3, CommandFlags.ReadOnly, KeySpecification.Second, AnswerGroups)
+        new("xinfo|groups", 3, CommandFlags.ReadOnly, KeySpecification.Second, ReplyGroups)
         {
             Summary = "List the consumer groups of a stream", Since = "5.0.0", Complexity = "O(N) where N is the number of consumer groups",
             Arguments = "key",
@@ -52,7 +52,7 @@ internal static class InfoCommands
         {
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
         },
-        new("xinfo|stream", -3, CommandFlags.ReadOnly, KeySpecification.Second, AnswerStream)
+        new("xinfo|stream", -3, CommandFlags.ReadOnly, KeySpecification.Second, ReplyStream)
         {
             Summary = "Get information about a stream", Since = "5.0.0",
             Complexity = "O(1), or O(N) with FULL, where N is the size of the reply",
@@ -61,7 +61,7 @@ internal static class InfoCommands
         },
     ];
 
-    private static void AnswerConsumers(CommandContext context)
+    private static void ReplyConsumers(CommandContext context)
     {
         if (!StreamReplies.TryFindExisting(context, context[2], out var stream))
         {
@@ -70,7 +70,7 @@ internal static class InfoCommands
 
         if (stream.Groups.Find(context[3]) is not { } group)
         {
-            context.Fail($"NOGROUP No such consumer group '{Errors.Repeated(context[3])}' for key name '{Errors.Repeated(context[2])}'");
+            context.Fail($"NOGROUP No such consumer group '{Errors.Quote(context[3])}' for key name '{Errors.Quote(context[2])}'");
             return;
         }
 
@@ -78,7 +78,7 @@ internal static class InfoCommands
         foreach (var consumer in group.Consumers.All)
         {
             context.Reply.WriteMapHeader(4);
-            Name(context, "name"u8);
+            WriteName(context, "name"u8);
             context.Reply.WriteBulkString(consumer.Name);
             Write(context, "pending"u8, consumer.Pending.Count);
             Write(context, "idle"u8, Math.Max(0, context.Now - consumer.SeenAt));
@@ -87,7 +87,7 @@ internal static class InfoCommands
         }
     }
 
-    private static void AnswerGroups(CommandContext context)
+    private static void ReplyGroups(CommandContext context)
     {
         if (!StreamReplies.TryFindExisting(context, context[2], out var stream))
         {
@@ -98,7 +98,7 @@ internal static class InfoCommands
         foreach (var group in stream.Groups.All)
         {
             context.Reply.WriteMapHeader(6);
-            Name(context, "name"u8);
+            WriteName(context, "name"u8);
             context.Reply.WriteBulkString(group.Name);
             Write(context, "consumers"u8, group.Consumers.All.Count);
             Write(context, "pending"u8, group.Pending.Count);
@@ -106,7 +106,7 @@ internal static class InfoCommands
         }
     }
 
-    private static void AnswerStream(CommandContext context)
+    private static void ReplyStream(CommandContext context)
     {
         if (!StreamReplies.TryFindExisting(context, context[2], out var stream) || !TryReadOptions(context, out var count))
         {
@@ -122,25 +122,25 @@ internal static class InfoCommands
         Write(context, "entries-added"u8, stream.EntriesAdded);
         Write(context, "recorded-first-entry-id"u8, stream.FirstId);
         WriteProducers(context, stream.Producers);
-        if (count is { } most)
+        if (count is { } limit)
         {
-            Name(context, "entries"u8);
-            StreamReplies.AnswerEntries(context, stream.Walk(), most);
-            Name(context, "groups"u8);
+            WriteName(context, "entries"u8);
+            StreamReplies.ReplyEntries(context, stream.CreateCursor(), limit);
+            WriteName(context, "groups"u8);
             context.Reply.WriteArrayHeader(stream.Groups.All.Count);
             foreach (var group in stream.Groups.All)
             {
-                AnswerWhole(context, stream, group, most);
+                WriteFullGroup(context, stream, group, limit);
             }
 
             return;
         }
 
         Write(context, "groups"u8, stream.Groups.All.Count);
-        Name(context, "first-entry"u8);
-        StreamReplies.AnswerEntry(context.Reply, stream.Walk());
-        Name(context, "last-entry"u8);
-        StreamReplies.AnswerEntry(context.Reply, stream.Walk(StreamId.Zero, StreamId.Last, isReverse: true));
+        WriteName(context, "first-entry"u8);
+        StreamReplies.ReplyEntry(context.Reply, stream.CreateCursor());
+        WriteName(context, "last-entry"u8);
+        StreamReplies.ReplyEntry(context.Reply, stream.CreateCursor(StreamId.Zero, StreamId.Last, isReverse: true));
     }
 
     private static void WriteProducers(CommandContext context, StreamProducers? producers)
@@ -154,28 +154,28 @@ internal static class InfoCommands
         Write(context, "iids-duplicates"u8, producers?.Duplicates ?? 0);
     }
 
-    private static void AnswerWhole(CommandContext context, StreamValue stream, StreamGroup group, long most)
+    private static void WriteFullGroup(CommandContext context, StreamValue stream, StreamGroup group, long limit)
     {
         context.Reply.WriteMapHeader(8);
-        Name(context, "name"u8);
+        WriteName(context, "name"u8);
         context.Reply.WriteBulkString(group.Name);
         WritePosition(context, stream, group);
-        AnswerPending(context, group.Pending, most, group);
-        Name(context, "consumers"u8);
+        WritePending(context, group.Pending, limit, group);
+        WriteName(context, "consumers"u8);
         context.Reply.WriteArrayHeader(group.Consumers.All.Count);
         foreach (var consumer in group.Consumers.All)
         {
             context.Reply.WriteMapHeader(5);
-            Name(context, "name"u8);
+            WriteName(context, "name"u8);
             context.Reply.WriteBulkString(consumer.Name);
             Write(context, "seen-time"u8, consumer.SeenAt);
             Write(context, "active-time"u8, consumer.ActiveAt);
-            AnswerPending(context, consumer.Pending, most, group: null);
+            WritePending(context, consumer.Pending, limit, group: null);
         }
     }
 
     /// <summary>Writes a pending entries list. For a group's list, each entry also includes the name of its consumer.</summary>
-    private static void AnswerPending(CommandContext context, PendingEntries pending, long most, StreamGroup? group)
+    private static void WritePending(CommandContext context, PendingEntries pending, long limit, StreamGroup? group)
     {
         Write(context, "pel-count"u8, pending.Count);
         if (group is not null)
@@ -183,8 +183,8 @@ internal static class InfoCommands
             Write(context, "nacked-count"u8, group.ReleasedCount);
         }
 
-        Name(context, "pending"u8);
-        var left = Math.Min(pending.Count, StreamReplies.LimitOf(most));
+        WriteName(context, "pending"u8);
+        var left = Math.Min(pending.Count, StreamReplies.ToLimit(limit));
         context.Reply.WriteArrayHeader(left);
         for (var cursor = pending.From(StreamId.Zero); left > 0; cursor.MoveNext(), left--)
         {
@@ -193,7 +193,7 @@ internal static class InfoCommands
             context.Reply.WriteStreamId(entry.Id);
             if (group is not null)
             {
-                context.Reply.WriteBulkString(group.OwnerOf(entry)?.Name ?? []);
+                context.Reply.WriteBulkString(group.GetOwner(entry)?.Name ?? []);
             }
 
             context.Reply.WriteInteger(entry.DeliveredAt);
@@ -206,7 +206,7 @@ internal static class InfoCommands
     {
         Write(context, "last-delivered-id"u8, group.LastId);
         Write(context, "entries-read"u8, group.EntriesRead);
-        Write(context, "lag"u8, stream.LagOf(group));
+        Write(context, "lag"u8, stream.GetLag(group));
     }
 
     /// <summary>
@@ -226,27 +226,27 @@ internal static class InfoCommands
             return false;
         }
 
-        var wanted = UsualCount;
+        var wanted = DefaultCount;
         if (context.Count == 6 && !context.TryReadInteger(5, out wanted))
         {
             return false;
         }
 
-        count = wanted < 0 ? UsualCount : wanted;
+        count = wanted < 0 ? DefaultCount : wanted;
         return true;
     }
 
-    private static void Name(CommandContext context, ReadOnlySpan<byte> name) => context.Reply.WriteBulkString(name);
+    private static void WriteName(CommandContext context, ReadOnlySpan<byte> name) => context.Reply.WriteBulkString(name);
 
     private static void Write(CommandContext context, ReadOnlySpan<byte> name, StreamId id)
     {
-        Name(context, name);
+        WriteName(context, name);
         context.Reply.WriteStreamId(id);
     }
 
     private static void Write(CommandContext context, ReadOnlySpan<byte> name, long? number)
     {
-        Name(context, name);
+        WriteName(context, name);
         if (number is { } known)
         {
             context.Reply.WriteInteger(known);

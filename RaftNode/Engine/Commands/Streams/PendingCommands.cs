@@ -5,15 +5,15 @@ namespace RaftNode.Commands.Streams;
 /// <summary>Implements XACK and XPENDING, which operate on entries that have been delivered but not yet acknowledged.</summary>
 internal static class PendingCommands
 {
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("xack", -4, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Acknowledge)
+        new("xack", -4, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update), Acknowledge)
         {
             Summary = "Acknowledge pending entries of a consumer group", Since = "5.0.0",
             Complexity = "O(N*log(M)) for N IDs and M pending entries",
             Arguments = "key group id...",
         },
-        new("xpending", -3, CommandFlags.ReadOnly, KeySpecification.One, Answer)
+        new("xpending", -3, CommandFlags.ReadOnly, KeySpecification.One, ReplyPending)
         {
             Summary = "Get the pending entries of a consumer group", Since = "5.0.0",
             Complexity = "O(N) where N is the number of entries scanned, or the number of consumers if no range is given",
@@ -47,14 +47,14 @@ internal static class PendingCommands
         var acknowledged = 0;
         for (var i = 3; i < context.Count; i++)
         {
-            acknowledged += group.Acknowledge(StreamIds.Known(context[i])) ? 1 : 0;
+            acknowledged += group.Acknowledge(StreamIds.ParseValidated(context[i])) ? 1 : 0;
         }
 
         context.CountChanges(acknowledged);
         context.Reply.WriteInteger(acknowledged);
     }
 
-    private static void Answer(CommandContext context)
+    private static void ReplyPending(CommandContext context)
     {
         PendingRange range = default;
         if ((context.Count > 3 && !PendingRange.TryRead(context, out range))
@@ -65,15 +65,15 @@ internal static class PendingCommands
 
         if (context.Count == 3)
         {
-            AnswerSummary(context, group);
+            ReplySummary(context, group);
         }
         else
         {
-            AnswerRange(context, group, range);
+            ReplyRange(context, group, range);
         }
     }
 
-    private static void AnswerSummary(CommandContext context, StreamGroup group)
+    private static void ReplySummary(CommandContext context, StreamGroup group)
     {
         context.Reply.WriteArrayHeader(4);
         context.Reply.WriteInteger(group.Pending.Count);
@@ -96,7 +96,7 @@ internal static class PendingCommands
         }
     }
 
-    private static void AnswerRange(CommandContext context, StreamGroup group, in PendingRange range)
+    private static void ReplyRange(CommandContext context, StreamGroup group, in PendingRange range)
     {
         var found = new List<PendingEntry>();
         var all = range.ConsumerIndex == 0 ? group.Pending : group.Consumers.Find(context[range.ConsumerIndex])?.Pending;
@@ -108,7 +108,7 @@ internal static class PendingCommands
                 break;
             }
 
-            if (entry.IsIdle(range.LeastIdle, context.Now))
+            if (entry.IsIdle(range.MinIdle, context.Now))
             {
                 found.Add(entry);
             }
@@ -119,7 +119,7 @@ internal static class PendingCommands
         {
             context.Reply.WriteArrayHeader(4);
             context.Reply.WriteStreamId(entry.Id);
-            context.Reply.WriteBulkString(group.OwnerOf(entry)?.Name ?? []);
+            context.Reply.WriteBulkString(group.GetOwner(entry)?.Name ?? []);
             context.Reply.WriteInteger(entry.IsReleased ? -1 : Math.Max(0, context.Now - entry.DeliveredAt));
             context.Reply.WriteInteger(entry.Deliveries);
         }

@@ -5,7 +5,7 @@ namespace RaftNode.Commands.Streams;
 /// <summary>The filter arguments of XPENDING: <c>[IDLE milliseconds] start end count [consumer]</c>.</summary>
 internal readonly struct PendingRange
 {
-    private const int FirstWord = 3;
+    private const int FirstOption = 3;
 
     public StreamId First { get; private init; }
 
@@ -15,7 +15,7 @@ internal readonly struct PendingRange
     public long Count { get; private init; }
 
     /// <summary>The minimum idle time of the entries to return, in milliseconds.</summary>
-    public long LeastIdle { get; private init; }
+    public long MinIdle { get; private init; }
 
     /// <summary>The argument index of the consumer name, or 0 to include the entries of all consumers.</summary>
     public int ConsumerIndex { get; private init; }
@@ -31,10 +31,10 @@ internal readonly struct PendingRange
         }
 
         long idle = 0;
-        var start = FirstWord;
-        if (context.Is(FirstWord, "IDLE"u8))
+        var start = FirstOption;
+        if (context.Is(FirstOption, "IDLE"u8))
         {
-            if (!context.TryReadInteger(FirstWord + 1, out idle))
+            if (!context.TryReadInteger(FirstOption + 1, out idle))
             {
                 return false;
             }
@@ -58,7 +58,7 @@ internal readonly struct PendingRange
 
         range = new PendingRange
         {
-            First = first, Last = last, Count = count, LeastIdle = idle, ConsumerIndex = start + 3 < context.Count ? start + 3 : 0,
+            First = first, Last = last, Count = count, MinIdle = idle, ConsumerIndex = start + 3 < context.Count ? start + 3 : 0,
         };
         return true;
     }

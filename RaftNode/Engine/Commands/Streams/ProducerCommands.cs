@@ -7,9 +7,9 @@ namespace RaftNode.Commands.Streams;
 /// </summary>
 internal static class ProducerCommands
 {
-    private static readonly KeySpecification Key = KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update);
+    private static readonly KeySpecification Key = KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update);
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("xcfgset", -2, CommandFlags.Write | CommandFlags.Fast, Key, Configure)
         {
@@ -71,9 +71,9 @@ internal static class ProducerCommands
         }
     }
 
-    private static void ReadLimit(CommandContext context, int index, long most, string unit, ref long? limit)
+    private static void ReadLimit(CommandContext context, int index, long max, string unit, ref long? limit)
     {
-        var name = Errors.Repeated(context[index]).ToUpperInvariant();
+        var name = Errors.Quote(context[index]).ToUpperInvariant();
         if (limit is not null)
         {
             context.Fail($"ERR {name} specified multiple times");
@@ -81,9 +81,9 @@ internal static class ProducerCommands
         else if (context.TryReadInteger(index + 1, out var value))
         {
             limit = value;
-            if (value < 1 || value > most)
+            if (value < 1 || value > max)
             {
-                context.Fail($"ERR {name} must be between 1 and {most} {unit}");
+                context.Fail($"ERR {name} must be between 1 and {max} {unit}");
             }
         }
     }
@@ -111,7 +111,7 @@ internal static class ProducerCommands
         }
 
         var (known, isReplaying) = (stream.Producers?.Find(context[2], context[3]), context.State.IsReplaying);
-        if (!isReplaying && !stream.Has(id))
+        if (!isReplaying && !stream.Contains(id))
         {
             context.Fail("ERR No such message in stream"u8);
         }

@@ -15,7 +15,7 @@ internal static class ReadCommands
 
     private static readonly KeySpecification Keys = KeysAfter(searchFrom: 1);
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("xread", -4, CommandFlags.ReadOnly | CommandFlags.Blocking, Keys, Read)
         {
@@ -66,7 +66,7 @@ internal static class ReadCommands
 
     private static void Read(CommandContext context)
     {
-        if (!ReadOptions.TryRead(context, isOfGroup: false, out var options))
+        if (!ReadOptions.TryRead(context, isGroupRead: false, out var options))
         {
             return;
         }
@@ -99,7 +99,7 @@ internal static class ReadCommands
             if (Find(context, key, ids[i]) is { } stream && ids[i].TryNext(out var first))
             {
                 BeginStream(context.Reply, key);
-                StreamReplies.AnswerEntries(context, stream.Walk(first, StreamId.Last), options.Count);
+                StreamReplies.ReplyEntries(context, stream.CreateCursor(first, StreamId.Last), options.Count);
             }
         }
     }

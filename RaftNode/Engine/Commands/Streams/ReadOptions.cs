@@ -11,7 +11,7 @@ internal struct ReadOptions
     /// The default per-stream entry limit for a client that was blocked and didn't specify COUNT. The limit bounds the reply size, because
     /// the client's IDs may be far behind by then.
     /// </summary>
-    private const int UsualCountAfterWaiting = 1000;
+    private const int DefaultBlockedCount = 1000;
 
     /// <summary>The maximum number of entries to return per stream, or 0 for no limit.</summary>
     public long Count { get; private set; }
@@ -23,7 +23,7 @@ internal struct ReadOptions
     public int GroupIndex { get; private set; }
 
     /// <summary>Whether entries are treated as acknowledged as soon as they are delivered (NOACK).</summary>
-    public bool NeedsNoAcknowledgement { get; private set; }
+    public bool IsNoAck { get; private set; }
 
     /// <summary>The minimum idle time, in milliseconds, of the pending entries to claim. Null if CLAIM wasn't specified.</summary>
     public long? MinIdle { get; private set; }
@@ -34,12 +34,12 @@ internal struct ReadOptions
     public int KeyCount { get; private set; }
 
     /// <summary>Parses the options, or replies with an error.</summary>
-    public static bool TryRead(CommandContext context, bool isOfGroup, out ReadOptions options)
+    public static bool TryRead(CommandContext context, bool isGroupRead, out ReadOptions options)
     {
         options = default;
         for (var i = 1; i < context.Count && options.FirstKey == 0; i++)
         {
-            if (!options.TryReadWord(context, isOfGroup, ref i))
+            if (!options.TryReadOption(context, isGroupRead, ref i))
             {
                 return false;
             }
@@ -51,7 +51,7 @@ internal struct ReadOptions
             return false;
         }
 
-        if (isOfGroup && options.GroupIndex == 0)
+        if (isGroupRead && options.GroupIndex == 0)
         {
             context.Fail("ERR Missing GROUP option for XREADGROUP"u8);
             return false;
@@ -59,7 +59,7 @@ internal struct ReadOptions
 
         if (context.ReadyKey is not null && options.Count == 0)
         {
-            options.Count = UsualCountAfterWaiting;
+            options.Count = DefaultBlockedCount;
         }
 
         return true;
@@ -95,7 +95,7 @@ internal struct ReadOptions
         return position;
     }
 
-    private bool TryReadWord(CommandContext context, bool isOfGroup, ref int index)
+    private bool TryReadOption(CommandContext context, bool isGroupRead, ref int index)
     {
         var left = context.Count - index - 1;
         if (left > 0 && context.Is(index, "BLOCK"u8))
@@ -114,9 +114,9 @@ internal struct ReadOptions
 
         if (left > 0 && context.Is(index, "CLAIM"u8))
         {
-            return isOfGroup
+            return isGroupRead
                 ? TryReadMinIdle(context, ++index)
-                : Refuse(context, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."u8);
+                : Reject(context, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
         if (left > 0 && context.Is(index, "STREAMS"u8))
@@ -124,33 +124,33 @@ internal struct ReadOptions
             FirstKey = index + 1;
             KeyCount = left / 2;
             return left % 2 == 0
-                || Refuse(context, "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8);
+                || Reject(context, "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8);
         }
 
         if (left > 1 && context.Is(index, "GROUP"u8))
         {
             GroupIndex = index + 1;
             index += 2;
-            return isOfGroup || Refuse(context, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead."u8);
+            return isGroupRead || Reject(context, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
         if (context.Is(index, "NOACK"u8))
         {
-            NeedsNoAcknowledgement = true;
-            return isOfGroup || Refuse(context, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead."u8);
+            IsNoAck = true;
+            return isGroupRead || Reject(context, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
-        return Refuse(context, Errors.Syntax);
+        return Reject(context, Errors.Syntax);
     }
 
     private bool TryReadMinIdle(CommandContext context, int index)
     {
         var isRead = context.TryReadInteger(index, "ERR min-idle-time is not an integer or out of range"u8, out var idle);
         MinIdle = idle;
-        return isRead && (idle >= 0 || Refuse(context, "ERR min-idle-time must be a positive integer"u8));
+        return isRead && (idle >= 0 || Reject(context, "ERR min-idle-time must be a positive integer"u8));
     }
 
-    private static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
+    private static bool Reject(CommandContext context, ReadOnlySpan<byte> error)
     {
         context.Fail(error);
         return false;

@@ -8,9 +8,9 @@ internal static class ReleaseCommand
 {
     private const int ModeIndex = 3;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("xnack", -7, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Release)
+        new("xnack", -7, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update), Release)
         {
             Summary = "Release pending entries without acknowledging them, so that any consumer can claim them", Since = "8.8.0",
             Complexity = "O(N*log(M)) for N IDs and M pending entries",
@@ -32,7 +32,7 @@ internal static class ReleaseCommand
         foreach (var id in ids)
         {
             var entry = group.Pending.Find(id);
-            entry = entry.IsNone && options.IsForced && stream.Has(id) ? group.AddPending(id) : entry;
+            entry = entry.IsNone && options.IsForced && stream.Contains(id) ? group.AddPending(id) : entry;
             if (!entry.IsNone)
             {
                 group.Release(entry, options.Deliveries ?? Math.Max(0, entry.Deliveries - (options.IsSilent ? 1 : 0)));
@@ -95,7 +95,7 @@ internal static class ReleaseCommand
         }
         else
         {
-            context.Fail($"ERR Unrecognized XNACK option '{Errors.Repeated(context[index])}'");
+            context.Fail($"ERR Unrecognized XNACK option '{Errors.Quote(context[index])}'");
         }
     }
 

@@ -10,45 +10,45 @@ internal static class StreamCommands
 {
     private const string TrimArguments = "(MAXLEN | MINID) [= | ~] threshold [LIMIT count:integer]";
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("xadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
-            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Add)
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update), Add)
         {
             Summary = "Append an entry to a stream", Since = "5.0.0", Complexity = "O(1), plus O(N) when trimming N entries",
             Arguments = $"key [NOMKSTREAM] {ReferencePolicies.Syntax} [IDMPAUTO pid | IDMP (pid iid)] [{TrimArguments}] "
                 + "(* | id) (field value)...",
             Tips = ["nondeterministic_output"],
         },
-        new("xdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Delete)
+        new("xdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete), Delete)
         {
             Summary = "Remove entries from a stream", Since = "5.0.0", Complexity = "O(N) where N is the number of specified IDs",
             Arguments = "key id...",
         },
-        new("xlen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadOnly), Count)
+        new("xlen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadOnly), Count)
         {
             Summary = "Get the number of entries in a stream", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("xrange", -4, CommandFlags.ReadOnly, KeySpecification.One, context => AnswerRange(context, isReverse: false))
+        new("xrange", -4, CommandFlags.ReadOnly, KeySpecification.One, context => ReplyRange(context, isReverse: false))
         {
             Summary = "Get the stream entries in a range of IDs", Since = "5.0.0",
             Complexity = "O(N) where N is the number of entries returned",
             Arguments = "key start end [COUNT count:integer]",
         },
-        new("xrevrange", -4, CommandFlags.ReadOnly, KeySpecification.One, context => AnswerRange(context, isReverse: true))
+        new("xrevrange", -4, CommandFlags.ReadOnly, KeySpecification.One, context => ReplyRange(context, isReverse: true))
         {
             Summary = "Get the stream entries in a range of IDs, in reverse order", Since = "5.0.0",
             Complexity = "O(N) where N is the number of entries returned",
             Arguments = "key end start [COUNT count:integer]",
         },
         new("xsetid", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
-            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), SetId)
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Update), SetId)
         {
             Summary = "An internal command that sets a stream's last ID and related metadata", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key last-id [ENTRIESADDED entries_added:integer] [MAXDELETEDID max_deleted_entry_id]",
         },
-        new("xtrim", -4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Trim)
+        new("xtrim", -4, CommandFlags.Write, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete), Trim)
         {
             Summary = "Trim a stream by removing its oldest entries", Since = "5.0.0",
             Complexity = "O(N) where N is the number of entries removed",
@@ -94,9 +94,9 @@ internal static class StreamCommands
         }
 
         var message = options.ProducerIndex == 0 ? default
-            : options.ComputesMessageId ? Idempotency.IdOf(new RequestFields(context.Request, firstField))
+            : options.ComputesMessageId ? Idempotency.ComputeId(new RequestFields(context.Request, firstField))
             : context[options.ProducerIndex + 1];
-        if ((message.IsEmpty || !TryAnswerDuplicate(context, stream, options, message))
+        if ((message.IsEmpty || !TryReplyDuplicate(context, stream, options, message))
             && TryChooseId(context, options, stream?.LastId ?? StreamId.Zero, out var id))
         {
             Append(context, stream, id, options, message);
@@ -104,7 +104,7 @@ internal static class StreamCommands
     }
 
     /// <summary>Replies with the original entry's ID if the producer has already sent this message.</summary>
-    private static bool TryAnswerDuplicate(CommandContext context, StreamValue? stream, TrimOptions options, ReadOnlySpan<byte> message)
+    private static bool TryReplyDuplicate(CommandContext context, StreamValue? stream, TrimOptions options, ReadOnlySpan<byte> message)
     {
         var known = stream?.Producers?.Find(context[options.ProducerIndex], message);
 
@@ -204,7 +204,7 @@ internal static class StreamCommands
             context.Notify(KeyEvents.Stream, "xtrim"u8, context[1]);
         }
 
-        if (!options.IsExtended && (options.Id is null || !options.HasSequence || options.Trim is { IsRough: true }))
+        if (!options.IsExtended && (options.Id is null || !options.HasSequence || options.Trim is { IsApproximate: true }))
         {
             Propagate(context, stream, id, options.IdIndex + 1, options.Trim);
         }
@@ -245,11 +245,11 @@ internal static class StreamCommands
         request.WriteBulkString("="u8);
         if (trim.MaxLength is { } length)
         {
-            request.WriteBulkInteger(trim.IsRough ? stream.Length : length);
+            request.WriteBulkInteger(trim.IsApproximate ? stream.Length : length);
         }
         else
         {
-            request.WriteStreamId(trim.IsRough ? stream.FirstIdOfNodes() : trim.FirstId);
+            request.WriteStreamId(trim.IsApproximate ? stream.GetFirstNodeId() : trim.FirstId);
         }
     }
 
@@ -265,7 +265,7 @@ internal static class StreamCommands
         if (removed > 0)
         {
             context.Changed(context[1], KeyEvents.Stream, "xtrim"u8, removed);
-            if (options is { IsExtended: false, Trim.IsRough: true })
+            if (options is { IsExtended: false, Trim.IsApproximate: true })
             {
                 var request = context.Propagation.Add(5);
                 request.WriteBulkString("XTRIM"u8);
@@ -285,7 +285,7 @@ internal static class StreamCommands
         }
     }
 
-    private static void AnswerRange(CommandContext context, bool isReverse)
+    private static void ReplyRange(CommandContext context, bool isReverse)
     {
         var last = StreamId.Last;
         if (!StreamIds.TryReadFirst(context, isReverse ? 3 : 2, out var first)
@@ -305,7 +305,7 @@ internal static class StreamCommands
         }
         else
         {
-            StreamReplies.AnswerEntries(context, stream.Walk(first, last, isReverse), count ?? 0);
+            StreamReplies.ReplyEntries(context, stream.CreateCursor(first, last, isReverse), count ?? 0);
         }
     }
 
@@ -351,7 +351,7 @@ internal static class StreamCommands
         var removed = 0;
         for (var i = 2; i < context.Count && stream is not null; i++)
         {
-            removed += stream.Delete(StreamIds.Known(context[i])) ? 1 : 0;
+            removed += stream.Delete(StreamIds.ParseValidated(context[i])) ? 1 : 0;
         }
 
         if (removed > 0)
@@ -364,7 +364,7 @@ internal static class StreamCommands
 
     private static void SetId(CommandContext context)
     {
-        if (!StreamIds.TryRead(context, 2, out var last) || !TryReadFacts(context, last, out var added, out var deleted)
+        if (!StreamIds.TryRead(context, 2, out var last) || !TryReadSetIdOptions(context, last, out var added, out var deleted)
             || !StreamReplies.TryFindExisting(context, context[1], out var stream))
         {
             return;
@@ -390,7 +390,7 @@ internal static class StreamCommands
         context.Reply.WriteOk();
     }
 
-    private static bool TryReadFacts(CommandContext context, StreamId last, out long? added, out StreamId deleted)
+    private static bool TryReadSetIdOptions(CommandContext context, StreamId last, out long? added, out StreamId deleted)
     {
         added = null;
         deleted = StreamId.Zero;

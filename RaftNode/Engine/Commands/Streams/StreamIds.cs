@@ -66,7 +66,7 @@ internal static class StreamIds
     /// </summary>
     public static bool TryReadFirst(CommandContext context, int index, out StreamId id)
     {
-        if (!TryReadBorder(context, index, 0, out id, out var isOpen))
+        if (!TryReadBound(context, index, 0, out id, out var isOpen))
         {
             return false;
         }
@@ -86,7 +86,7 @@ internal static class StreamIds
     /// </summary>
     public static bool TryReadLast(CommandContext context, int index, out StreamId id)
     {
-        if (!TryReadBorder(context, index, ulong.MaxValue, out id, out var isOpen))
+        if (!TryReadBound(context, index, ulong.MaxValue, out id, out var isOpen))
         {
             return false;
         }
@@ -101,7 +101,7 @@ internal static class StreamIds
     }
 
     /// <summary>Parses a stream ID, also accepting <c>-</c> and <c>+</c> for the minimum and maximum possible IDs.</summary>
-    public static bool TryParseBorder(ReadOnlySpan<byte> text, ulong missingSequence, out StreamId id)
+    public static bool TryParseBound(ReadOnlySpan<byte> text, ulong missingSequence, out StreamId id)
     {
         if (text is [(byte)'-'] or [(byte)'+'])
         {
@@ -134,7 +134,7 @@ internal static class StreamIds
     }
 
     /// <summary>Parses a stream ID that has already been validated.</summary>
-    public static StreamId Known(ReadOnlySpan<byte> text) =>
+    public static StreamId ParseValidated(ReadOnlySpan<byte> text) =>
         TryParse(text, 0, out var id)
             ? id
             : throw new ArgumentException("The stream ID is invalid and should have been rejected earlier.", nameof(text));
@@ -153,11 +153,11 @@ internal static class StreamIds
         request.WriteBulkString(id.Text(text));
     }
 
-    private static bool TryReadBorder(CommandContext context, int index, ulong missingSequence, out StreamId id, out bool isOpen)
+    private static bool TryReadBound(CommandContext context, int index, ulong missingSequence, out StreamId id, out bool isOpen)
     {
         var text = context[index];
         isOpen = text is [(byte)'(', _, ..];
-        if (isOpen ? TryParse(text[1..], missingSequence, out id) : TryParseBorder(text, missingSequence, out id))
+        if (isOpen ? TryParse(text[1..], missingSequence, out id) : TryParseBound(text, missingSequence, out id))
         {
             return true;
         }

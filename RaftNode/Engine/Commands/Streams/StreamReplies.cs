@@ -9,7 +9,7 @@ namespace RaftNode.Commands.Streams;
 internal static class StreamReplies
 {
     /// <summary>The number of entries to write between checks of the client's output buffer limit.</summary>
-    private const int EntriesBetweenLooks = 1024;
+    private const int EntriesPerLimitCheck = 1024;
 
     /// <summary>
     /// Looks up a stream. The stream is null if the key doesn't exist. If the key holds a different type, replies with an error and returns
@@ -17,9 +17,9 @@ internal static class StreamReplies
     /// </summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> key, out StreamValue? stream, bool isRead = false)
     {
-        var isRight = context.TryFind(key, DataType.Stream, out var entry, isRead);
-        stream = isRight && !entry.IsNone ? Of(context, entry) : null;
-        return isRight;
+        var isValid = context.TryFind(key, DataType.Stream, out var entry, isRead);
+        stream = isValid && !entry.IsNone ? Of(context, entry) : null;
+        return isValid;
     }
 
     /// <summary>Finds a stream that must exist, or replies with an error.</summary>
@@ -47,14 +47,14 @@ internal static class StreamReplies
     /// <summary>Replies with an array of the entries that a cursor iterates over.</summary>
     /// <param name="context">The command context.</param>
     /// <param name="cursor">A cursor positioned before the first entry.</param>
-    /// <param name="most">The maximum number of entries, or 0 for no limit.</param>
-    public static void AnswerEntries(CommandContext context, StreamCursor cursor, long most)
+    /// <param name="limit">The maximum number of entries, or 0 for no limit.</param>
+    public static void ReplyEntries(CommandContext context, StreamCursor cursor, long limit)
     {
-        var count = cursor.MoveNext() ? cursor.CountUpTo(LimitOf(most)) : 0;
+        var count = cursor.MoveNext() ? cursor.CountUpTo(ToLimit(limit)) : 0;
         context.Reply.WriteArrayHeader(count);
         for (var i = 0; i < count; i++)
         {
-            if (i % EntriesBetweenLooks == EntriesBetweenLooks - 1 && !context.TryContinueReply())
+            if (i % EntriesPerLimitCheck == EntriesPerLimitCheck - 1 && !context.TryContinueReply())
             {
                 return;
             }
@@ -65,7 +65,7 @@ internal static class StreamReplies
     }
 
     /// <summary>Writes the cursor's next entry, or null if there is none.</summary>
-    public static void AnswerEntry(RespWriter reply, StreamCursor cursor)
+    public static void ReplyEntry(RespWriter reply, StreamCursor cursor)
     {
         if (cursor.MoveNext())
         {
@@ -78,7 +78,7 @@ internal static class StreamReplies
     }
 
     /// <summary>Converts a COUNT argument to an entry limit. A count of 0 means no limit.</summary>
-    public static int LimitOf(long most) => most is > 0 and < int.MaxValue ? (int)most : int.MaxValue;
+    public static int ToLimit(long limit) => limit is > 0 and < int.MaxValue ? (int)limit : int.MaxValue;
 
     /// <summary>Writes the cursor's current entry as its ID followed by an array of fields and values.</summary>
     /// <param name="reply">The reply writer.</param>

@@ -9,13 +9,13 @@ namespace RaftNode.Commands.Streams;
 internal struct TrimOptions
 {
     /// <summary>The default LIMIT for an approximate trim when <c>stream-node-max-entries</c> is unlimited.</summary>
-    private const long UsualLimit = 10_000;
+    private const long DefaultLimit = 10_000;
 
     /// <summary>The upper bound on the default LIMIT, which keeps an approximate trim from running too long.</summary>
-    private const long MostLimit = 1_000_000;
+    private const long MaxDefaultLimit = 1_000_000;
 
     /// <summary>The number of stream nodes that an approximate trim can remove if the request has no LIMIT.</summary>
-    private const int NodesAtOnce = 100;
+    private const int DefaultLimitNodes = 100;
 
     /// <summary>The trim to perform, or null if the request doesn't trim.</summary>
     public StreamTrim? Trim { get; private set; }
@@ -129,7 +129,7 @@ internal struct TrimOptions
 
         var isLength = context.Is(index, "MAXLEN"u8);
         var hasOperator = index + 2 < context.Count && context[index + 1] is [(byte)'~'] or [(byte)'='];
-        var isRough = hasOperator && context[index + 1][0] == (byte)'~';
+        var isApproximate = hasOperator && context[index + 1][0] == (byte)'~';
         index += hasOperator ? 2 : 1;
         long length = 0;
         var id = StreamId.Zero;
@@ -144,7 +144,7 @@ internal struct TrimOptions
             return false;
         }
 
-        Trim = new StreamTrim(isLength ? length : null, id, isRough, Limit: 0);
+        Trim = new StreamTrim(isLength ? length : null, id, isApproximate, Limit: 0);
         return true;
     }
 
@@ -172,18 +172,18 @@ internal struct TrimOptions
     private bool TryReadProducer(CommandContext context, ref int index)
     {
         ComputesMessageId = context.Is(index, "IDMPAUTO"u8);
-        var problem = ProducerIndex > 0 ? "IDMP/IDMPAUTO specified multiple times"
+        var error = ProducerIndex > 0 ? "IDMP/IDMPAUTO specified multiple times"
             : context[index + 1].IsEmpty ? $"{(ComputesMessageId ? "IDMPAUTO" : "IDMP")} requires a non-empty producer ID"
             : !ComputesMessageId && context[index + 2].IsEmpty ? "IDMP requires a non-empty idempotent ID"
             : null;
-        if (problem is not null)
+        if (error is not null)
         {
-            context.Fail($"ERR syntax error, {problem}");
+            context.Fail($"ERR syntax error, {error}");
         }
 
         ProducerIndex = index + 1;
         index += ComputesMessageId ? 1 : 2;
-        return problem is null;
+        return error is null;
     }
 
     private bool TrySetLimit(CommandContext context, bool isAdd, long? limit)
@@ -207,16 +207,16 @@ internal struct TrimOptions
             return true;
         }
 
-        if (limit is not null && !trim.IsRough)
+        if (limit is not null && !trim.IsApproximate)
         {
             context.Fail("ERR syntax error, LIMIT cannot be used without the special ~ option"u8);
             return false;
         }
 
-        Trim = trim with { Limit = trim.IsRough ? limit ?? LimitOf(context.Settings.StreamNodeMaxEntries) : 0 };
+        Trim = trim with { Limit = trim.IsApproximate ? limit ?? GetDefaultLimit(context.Settings.StreamNodeMaxEntries) : 0 };
         return true;
     }
 
-    private static long LimitOf(long nodeEntries) =>
-        nodeEntries <= 0 ? UsualLimit : nodeEntries > MostLimit / NodesAtOnce ? MostLimit : NodesAtOnce * nodeEntries;
+    private static long GetDefaultLimit(long nodeEntries) =>
+        nodeEntries <= 0 ? DefaultLimit : nodeEntries > MaxDefaultLimit / DefaultLimitNodes ? MaxDefaultLimit : DefaultLimitNodes * nodeEntries;
 }

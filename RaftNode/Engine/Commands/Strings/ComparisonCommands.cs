@@ -8,16 +8,16 @@ namespace RaftNode.Commands.Strings;
 /// </summary>
 internal static class ComparisonCommands
 {
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("delex", -2, CommandFlags.Write | CommandFlags.Fast,
-            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete | KeyUse.VariableFlags), Delete)
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete | KeyUse.VariableFlags), Delete)
         {
             Summary = "Conditionally delete a key based on its value or the digest of its value", Since = "8.4.0",
             Complexity = "O(N) where N is the length of the value",
             Arguments = "key [IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest:integer | IFDNE ifdne-digest:integer]",
         },
-        new("delifeq", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.Remove | KeyUse.Delete), DeleteIfEqual)
+        new("delifeq", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.Remove | KeyUse.Delete), DeleteIfEqual)
         {
             Summary = "Delete a key if it has the given value", Since = "9.0.0", Complexity = "O(N) where N is the length of the value",
             Arguments = "key value", Difference = "This is a Valkey command.",
@@ -65,7 +65,7 @@ internal static class ComparisonCommands
     private static void DeleteIfEqual(CommandContext context)
     {
         var place = context.Database.Locate(context[1]);
-        if (context.IsOf(DataType.String, place.Entry)
+        if (context.CheckType(DataType.String, place.Entry)
             && context.RequireUpgradedGroup()
             && new ValueCondition(ValueComparison.Equal, Index: 1).TryEvaluate(context, place.Entry, out var isMet))
         {
@@ -73,7 +73,7 @@ internal static class ComparisonCommands
         }
     }
 
-    private static void DeleteIf(CommandContext context, in KeyPlace place, bool isMet)
+    private static void DeleteIf(CommandContext context, in KeyLookup place, bool isMet)
     {
         if (isMet)
         {
@@ -100,14 +100,14 @@ internal static class ComparisonCommands
             return true;
         }
 
-        var condition = new ValueCondition(ValueCondition.ComparisonOf(context, 2), Index: 2);
+        var condition = new ValueCondition(ValueCondition.ParseComparison(context, 2), Index: 2);
         if (entry.Type != DataType.String)
         {
             context.Fail("ERR Key should be of string type if conditions are specified"u8);
             return false;
         }
 
-        if (!condition.IsThere)
+        if (!condition.IsSpecified)
         {
             context.Fail("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE"u8);
             return false;

@@ -12,29 +12,29 @@ internal static class CounterCommands
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
     private const CommandFlags FastWrite = Write | CommandFlags.Fast;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("decr", 2, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Add(context, -1))
+        new("decr", 2, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Add(context, -1))
         {
             Summary = "Decrement the integer value of a key by one", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("decrby", 3, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), DecrementBy)
+        new("decrby", 3, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), DecrementBy)
         {
             Summary = "Decrement the integer value of a key by the given number", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key decrement:integer",
         },
-        new("incr", 2, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Add(context, 1))
+        new("incr", 2, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Add(context, 1))
         {
             Summary = "Increment the integer value of a key by one", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("incrby", 3, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), IncrementBy)
+        new("incrby", 3, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), IncrementBy)
         {
             Summary = "Increment the integer value of a key by the given amount", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key increment:integer",
         },
-        new("incrbyfloat", 3, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), AddFloat)
+        new("incrbyfloat", 3, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), AddFloat)
         {
             Summary = "Increment the float value of a key by the given amount", Since = "2.6.0", Complexity = "O(1)",
             Arguments = "key increment:double",
@@ -113,7 +113,7 @@ internal static class CounterCommands
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         ExtendedFloat number = default;
-        if ((!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.TextOf(place.Entry, scratch), out number))
+        if ((!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.GetText(place.Entry, scratch), out number))
             || !ExtendedFloat.TryParse(context[2], out var by))
         {
             context.Fail(Errors.NotAFloat);

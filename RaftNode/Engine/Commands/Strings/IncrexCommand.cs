@@ -10,10 +10,10 @@ namespace RaftNode.Commands.Strings;
 /// </summary>
 internal static class IncrexCommand
 {
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("increx", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
-            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Increment)
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Increment)
         {
             Summary = "Increment the numeric value of a key within bounds, and optionally set its expiration", Since = "8.8.0",
             Complexity = "O(1)",
@@ -47,7 +47,7 @@ internal static class IncrexCommand
                 && !context.TryReadInteger(options.Increment, "ERR Increment is not an integer or out of range"u8, out by))
             || (options.Lower > 0 && !context.TryReadInteger(options.Lower, "ERR LBOUND is not an integer or out of range"u8, out lower))
             || (options.Upper > 0 && !context.TryReadInteger(options.Upper, "ERR UBOUND is not an integer or out of range"u8, out upper))
-            || !AreBounds(context, lower <= upper)
+            || !CheckBounds(context, lower <= upper)
             || !options.TryReadExpiry(context, out var expiresAt)
             || !TryLocate(context, out var place))
         {
@@ -64,7 +64,7 @@ internal static class IncrexCommand
         var sum = (Int128)old + by;
         if ((sum < lower || sum > upper) && !options.Saturates)
         {
-            Answer(context, old, 0);
+            Reply(context, old, 0);
             return;
         }
 
@@ -79,7 +79,7 @@ internal static class IncrexCommand
         Span<byte> text = stackalloc byte[IntegerText.MaxBytes];
         number.TryFormat(text, out var length);
         Store(context, place, text[..length], options, expiresAt);
-        Answer(context, number, (long)applied);
+        Reply(context, number, (long)applied);
     }
 
     private static void IncrementFloat(CommandContext context, IncrexOptions options)
@@ -89,7 +89,7 @@ internal static class IncrexCommand
             || !IsFinite(context, by, "ERR BYFLOAT increment cannot be Infinity"u8)
             || !TryReadFloat(context, options.Lower, "ERR LBOUND is not a valid float"u8, ref lower)
             || !TryReadFloat(context, options.Upper, "ERR UBOUND is not a valid float"u8, ref upper)
-            || !AreBounds(context, !lower.IsAbove(upper))
+            || !CheckBounds(context, !lower.IsGreaterThan(upper))
             || !options.TryReadExpiry(context, out var expiresAt)
             || !TryLocate(context, out var place))
         {
@@ -98,7 +98,7 @@ internal static class IncrexCommand
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         ExtendedFloat old = default;
-        if (!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.TextOf(place.Entry, scratch), out old))
+        if (!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.GetText(place.Entry, scratch), out old))
         {
             context.Fail(Errors.NotAFloat);
             return;
@@ -110,18 +110,18 @@ internal static class IncrexCommand
         }
 
         var number = old + by;
-        if ((number.IsAbove(upper) || lower.IsAbove(number)) && !options.Saturates)
+        if ((number.IsGreaterThan(upper) || lower.IsGreaterThan(number)) && !options.Saturates)
         {
-            Answer(context, old, default);
+            Reply(context, old, default);
             return;
         }
 
-        number = number.IsAbove(upper) ? upper : lower.IsAbove(number) ? lower : number;
+        number = number.IsGreaterThan(upper) ? upper : lower.IsGreaterThan(number) ? lower : number;
         var applied = number + (old * -1);
         if (IsFinite(context, applied, "ERR applied increment would be Infinity"u8))
         {
             Store(context, place, Encoding.ASCII.GetBytes(number.ToString()), options, expiresAt);
-            Answer(context, number, applied);
+            Reply(context, number, applied);
         }
     }
 
@@ -146,7 +146,7 @@ internal static class IncrexCommand
         return !number.IsInfinite;
     }
 
-    private static bool AreBounds(CommandContext context, bool areInOrder)
+    private static bool CheckBounds(CommandContext context, bool areInOrder)
     {
         if (!areInOrder)
         {
@@ -156,18 +156,18 @@ internal static class IncrexCommand
         return areInOrder;
     }
 
-    private static bool TryLocate(CommandContext context, out KeyPlace place)
+    private static bool TryLocate(CommandContext context, out KeyLookup place)
     {
         place = context.Database.Locate(context[1]);
-        return context.IsOf(DataType.String, place.Entry);
+        return context.CheckType(DataType.String, place.Entry);
     }
 
     /// <summary>Stores the new value, updates the expiration time, and propagates the result.</summary>
-    private static void Store(CommandContext context, in KeyPlace place, ReadOnlySpan<byte> text, IncrexOptions options, long expiresAt)
+    private static void Store(CommandContext context, in KeyLookup place, ReadOnlySpan<byte> text, IncrexOptions options, long expiresAt)
     {
         var oldExpiry = place.Entry.IsNone ? 0 : place.Entry.ExpiresAt;
         expiresAt = options.OnlyWithoutExpiry && oldExpiry != 0 ? 0 : expiresAt;
-        if (expiresAt != 0 && context.State.IsOver(expiresAt))
+        if (expiresAt != 0 && context.State.IsExpired(expiresAt))
         {
             Remove(context, place);
             return;
@@ -189,7 +189,7 @@ internal static class IncrexCommand
         PropagatedSet.Add(context, context[1], text, keepsExpiry: !options.Persists, expiresAt);
     }
 
-    private static void Remove(CommandContext context, in KeyPlace place)
+    private static void Remove(CommandContext context, in KeyLookup place)
     {
         if (!place.Entry.IsNone)
         {
@@ -200,14 +200,14 @@ internal static class IncrexCommand
     }
 
     /// <summary>Replies with the resulting value and the increment that was actually applied.</summary>
-    private static void Answer(CommandContext context, long number, long applied)
+    private static void Reply(CommandContext context, long number, long applied)
     {
         context.Reply.WriteArrayHeader(2);
         context.Reply.WriteInteger(number);
         context.Reply.WriteInteger(applied);
     }
 
-    private static void Answer(CommandContext context, ExtendedFloat number, ExtendedFloat applied)
+    private static void Reply(CommandContext context, ExtendedFloat number, ExtendedFloat applied)
     {
         context.Reply.WriteArrayHeader(2);
         context.Reply.WriteDouble(Encoding.ASCII.GetBytes(number.ToString()));

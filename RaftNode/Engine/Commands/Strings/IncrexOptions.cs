@@ -58,7 +58,7 @@ internal readonly record struct IncrexOptions
             return false;
         }
 
-        return ExpiryWords.TryReadTime(context, Time, Unit, out expiresAt);
+        return ExpiryOptions.TryReadTime(context, Time, Unit, out expiresAt);
     }
 
     /// <summary>
@@ -102,7 +102,7 @@ internal readonly record struct IncrexOptions
             return Upper > 0 ? null : this with { Upper = index };
         }
 
-        var unit = ExpiryWords.UnitOf(context, word);
+        var unit = ExpiryOptions.ParseUnit(context, word);
         return unit == ExpiryUnit.None || Expires || Persists ? null : this with { Unit = unit, Time = index };
     }
 }

@@ -16,18 +16,18 @@ internal static class LcsCommand
     /// This server needs less memory than Redis, but the computation still blocks all clients, so the limit applies regardless of the
     /// options.
     /// </remarks>
-    private const int BytesOfCell = sizeof(int);
+    private const int BytesPerCell = sizeof(int);
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("lcs", -3, CommandFlags.ReadOnly, new KeySpecification(KeyRange.At(1, last: 1)), Answer)
+        new("lcs", -3, CommandFlags.ReadOnly, new KeySpecification(KeyRange.At(1, last: 1)), Execute)
         {
             Summary = "Find longest common substring", Since = "7.0.0", Complexity = "O(N*M) where N and M are the lengths of the strings",
             Arguments = "key1:key key2:key [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]",
         },
     ];
 
-    private static void Answer(CommandContext context)
+    private static void Execute(CommandContext context)
     {
         var (firstEntry, secondEntry) = (context.Database.Find(context[1]), context.Database.Find(context[2]));
         if (!IsString(firstEntry) || !IsString(secondEntry))
@@ -43,9 +43,9 @@ internal static class LcsCommand
 
         Span<byte> firstScratch = stackalloc byte[IntegerText.MaxBytes];
         Span<byte> secondScratch = stackalloc byte[IntegerText.MaxBytes];
-        var first = firstEntry.IsNone ? [] : StringValues.TextOf(firstEntry, firstScratch);
-        var second = secondEntry.IsNone ? [] : StringValues.TextOf(secondEntry, secondScratch);
-        if ((first.Length + 1L) * (second.Length + 1L) * BytesOfCell > context.Settings.MaxStringBytes)
+        var first = firstEntry.IsNone ? [] : StringValues.GetText(firstEntry, firstScratch);
+        var second = secondEntry.IsNone ? [] : StringValues.GetText(secondEntry, secondScratch);
+        if ((first.Length + 1L) * (second.Length + 1L) * BytesPerCell > context.Settings.MaxStringBytes)
         {
             context.Fail("ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len"u8);
             return;
@@ -58,17 +58,17 @@ internal static class LcsCommand
         }
         else if (options.IsIndexes)
         {
-            AnswerIndexes(context, common, options);
+            ReplyIndexes(context, common, options);
         }
         else
         {
-            context.Reply.WriteBulkString(TextOf(common, first));
+            context.Reply.WriteBulkString(GetText(common, first));
         }
     }
 
     private static bool IsString(Entry entry) => entry.IsNone || entry.Type == DataType.String;
 
-    private static byte[] TextOf(LongestCommonSubsequence common, ReadOnlySpan<byte> first)
+    private static byte[] GetText(LongestCommonSubsequence common, ReadOnlySpan<byte> first)
     {
         var text = new byte[common.Length];
         var end = text.Length;
@@ -81,9 +81,9 @@ internal static class LcsCommand
         return text;
     }
 
-    private static void AnswerIndexes(CommandContext context, LongestCommonSubsequence common, Options options)
+    private static void ReplyIndexes(CommandContext context, LongestCommonSubsequence common, Options options)
     {
-        var matches = common.Matches.Where(match => match.Length >= options.LeastMatch).ToList();
+        var matches = common.Matches.Where(match => match.Length >= options.MinMatchLength).ToList();
         var reply = context.Reply;
         reply.WriteMapHeader(2);
         reply.WriteBulkString("matches"u8);
@@ -91,8 +91,8 @@ internal static class LcsCommand
         foreach (var match in matches)
         {
             reply.WriteArrayHeader(options.HasMatchLengths ? 3 : 2);
-            AnswerRange(context, match.First, match.Length);
-            AnswerRange(context, match.Second, match.Length);
+            WriteRange(context, match.First, match.Length);
+            WriteRange(context, match.Second, match.Length);
             if (options.HasMatchLengths)
             {
                 reply.WriteInteger(match.Length);
@@ -103,7 +103,7 @@ internal static class LcsCommand
         reply.WriteInteger(common.Length);
     }
 
-    private static void AnswerRange(CommandContext context, int start, int length)
+    private static void WriteRange(CommandContext context, int start, int length)
     {
         context.Reply.WriteArrayHeader(2);
         context.Reply.WriteInteger(start);
@@ -129,7 +129,7 @@ internal static class LcsCommand
             }
             else if (context.Is(i, "MINMATCHLEN"u8) && i + 1 < context.Count)
             {
-                if (!context.TryReadInteger(++i, out options.LeastMatch))
+                if (!context.TryReadInteger(++i, out options.MinMatchLength))
                 {
                     return false;
                 }
@@ -155,6 +155,6 @@ internal static class LcsCommand
         public bool IsIndexes;
         public bool IsLength;
         public bool HasMatchLengths;
-        public long LeastMatch;
+        public long MinMatchLength;
     }
 }

@@ -13,11 +13,11 @@ internal sealed class LongestCommonSubsequence
     /// <summary>Computes the length of the subsequence and, optionally, the matching ranges.</summary>
     public LongestCommonSubsequence(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, bool findsMatches)
     {
-        var leavesFirst = findsMatches ? new ulong[(((long)first.Length * second.Length) / WordBits) + 1] : null;
-        Length = Measure(first, second, leavesFirst);
-        if (leavesFirst is not null)
+        var skipsFirst = findsMatches ? new ulong[(((long)first.Length * second.Length) / WordBits) + 1] : null;
+        Length = Measure(first, second, skipsFirst);
+        if (skipsFirst is not null)
         {
-            FindMatches(first, second, leavesFirst);
+            FindMatches(first, second, skipsFirst);
         }
     }
 
@@ -26,7 +26,7 @@ internal sealed class LongestCommonSubsequence
     /// <summary>The matching ranges, ordered from last to first.</summary>
     public IReadOnlyList<Match> Matches { get; private set; } = [];
 
-    private static int Measure(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, ulong[]? leavesFirst)
+    private static int Measure(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, ulong[]? skipsFirst)
     {
         var above = new int[second.Length + 1];
         var row = new int[second.Length + 1];
@@ -42,9 +42,9 @@ internal sealed class LongestCommonSubsequence
                 else if (above[j + 1] > row[j])
                 {
                     row[j + 1] = above[j + 1];
-                    if (leavesFirst is not null)
+                    if (skipsFirst is not null)
                     {
-                        leavesFirst[(cell + j) / WordBits] |= 1UL << (int)((cell + j) % WordBits);
+                        skipsFirst[(cell + j) / WordBits] |= 1UL << (int)((cell + j) % WordBits);
                     }
                 }
                 else
@@ -59,7 +59,7 @@ internal sealed class LongestCommonSubsequence
         return above[^1];
     }
 
-    private void FindMatches(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, ulong[] leavesFirst)
+    private void FindMatches(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, ulong[] skipsFirst)
     {
         var matches = new List<Match>();
         var (i, j) = (first.Length, second.Length);
@@ -79,7 +79,7 @@ internal sealed class LongestCommonSubsequence
             }
 
             var cell = ((long)(i - 1) * second.Length) + j - 1;
-            if ((leavesFirst[cell / WordBits] & (1UL << (int)(cell % WordBits))) != 0)
+            if ((skipsFirst[cell / WordBits] & (1UL << (int)(cell % WordBits))) != 0)
             {
                 i--;
             }

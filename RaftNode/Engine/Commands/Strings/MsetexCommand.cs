@@ -11,9 +11,9 @@ internal static class MsetexCommand
 
     private static readonly KeySpecification Keys = new(KeyRange.CountedAt(1) with { Step = 2 });
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("msetex", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, Keys.For(KeyUse.Overwrite | KeyUse.Update), SetMany)
+        new("msetex", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, Keys.WithUse(KeyUse.Overwrite | KeyUse.Update), SetMany)
         {
             Summary = "Set multiple keys to multiple values, and optionally their expiration", Since = "8.4.0",
             Complexity = "O(N) where N is the number of specified keys",

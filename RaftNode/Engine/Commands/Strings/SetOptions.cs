@@ -5,7 +5,7 @@ internal readonly record struct SetOptions
 {
     /// <summary>The options that a command can support in addition to EX, PX, EXAT, and PXAT.</summary>
     [Flags]
-    private enum Words
+    private enum Supported
     {
         Persist = 1 << 0,
         KeepTtl = 1 << 1,
@@ -21,7 +21,7 @@ internal readonly record struct SetOptions
     /// <summary>The condition that the current value must meet.</summary>
     public ValueCondition Condition { get; private init; }
 
-    public bool AnswersOld { get; private init; }
+    public bool ReturnsOld { get; private init; }
 
     public bool KeepsExpiry { get; private init; }
 
@@ -39,26 +39,26 @@ internal readonly record struct SetOptions
 
     /// <summary>Parses the options of SET, or replies with an error.</summary>
     public static bool TryReadSet(CommandContext context, out SetOptions options) =>
-        TryRead(context, first: 3, Words.KeepTtl | Words.Presence | Words.Get | Words.Comparison, out options);
+        TryRead(context, first: 3, Supported.KeepTtl | Supported.Presence | Supported.Get | Supported.Comparison, out options);
 
     /// <summary>Parses the options of GETEX, or replies with an error.</summary>
     public static bool TryReadGetEx(CommandContext context, out SetOptions options) =>
-        TryRead(context, first: 2, Words.Persist, out options);
+        TryRead(context, first: 2, Supported.Persist, out options);
 
     /// <summary>Parses the options that follow the key-value pairs of MSETEX, or replies with an error.</summary>
     public static bool TryReadSetMany(CommandContext context, int first, out SetOptions options) =>
-        TryRead(context, first, Words.KeepTtl | Words.Presence, out options);
+        TryRead(context, first, Supported.KeepTtl | Supported.Presence, out options);
 
     /// <summary>Computes the expiration time in Unix milliseconds (0 if none was specified), or replies with an error.</summary>
     public bool TryReadExpiry(CommandContext context, out long expiresAt) =>
-        ExpiryWords.TryReadTime(context, ExpiryIndex, Unit, out expiresAt);
+        ExpiryOptions.TryReadTime(context, ExpiryIndex, Unit, out expiresAt);
 
-    private static bool TryRead(CommandContext context, int first, Words words, out SetOptions options)
+    private static bool TryRead(CommandContext context, int first, Supported supported, out SetOptions options)
     {
         options = default;
         for (var i = first; i < context.Count; i++)
         {
-            if (options.With(context, words, ref i) is not { } more)
+            if (options.With(context, supported, ref i) is not { } more)
             {
                 context.Fail(Errors.Syntax);
                 return false;
@@ -73,29 +73,29 @@ internal readonly record struct SetOptions
     /// <summary>
     /// Returns a copy with the next option applied, or null if that option is unknown or conflicts with an earlier option.
     /// </summary>
-    private SetOptions? With(CommandContext context, Words words, ref int index)
+    private SetOptions? With(CommandContext context, Supported supported, ref int index)
     {
-        if (words.HasFlag(Words.Presence) && context.Is(index, "NX"u8) && !IfPresent && !Condition.IsThere)
+        if (supported.HasFlag(Supported.Presence) && context.Is(index, "NX"u8) && !IfPresent && !Condition.IsSpecified)
         {
             return this with { IfAbsent = true };
         }
 
-        if (words.HasFlag(Words.Presence) && context.Is(index, "XX"u8) && !IfAbsent && !Condition.IsThere)
+        if (supported.HasFlag(Supported.Presence) && context.Is(index, "XX"u8) && !IfAbsent && !Condition.IsSpecified)
         {
             return this with { IfPresent = true };
         }
 
-        if (words.HasFlag(Words.Get) && context.Is(index, "GET"u8))
+        if (supported.HasFlag(Supported.Get) && context.Is(index, "GET"u8))
         {
-            return this with { AnswersOld = true };
+            return this with { ReturnsOld = true };
         }
 
-        if (words.HasFlag(Words.KeepTtl) && context.Is(index, "KEEPTTL"u8) && !Expires)
+        if (supported.HasFlag(Supported.KeepTtl) && context.Is(index, "KEEPTTL"u8) && !Expires)
         {
             return this with { KeepsExpiry = true };
         }
 
-        if (words.HasFlag(Words.Persist) && context.Is(index, "PERSIST"u8) && !Expires)
+        if (supported.HasFlag(Supported.Persist) && context.Is(index, "PERSIST"u8) && !Expires)
         {
             return this with { Persists = true };
         }
@@ -105,13 +105,13 @@ internal readonly record struct SetOptions
             return null;
         }
 
-        if (MayExpire && ExpiryWords.UnitOf(context, index) is var unit and not ExpiryUnit.None)
+        if (MayExpire && ExpiryOptions.ParseUnit(context, index) is var unit and not ExpiryUnit.None)
         {
             return this with { Unit = unit, ExpiryIndex = ++index };
         }
 
-        if (words.HasFlag(Words.Comparison) && !IfAbsent && !IfPresent && !Condition.IsThere
-            && ValueCondition.ComparisonOf(context, index) is var comparison and not ValueComparison.None)
+        if (supported.HasFlag(Supported.Comparison) && !IfAbsent && !IfPresent && !Condition.IsSpecified
+            && ValueCondition.ParseComparison(context, index) is var comparison and not ValueComparison.None)
         {
             return this with { Condition = new ValueCondition(comparison, index++) };
         }

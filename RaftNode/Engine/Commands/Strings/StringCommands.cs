@@ -11,27 +11,27 @@ internal static class StringCommands
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
     private const CommandFlags FastWrite = Write | CommandFlags.Fast;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("get", 2, Read, KeySpecification.One, Get)
         {
             Summary = "Get the value of a key", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("getdel", 2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("getdel", 2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             GetAndDelete)
         {
             Summary = "Get the value of a key and delete the key", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("getex", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+        new("getex", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
             GetAndExpire)
         {
             Summary = "Get the value of a key and optionally set its expiration", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "key [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time "
                 + "| PXAT unix-time-milliseconds:time | PERSIST]",
         },
-        new("getset", 3, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), GetAndSet)
+        new("getset", 3, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), GetAndSet)
         {
             Summary = "Set the string value of a key and return its old value", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key value",
@@ -42,27 +42,27 @@ internal static class StringCommands
             Arguments = "key...",
             Tips = ["request_policy:multi_shard"],
         },
-        new("mset", -3, Write, KeySpecification.Pairs.For(KeyUse.Overwrite | KeyUse.Update), SetMany)
+        new("mset", -3, Write, KeySpecification.Pairs.WithUse(KeyUse.Overwrite | KeyUse.Update), SetMany)
         {
             Summary = "Set multiple keys to multiple values", Since = "1.0.1", Complexity = "O(N) where N is the number of specified keys",
             Arguments = "(key value)...",
             Tips = ["request_policy:multi_shard", "response_policy:all_succeeded"],
         },
-        new("msetnx", -3, Write, KeySpecification.Pairs.For(KeyUse.Overwrite | KeyUse.Insert), SetManyIfAbsent)
+        new("msetnx", -3, Write, KeySpecification.Pairs.WithUse(KeyUse.Overwrite | KeyUse.Insert), SetManyIfAbsent)
         {
             Summary = "Set multiple keys to multiple values, only if none of the keys exist", Since = "1.0.1",
             Complexity = "O(N) where N is the number of specified keys",
             Arguments = "(key value)...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_min"],
         },
-        new("psetex", 4, Write, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
+        new("psetex", 4, Write, KeySpecification.One.WithUse(KeyUse.Overwrite | KeyUse.Update),
             context => SetWithExpiry(context, isSeconds: false))
         {
             Summary = "Set the value and expiration in milliseconds of a key", Since = "2.6.0", Complexity = "O(1)",
             Arguments = "key milliseconds:integer value",
         },
         new("set", -3, Write,
-            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update | KeyUse.VariableFlags) with
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update | KeyUse.VariableFlags) with
             {
                 Finder = FindKeyOfSet,
             },
@@ -73,13 +73,13 @@ internal static class StringCommands
                 + "| IFDNE ifdne-digest:integer] [GET] [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time "
                 + "| PXAT unix-time-milliseconds:time | KEEPTTL]",
         },
-        new("setex", 4, Write, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
+        new("setex", 4, Write, KeySpecification.One.WithUse(KeyUse.Overwrite | KeyUse.Update),
             context => SetWithExpiry(context, isSeconds: true))
         {
             Summary = "Set the value and expiration of a key", Since = "2.0.0", Complexity = "O(1)",
             Arguments = "key seconds:integer value",
         },
-        new("setnx", 3, FastWrite, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Insert), SetIfAbsent)
+        new("setnx", 3, FastWrite, KeySpecification.One.WithUse(KeyUse.Overwrite | KeyUse.Insert), SetIfAbsent)
         {
             Summary = "Set the value of a key, only if the key does not exist", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key value",
@@ -105,9 +105,9 @@ internal static class StringCommands
 
     private static void Get(CommandContext context)
     {
-        if (context.TryFind(context[1], DataType.String, out var entry) && (entry.IsNone || !context.TryAnswerInPieces(entry)))
+        if (context.TryFind(context[1], DataType.String, out var entry) && (entry.IsNone || !context.TryStreamReply(entry)))
         {
-            AnswerValue(context, entry);
+            ReplyValue(context, entry);
         }
     }
 
@@ -117,7 +117,7 @@ internal static class StringCommands
         for (var i = 1; i < context.Count; i++)
         {
             var entry = context.Database.Find(context[i]);
-            AnswerValue(context, entry.IsNone || entry.Type != DataType.String ? Entry.None : entry);
+            ReplyValue(context, entry.IsNone || entry.Type != DataType.String ? Entry.None : entry);
         }
     }
 
@@ -138,10 +138,10 @@ internal static class StringCommands
     private static void Set(CommandContext context, SetOptions options, long expiresAt)
     {
         var place = context.Database.Locate(context[1]);
-        if (options.AnswersOld || options.Condition.IsThere)
+        if (options.ReturnsOld || options.Condition.IsSpecified)
         {
             context.Database.CountRead(context[1], !place.Entry.IsNone);
-            if (!context.IsOf(DataType.String, place.Entry))
+            if (!context.CheckType(DataType.String, place.Entry))
             {
                 return;
             }
@@ -152,14 +152,14 @@ internal static class StringCommands
             return;
         }
 
-        if (options.AnswersOld)
+        if (options.ReturnsOld)
         {
-            AnswerValue(context, place.Entry);
+            ReplyValue(context, place.Entry);
         }
 
         if (!isMet || (place.Entry.IsNone ? options.IfPresent : options.IfAbsent))
         {
-            if (!options.AnswersOld)
+            if (!options.ReturnsOld)
             {
                 context.Reply.WriteNull();
             }
@@ -168,12 +168,12 @@ internal static class StringCommands
         }
 
         Store(context, place, context[2], options.KeepsExpiry, expiresAt);
-        if ((options.AnswersOld || options.Condition.IsThere) && expiresAt == 0)
+        if ((options.ReturnsOld || options.Condition.IsSpecified) && expiresAt == 0)
         {
             PropagateWithoutOld(context, options.Condition);
         }
 
-        if (!options.AnswersOld)
+        if (!options.ReturnsOld)
         {
             context.Reply.WriteOk();
         }
@@ -185,28 +185,28 @@ internal static class StringCommands
     /// </summary>
     private static void PropagateWithoutOld(CommandContext context, ValueCondition condition)
     {
-        var words = 0;
+        var count = 0;
         for (var i = 0; i < context.Count; i++)
         {
-            words += IsOfOld(context, condition, i) ? 0 : 1;
+            count += IsOldValueOption(context, condition, i) ? 0 : 1;
         }
 
-        var request = context.Propagation.Add(words);
+        var request = context.Propagation.Add(count);
         for (var i = 0; i < context.Count; i++)
         {
-            if (!IsOfOld(context, condition, i))
+            if (!IsOldValueOption(context, condition, i))
             {
                 request.WriteBulkString(context[i]);
             }
         }
     }
 
-    private static bool IsOfOld(CommandContext context, ValueCondition condition, int index) =>
-        index >= 3 && (context.Is(index, "GET"u8) || (condition.IsThere && (index == condition.Index || index == condition.Index + 1)));
+    private static bool IsOldValueOption(CommandContext context, ValueCondition condition, int index) =>
+        index >= 3 && (context.Is(index, "GET"u8) || (condition.IsSpecified && (index == condition.Index || index == condition.Index + 1)));
 
     private static void SetWithExpiry(CommandContext context, bool isSeconds)
     {
-        if (ExpiryWords.TryReadTime(context, 2, isSeconds ? ExpiryUnit.Seconds : ExpiryUnit.Milliseconds, out var expiresAt))
+        if (ExpiryOptions.TryReadTime(context, 2, isSeconds ? ExpiryUnit.Seconds : ExpiryUnit.Milliseconds, out var expiresAt))
         {
             Store(context, context.Database.Locate(context[1]), context[3], expiresAt: expiresAt);
             context.Reply.WriteOk();
@@ -263,7 +263,7 @@ internal static class StringCommands
             return;
         }
 
-        AnswerValue(context, place.Entry);
+        ReplyValue(context, place.Entry);
         Store(context, place, context[2]);
         var request = context.Propagation.Add(3);
         request.WriteBulkString("SET"u8);
@@ -278,7 +278,7 @@ internal static class StringCommands
             return;
         }
 
-        AnswerValue(context, entry);
+        ReplyValue(context, entry);
         if (!entry.IsNone)
         {
             Delete(context);
@@ -304,8 +304,8 @@ internal static class StringCommands
             return;
         }
 
-        AnswerValue(context, entry);
-        if (expiresAt != 0 && context.State.IsOver(expiresAt))
+        ReplyValue(context, entry);
+        if (expiresAt != 0 && context.State.IsExpired(expiresAt))
         {
             Delete(context);
         }
@@ -349,7 +349,7 @@ internal static class StringCommands
     }
 
     private static void Store(
-        CommandContext context, in KeyPlace place, ReadOnlySpan<byte> value, bool keepExpiry = false, long expiresAt = 0)
+        CommandContext context, in KeyLookup place, ReadOnlySpan<byte> value, bool keepExpiry = false, long expiresAt = 0)
     {
         var entry = context.Database.SetString(place, context[1], value, keepExpiry);
         context.Changed(context[1], KeyEvents.String, "set"u8);
@@ -373,7 +373,7 @@ internal static class StringCommands
         context.Changed(context[1], KeyEvents.Generic, "del"u8);
     }
 
-    private static void AnswerValue(CommandContext context, Entry entry)
+    private static void ReplyValue(CommandContext context, Entry entry)
     {
         if (entry.IsNone)
         {

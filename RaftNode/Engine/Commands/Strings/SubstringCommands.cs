@@ -9,9 +9,9 @@ internal static class SubstringCommands
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
     private const CommandFlags FastWrite = Write | CommandFlags.Fast;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("append", 3, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert), Append)
+        new("append", 3, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Insert), Append)
         {
             Summary = "Append a value to a key", Since = "2.0.0", Complexity = "O(1)",
             Arguments = "key value",
@@ -28,7 +28,7 @@ internal static class SubstringCommands
             Complexity = "O(1), not counting the time to copy or grow the string",
             Arguments = "key offset:integer value",
         },
-        new("strlen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadOnly), Length)
+        new("strlen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadOnly), Length)
         {
             Summary = "Get the length of the value stored in a key", Since = "2.2.0", Complexity = "O(1)",
             Arguments = "key",
@@ -50,7 +50,7 @@ internal static class SubstringCommands
         }
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        var value = entry.IsNone ? [] : StringValues.TextOf(entry, scratch);
+        var value = entry.IsNone ? [] : StringValues.GetText(entry, scratch);
         if (start < 0 && end < 0 && start > end)
         {
             context.Reply.WriteBulkString(default(ReadOnlySpan<byte>));
@@ -66,7 +66,7 @@ internal static class SubstringCommands
     {
         if (context.TryFind(context[1], DataType.String, out var entry))
         {
-            context.Reply.WriteInteger(entry.IsNone ? 0 : StringValues.LengthOf(entry));
+            context.Reply.WriteInteger(entry.IsNone ? 0 : StringValues.GetLength(entry));
         }
     }
 
@@ -86,13 +86,13 @@ internal static class SubstringCommands
             return;
         }
 
-        var length = StringValues.LengthOf(entry);
-        if (ChangeableString.IsTooLong(context, (long)length + added.Length))
+        var length = StringValues.GetLength(entry);
+        if (MutableString.IsTooLong(context, (long)length + added.Length))
         {
             return;
         }
 
-        var grown = ChangeableString.Resize(context, entry, length + added.Length, spare: length + added.Length);
+        var grown = MutableString.Resize(context, entry, length + added.Length, spare: length + added.Length);
         added.CopyTo(grown.Bytes[length..]);
         context.Changed(context[1], KeyEvents.String, "append"u8);
         context.Reply.WriteInteger(length + added.Length);
@@ -117,14 +117,14 @@ internal static class SubstringCommands
         }
 
         var value = context[3];
-        var length = entry.IsNone ? 0 : StringValues.LengthOf(entry);
+        var length = entry.IsNone ? 0 : StringValues.GetLength(entry);
         if (value.IsEmpty)
         {
             context.Reply.WriteInteger(length);
             return;
         }
 
-        if (ChangeableString.IsTooLong(context, Math.Min(offset, long.MaxValue - value.Length) + value.Length))
+        if (MutableString.IsTooLong(context, Math.Min(offset, long.MaxValue - value.Length) + value.Length))
         {
             return;
         }
@@ -135,7 +135,7 @@ internal static class SubstringCommands
         }
 
         var needed = Math.Max(length, (int)offset + value.Length);
-        var changed = ChangeableString.Resize(context, entry, needed, spare: needed);
+        var changed = MutableString.Resize(context, entry, needed, spare: needed);
         if (offset > length)
         {
             changed.Bytes[length..(int)offset].Clear();

@@ -33,12 +33,12 @@ internal readonly record struct ValueCondition(ValueComparison Comparison, int I
     public const int DigestDigits = 16;
 
     /// <summary>Whether a condition was specified.</summary>
-    public bool IsThere => Comparison != ValueComparison.None;
+    public bool IsSpecified => Comparison != ValueComparison.None;
 
     /// <summary>
     /// Parses an IFEQ, IFNE, IFDEQ, or IFDNE argument. Returns <see cref="ValueComparison.None"/> for any other argument.
     /// </summary>
-    public static ValueComparison ComparisonOf(CommandContext context, int index) =>
+    public static ValueComparison ParseComparison(CommandContext context, int index) =>
         context.Is(index, "IFEQ"u8) ? ValueComparison.Equal
         : context.Is(index, "IFNE"u8) ? ValueComparison.NotEqual
         : context.Is(index, "IFDEQ"u8) ? ValueComparison.DigestEqual
@@ -49,7 +49,7 @@ internal readonly record struct ValueCondition(ValueComparison Comparison, int I
     public static void WriteDigest(Entry entry, Span<byte> target)
     {
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        XxHash3.HashToUInt64(StringValues.TextOf(entry, scratch)).TryFormat(target, out _, "x16");
+        XxHash3.HashToUInt64(StringValues.GetText(entry, scratch)).TryFormat(target, out _, "x16");
     }
 
     /// <summary>
@@ -57,8 +57,8 @@ internal readonly record struct ValueCondition(ValueComparison Comparison, int I
     /// </summary>
     public bool TryEvaluate(CommandContext context, Entry entry, out bool isMet)
     {
-        isMet = !IsThere || (entry.IsNone && Comparison is ValueComparison.NotEqual or ValueComparison.DigestNotEqual);
-        if (!IsThere || entry.IsNone)
+        isMet = !IsSpecified || (entry.IsNone && Comparison is ValueComparison.NotEqual or ValueComparison.DigestNotEqual);
+        if (!IsSpecified || entry.IsNone)
         {
             return true;
         }
@@ -67,7 +67,7 @@ internal readonly record struct ValueCondition(ValueComparison Comparison, int I
         if (Comparison is ValueComparison.Equal or ValueComparison.NotEqual)
         {
             Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-            isMet = StringValues.TextOf(entry, scratch).SequenceEqual(value) == (Comparison == ValueComparison.Equal);
+            isMet = StringValues.GetText(entry, scratch).SequenceEqual(value) == (Comparison == ValueComparison.Equal);
             return true;
         }
 

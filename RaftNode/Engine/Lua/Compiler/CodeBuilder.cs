@@ -22,7 +22,7 @@ internal sealed class CodeBuilder
     private readonly Dictionary<(int, int), ValueName> _names = [];
 
     /// <summary>Gets or sets the number of the next free register.</summary>
-    public int Free { get; set; }
+    public int FreeRegister { get; set; }
 
     public int RegisterCount { get; private set; }
 
@@ -41,10 +41,10 @@ internal sealed class CodeBuilder
     /// <returns>The number of the first reserved register.</returns>
     public int Reserve(int count = 1)
     {
-        var first = Free;
-        Free += count;
-        RegisterCount = Math.Max(RegisterCount, Free);
-        return Free <= MaxRegisters ? first : throw new LuaSyntaxException("function or expression too complex");
+        var first = FreeRegister;
+        FreeRegister += count;
+        RegisterCount = Math.Max(RegisterCount, FreeRegister);
+        return FreeRegister <= MaxRegisters ? first : throw new LuaSyntaxException("function or expression too complex");
     }
 
     /// <summary>Emits an instruction.</summary>
@@ -56,24 +56,24 @@ internal sealed class CodeBuilder
         return _code.Count - 1;
     }
 
-    /// <summary>Emits a jump whose target is patched later by <see cref="Land(int, int?)"/>.</summary>
+    /// <summary>Emits a jump whose target is patched later by <see cref="PatchJump(int, int?)"/>.</summary>
     public int Jump(int line, Operation operation = Operation.Jump, int a = 0) => Emit(operation, a, 0, 0, line);
 
     /// <summary>Emits a jump to an instruction that has already been emitted.</summary>
-    public void JumpTo(int target, int line) => Land(Jump(line), target);
+    public void JumpTo(int target, int line) => PatchJump(Jump(line), target);
 
     /// <summary>Patches a jump to point to the given target, which defaults to the next instruction.</summary>
-    public void Land(int jump, int? target = null)
+    public void PatchJump(int jump, int? target = null)
     {
         var instruction = _code[jump];
         _code[jump] = new Instruction(instruction.Operation, instruction.A, instruction.B, (target ?? Next) - jump - 1);
     }
 
-    public void Land(List<int> jumps)
+    public void PatchJump(List<int> jumps)
     {
         foreach (var jump in jumps)
         {
-            Land(jump);
+            PatchJump(jump);
         }
     }
 
@@ -99,7 +99,7 @@ internal sealed class CodeBuilder
     /// <summary>Records the source name of an operand of the last instruction, for use in error messages.</summary>
     public void Name(int operand, Expression expression)
     {
-        if (NameOf(expression) is { } name)
+        if (GetValueName(expression) is { } name)
         {
             _names[(_code.Count - 1, operand)] = name;
         }
@@ -108,14 +108,14 @@ internal sealed class CodeBuilder
     /// <summary>Records the name of the method that the last instruction calls, for use in error messages.</summary>
     public void NameMethod(LuaString name) => _names[(_code.Count - 1, 0)] = new ValueName("method", name);
 
-    private static ValueName? NameOf(Expression expression) => expression switch
+    private static ValueName? GetValueName(Expression expression) => expression switch
     {
         LocalExpression local => new ValueName("local", local.Variable.Name),
-        OuterExpression outer => new ValueName("upvalue", outer.Name),
+        UpvalueExpression outer => new ValueName("upvalue", outer.Name),
         GlobalExpression global => new ValueName("global", global.Name),
         IndexExpression { Key: ConstantExpression key } when key.Value.Is<LuaString>(out var text) => new ValueName("field", text),
         IndexExpression => new ValueName("field", Unknown),
-        BracketedExpression bracketed => NameOf(bracketed.Inner),
+        ParenthesizedExpression bracketed => GetValueName(bracketed.Inner),
         _ => null,
     };
 

@@ -13,19 +13,19 @@ internal sealed partial class FunctionCompiler
             return;
         }
 
-        var places = assignment.Targets.Select(one => PlaceOf(one, assignment.Targets)).ToArray();
+        var locations = assignment.Targets.Select(one => EvaluateTarget(one, assignment.Targets)).ToArray();
         var values = PushExactly(assignment.Values, assignment.Targets.Count, assignment.Line);
-        for (var i = places.Length - 1; i >= 0; i--)
+        for (var i = locations.Length - 1; i >= 0; i--)
         {
-            Store(assignment.Targets[i], places[i], values + i, assignment.Line);
+            Store(assignment.Targets[i], locations[i], values + i, assignment.Line);
         }
     }
 
     private void Assign(Expression target, Expression value, int line)
     {
-        if (target is LocalExpression { Variable: { IsShared: false } variable })
+        if (target is LocalExpression { Variable: { IsCaptured: false } variable })
         {
-            if (IsMadeInSteps(value))
+            if (NeedsTemporary(value))
             {
                 // Evaluate into a temporary register, because later instructions of the expression may need the variable's old value.
                 _builder.Emit(Operation.Move, variable.Register, Push(value), 0, line);
@@ -42,14 +42,14 @@ internal sealed partial class FunctionCompiler
         }
         else
         {
-            var place = PlaceOf(target, [target]);
-            Store(target, place, Operand(value), line);
+            var location = EvaluateTarget(target, [target]);
+            Store(target, location, Operand(value), line);
         }
     }
 
-    private static bool IsMadeInSteps(Expression value) => value switch
+    private static bool NeedsTemporary(Expression value) => value switch
     {
-        BracketedExpression bracketed => IsMadeInSteps(bracketed.Inner),
+        ParenthesizedExpression bracketed => NeedsTemporary(bracketed.Inner),
         BinaryExpression binary => binary.Operator is BinaryOperator.And or BinaryOperator.Or,
         _ => value is CallExpression or TableExpression,
     };
@@ -57,11 +57,11 @@ internal sealed partial class FunctionCompiler
     /// <summary>Evaluates the table and the key of an assignment target before the assigned value is evaluated.</summary>
     /// <param name="target">The assignment target.</param>
     /// <param name="all">All targets of the statement. A local variable that is also assigned by the statement is copied first.</param>
-    private (int Container, int Key) PlaceOf(Expression target, IReadOnlyList<Expression> all)
+    private (int Container, int Key) EvaluateTarget(Expression target, IReadOnlyList<Expression> all)
     {
-        return target is IndexExpression index ? (Kept(index.Container, isOperand: false), Kept(index.Key, isOperand: true)) : default;
+        return target is IndexExpression index ? (Evaluate(index.Container, isOperand: false), Evaluate(index.Key, isOperand: true)) : default;
 
-        int Kept(Expression expression, bool isOperand)
+        int Evaluate(Expression expression, bool isOperand)
         {
             var isChanged = expression is LocalExpression local
                 && all.Any(one => one is LocalExpression other && other.Variable == local.Variable);
@@ -69,24 +69,24 @@ internal sealed partial class FunctionCompiler
         }
     }
 
-    private void Store(Expression target, (int Container, int Key) place, int value, int line)
+    private void Store(Expression target, (int Container, int Key) location, int value, int line)
     {
         switch (target)
         {
-            case LocalExpression { Variable: { IsShared: true } variable }:
+            case LocalExpression { Variable: { IsCaptured: true } variable }:
                 _builder.Emit(Operation.SetBox, variable.Register, 0, value, line);
                 break;
             case LocalExpression local:
                 _builder.Emit(Operation.Move, local.Variable.Register, value, 0, line);
                 break;
-            case OuterExpression outer:
-                _builder.Emit(Operation.SetOuter, 0, outer.Index, value, line);
+            case UpvalueExpression outer:
+                _builder.Emit(Operation.SetUpvalue, 0, outer.Index, value, line);
                 break;
             case GlobalExpression global:
                 _builder.Emit(Operation.SetGlobal, 0, _builder.Constant(global.Name), value, line);
                 break;
             case IndexExpression index:
-                _builder.Emit(Operation.SetIndex, place.Container, place.Key, value, line);
+                _builder.Emit(Operation.SetIndex, location.Container, location.Key, value, line);
                 _builder.Name(0, index.Container);
                 break;
             default:

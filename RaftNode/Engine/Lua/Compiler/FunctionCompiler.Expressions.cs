@@ -7,19 +7,19 @@ namespace RaftNode.Lua.Compiler;
 internal sealed partial class FunctionCompiler
 {
     /// <summary>The number of list items that a table constructor stores per batch. Each pending item occupies a register.</summary>
-    private const int ElementsAtOnce = 50;
+    private const int FieldsPerFlush = 50;
 
     /// <summary>Returns whether an operand must be read just before it is used, instead of in source order.</summary>
     /// <remarks>
     /// Lua reads a local variable when the instruction executes, because the instruction refers to its register. A captured variable is
     /// stored in a box, so its load must be delayed to observe changes made by the other operand.
     /// </remarks>
-    private static bool IsReadLate(Expression expression) => Plain(expression) is LocalExpression { Variable.IsShared: true };
+    private static bool IsReadLate(Expression expression) => StripParentheses(expression) is LocalExpression { Variable.IsCaptured: true };
 
     /// <summary>Strips redundant parentheses from an expression.</summary>
-    private static Expression Plain(Expression expression)
+    private static Expression StripParentheses(Expression expression)
     {
-        while (expression is BracketedExpression { Inner: { IsOpen: false } inner })
+        while (expression is ParenthesizedExpression { Inner: { IsMultiValue: false } inner })
         {
             expression = inner;
         }
@@ -32,13 +32,13 @@ internal sealed partial class FunctionCompiler
     /// new one.
     /// </summary>
     private int Register(Expression expression) =>
-        Plain(expression) is LocalExpression { Variable: { IsShared: false } variable } ? variable.Register : Push(expression);
+        StripParentheses(expression) is LocalExpression { Variable: { IsCaptured: false } variable } ? variable.Register : Push(expression);
 
     /// <summary>
     /// Returns an operand for an expression. A constant is referenced in the constant table, and any other value is placed in a register.
     /// </summary>
     private int Operand(Expression expression) =>
-        Plain(expression) is ConstantExpression constant
+        StripParentheses(expression) is ConstantExpression constant
             ? Instruction.FirstConstant + _builder.Constant(constant.Value)
             : Register(expression);
 
@@ -63,11 +63,11 @@ internal sealed partial class FunctionCompiler
             _nesting.Enter();
             var result = CompileCall(call, wanted: 1);
             _nesting.Leave();
-            _builder.Free = result;
+            _builder.FreeRegister = result;
             return _builder.Reserve();
         }
 
-        Compile(expression, _builder.Free);
+        Compile(expression, _builder.FreeRegister);
         return _builder.Reserve();
     }
 
@@ -77,7 +77,7 @@ internal sealed partial class FunctionCompiler
     {
         for (var i = 0; i < expressions.Count; i++)
         {
-            if (i == expressions.Count - 1 && expressions[i].IsOpen)
+            if (i == expressions.Count - 1 && expressions[i].IsMultiValue)
             {
                 PushMany(expressions[i], wanted: -1);
                 return 0;
@@ -93,10 +93,10 @@ internal sealed partial class FunctionCompiler
     /// <returns>The first register.</returns>
     private int PushExactly(IReadOnlyList<Expression> expressions, int count, int line)
     {
-        var first = _builder.Free;
+        var first = _builder.FreeRegister;
         for (var i = 0; i < expressions.Count; i++)
         {
-            if (i == expressions.Count - 1 && expressions[i].IsOpen && count > i)
+            if (i == expressions.Count - 1 && expressions[i].IsMultiValue && count > i)
             {
                 PushMany(expressions[i], count - i);
             }
@@ -106,13 +106,13 @@ internal sealed partial class FunctionCompiler
             }
         }
 
-        if (_builder.Free < first + count)
+        if (_builder.FreeRegister < first + count)
         {
-            var missing = _builder.Reserve(first + count - _builder.Free);
+            var missing = _builder.Reserve(first + count - _builder.FreeRegister);
             _builder.Emit(Operation.LoadNil, missing, first + count - 1, 0, line);
         }
 
-        _builder.Free = first + count;
+        _builder.FreeRegister = first + count;
         return first;
     }
 
@@ -122,7 +122,7 @@ internal sealed partial class FunctionCompiler
     /// </summary>
     private void PushMany(Expression expression, int wanted)
     {
-        var first = _builder.Free;
+        var first = _builder.FreeRegister;
         if (expression is CallExpression call)
         {
             CompileCall(call, wanted);
@@ -132,7 +132,7 @@ internal sealed partial class FunctionCompiler
             _builder.Emit(Operation.Vararg, first, wanted + 1, 0, expression.Line);
         }
 
-        _builder.Free = first;
+        _builder.FreeRegister = first;
         _builder.Reserve(Math.Max(0, wanted));
     }
 
@@ -142,7 +142,7 @@ internal sealed partial class FunctionCompiler
     {
         var function = PushCall(call, out var count);
         _builder.Emit(Operation.Call, function, count, wanted + 1, call.Line);
-        NameCalled(call);
+        NameCallee(call);
         return function;
     }
 
@@ -168,7 +168,7 @@ internal sealed partial class FunctionCompiler
         return function;
     }
 
-    private void NameCalled(CallExpression call)
+    private void NameCallee(CallExpression call)
     {
         if (call.Method is { } method)
         {
@@ -183,22 +183,22 @@ internal sealed partial class FunctionCompiler
     /// <summary>Compiles an expression into the target register, which is usually the next free register.</summary>
     /// <remarks>
     /// Operands can use the target as a temporary, so a long sum needs no more registers than a short one. The target can also be a
-    /// variable's register unless <see cref="IsMadeInSteps"/> is true, because the operands are read before the target is written.
+    /// variable's register unless <see cref="NeedsTemporary"/> is true, because the operands are read before the target is written.
     /// </remarks>
     private void Compile(Expression expression, int target)
     {
         _nesting.Enter();
-        var free = _builder.Free;
+        var free = _builder.FreeRegister;
         switch (expression)
         {
             case ConstantExpression constant:
                 _builder.Emit(Operation.Load, target, 0, _builder.Constant(constant.Value), constant.Line);
                 break;
             case LocalExpression local:
-                _builder.Emit(local.Variable.IsShared ? Operation.GetBox : Operation.Move, target, local.Variable.Register, 0, local.Line);
+                _builder.Emit(local.Variable.IsCaptured ? Operation.GetBox : Operation.Move, target, local.Variable.Register, 0, local.Line);
                 break;
-            case OuterExpression outer:
-                _builder.Emit(Operation.GetOuter, target, outer.Index, 0, outer.Line);
+            case UpvalueExpression outer:
+                _builder.Emit(Operation.GetUpvalue, target, outer.Index, 0, outer.Line);
                 break;
             case GlobalExpression global:
                 _builder.Emit(Operation.GetGlobal, target, 0, _builder.Constant(global.Name), global.Line);
@@ -212,7 +212,7 @@ internal sealed partial class FunctionCompiler
             case CallExpression:
                 Push(expression);
                 break;
-            case BracketedExpression bracketed:
+            case ParenthesizedExpression bracketed:
                 Compile(bracketed.Inner, target);
                 break;
             case FunctionExpression function:
@@ -232,7 +232,7 @@ internal sealed partial class FunctionCompiler
                 throw new InvalidOperationException($"{expression.GetType().Name} is not a supported expression type.");
         }
 
-        _builder.Free = free;
+        _builder.FreeRegister = free;
         _nesting.Leave();
     }
 
@@ -270,7 +270,7 @@ internal sealed partial class FunctionCompiler
     private void CompileTable(TableExpression table, int target)
     {
         var elements = table.Items.Count(static item => item.Key is null);
-        var open = table.Items is [.., { Key: null, Value.IsOpen: true }] ? 1 : 0;
+        var open = table.Items is [.., { Key: null, Value.IsMultiValue: true }] ? 1 : 0;
         _builder.Emit(
             Operation.NewTable,
             target,
@@ -284,16 +284,16 @@ internal sealed partial class FunctionCompiler
         for (var i = 0; i < table.Items.Count; i++)
         {
             var (key, value) = table.Items[i];
-            var free = _builder.Free;
+            var free = _builder.FreeRegister;
             if (key is not null)
             {
                 var keyOperand = Operand(key);
                 _builder.Emit(Operation.SetIndex, target, keyOperand, Operand(value), table.Line);
-                _builder.Free = free;
+                _builder.FreeRegister = free;
                 continue;
             }
 
-            var isOpen = value.IsOpen && i == table.Items.Count - 1;
+            var isOpen = value.IsMultiValue && i == table.Items.Count - 1;
             if (isOpen)
             {
                 PushMany(value, wanted: -1);
@@ -304,7 +304,7 @@ internal sealed partial class FunctionCompiler
                 waiting++;
             }
 
-            if (isOpen || waiting == ElementsAtOnce)
+            if (isOpen || waiting == FieldsPerFlush)
             {
                 Append(isOpen ? 0 : waiting + 1);
             }
@@ -320,7 +320,7 @@ internal sealed partial class FunctionCompiler
             _builder.Emit(Operation.Append, target, count, appended + 1, table.Line);
             appended += waiting;
             waiting = 0;
-            _builder.Free = target + 1;
+            _builder.FreeRegister = target + 1;
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed partial class FunctionCompiler
                 var skip = _builder.Jump(
                     binary.Line, binary.Operator == BinaryOperator.And ? Operation.JumpIfFalse : Operation.JumpIfTrue, target);
                 Compile(binary.Right, target);
-                _builder.Land(skip);
+                _builder.PatchJump(skip);
                 break;
             case BinaryOperator.Concat:
                 CompileConcat(binary, target);
@@ -31,9 +31,9 @@ internal sealed partial class FunctionCompiler
                 JumpWhen(binary, isTrue: true, whenTrue);
                 _builder.Emit(Operation.Load, target, 0, _builder.Constant(LuaValue.False), binary.Line);
                 var end = _builder.Jump(binary.Line);
-                _builder.Land(whenTrue);
+                _builder.PatchJump(whenTrue);
                 _builder.Emit(Operation.Load, target, 0, _builder.Constant(LuaValue.True), binary.Line);
-                _builder.Land(end);
+                _builder.PatchJump(end);
                 break;
         }
     }
@@ -50,7 +50,7 @@ internal sealed partial class FunctionCompiler
         }
 
         operands.Add(rest);
-        var first = _builder.Free;
+        var first = _builder.FreeRegister;
         operands.ForEach(operand => Push(operand));
         _builder.Emit(Operation.Concat, target, first, first + operands.Count - 1, binary.Line);
         for (var i = 0; i < operands.Count; i++)
@@ -63,7 +63,7 @@ internal sealed partial class FunctionCompiler
     private void JumpWhen(Expression condition, bool isTrue, List<int> jumps)
     {
         _nesting.Enter();
-        var free = _builder.Free;
+        var free = _builder.FreeRegister;
         switch (condition)
         {
             case ConstantExpression constant:
@@ -73,7 +73,7 @@ internal sealed partial class FunctionCompiler
                 }
 
                 break;
-            case BracketedExpression { Inner.IsOpen: false } bracketed:
+            case ParenthesizedExpression { Inner.IsMultiValue: false } bracketed:
                 JumpWhen(bracketed.Inner, isTrue, jumps);
                 break;
             case UnaryExpression { Operator: UnaryOperator.Not } not:
@@ -87,7 +87,7 @@ internal sealed partial class FunctionCompiler
                 JumpWhen(both.Right, isTrue, jumps);
                 if (decided != jumps)
                 {
-                    _builder.Land(decided);
+                    _builder.PatchJump(decided);
                 }
 
                 break;
@@ -99,7 +99,7 @@ internal sealed partial class FunctionCompiler
                 break;
         }
 
-        _builder.Free = free;
+        _builder.FreeRegister = free;
         _nesting.Leave();
     }
 

@@ -9,9 +9,9 @@ internal sealed partial class FunctionCompiler
     private readonly List<FunctionPrototype> _functions = [];
     private readonly Stack<List<int>> _breaks = new();
     private readonly string _script;
-    private readonly Nesting _nesting;
+    private readonly NestingGuard _nesting;
 
-    private FunctionCompiler(string script, Nesting nesting) => (_script, _nesting) = (script, nesting);
+    private FunctionCompiler(string script, NestingGuard nesting) => (_script, _nesting) = (script, nesting);
 
     /// <summary>Compiles a Lua script.</summary>
     /// <param name="script">The source code.</param>
@@ -22,15 +22,15 @@ internal sealed partial class FunctionCompiler
         var function = Parser.Parse(script, name);
         try
         {
-            return new FunctionCompiler(name, new Nesting()).Compile(function);
+            return new FunctionCompiler(name, new NestingGuard()).Compile(function);
         }
-        catch (LuaSyntaxException problem)
+        catch (LuaSyntaxException exception)
         {
-            throw new LuaSyntaxException($"{ChunkName.Shown(name)}:1: {problem.Message}");
+            throw new LuaSyntaxException($"{ChunkName.Format(name)}:1: {exception.Message}");
         }
         catch (InsufficientExecutionStackException)
         {
-            throw new LuaSyntaxException($"{ChunkName.Shown(name)}:1: chunk has too many syntax levels");
+            throw new LuaSyntaxException($"{ChunkName.Format(name)}:1: chunk has too many syntax levels");
         }
     }
 
@@ -38,7 +38,7 @@ internal sealed partial class FunctionCompiler
     {
         foreach (var parameter in function.Parameters)
         {
-            Place(parameter, _builder.Reserve(), function.Line);
+            BindRegister(parameter, _builder.Reserve(), function.Line);
         }
 
         Compile(function.Body);
@@ -52,7 +52,7 @@ internal sealed partial class FunctionCompiler
             Lines = _builder.Lines,
             Constants = _builder.Constants,
             Functions = [.. _functions],
-            Captures = [.. function.Outer.Select(static variable =>
+            Captures = [.. function.Upvalues.Select(static variable =>
                 variable.Local is { } local ? new Capture(IsLocal: true, local.Register) : new Capture(IsLocal: false, variable.Index))],
             Names = _builder.Names,
             ParameterCount = function.Parameters.Count - (hasArg ? 1 : 0),
@@ -63,10 +63,10 @@ internal sealed partial class FunctionCompiler
     }
 
     /// <summary>Binds a local variable to the register that already holds its value. A captured variable is moved into a box.</summary>
-    private void Place(LocalVariable variable, int register, int line)
+    private void BindRegister(LocalVariable variable, int register, int line)
     {
         variable.Register = register;
-        if (variable.IsShared)
+        if (variable.IsCaptured)
         {
             _builder.Emit(Operation.MakeBox, register, 0, 0, line);
         }
@@ -74,9 +74,9 @@ internal sealed partial class FunctionCompiler
 
     private void Compile(Block block)
     {
-        var free = _builder.Free;
+        var free = _builder.FreeRegister;
         CompileStatements(block);
-        _builder.Free = free;
+        _builder.FreeRegister = free;
     }
 
     private void CompileStatements(Block block)
@@ -89,7 +89,7 @@ internal sealed partial class FunctionCompiler
 
     private void Compile(Statement statement)
     {
-        var free = _builder.Free;
+        var free = _builder.FreeRegister;
         switch (statement)
         {
             case LocalStatement local:
@@ -121,7 +121,7 @@ internal sealed partial class FunctionCompiler
                 break;
         }
 
-        _builder.Free = free;
+        _builder.FreeRegister = free;
     }
 
     private void CompileLocal(LocalStatement local)
@@ -129,14 +129,14 @@ internal sealed partial class FunctionCompiler
         var first = PushExactly(local.Values, local.Variables.Count, local.Line);
         for (var i = 0; i < local.Variables.Count; i++)
         {
-            Place(local.Variables[i], first + i, local.Line);
+            BindRegister(local.Variables[i], first + i, local.Line);
         }
     }
 
     private void CompileLocalFunction(LocalFunctionStatement local)
     {
         var register = _builder.Reserve();
-        if (!local.Variable.IsShared)
+        if (!local.Variable.IsCaptured)
         {
             local.Variable.Register = register;
             Compile(local.Function, register);
@@ -145,10 +145,10 @@ internal sealed partial class FunctionCompiler
 
         // Create the box before the closure, because the function may refer to itself.
         _builder.Emit(Operation.LoadNil, register, register, 0, local.Line);
-        Place(local.Variable, register, local.Line);
+        BindRegister(local.Variable, register, local.Line);
         var function = Push(local.Function);
         _builder.Emit(Operation.SetBox, register, 0, function, local.Line);
-        _builder.Free = register + 1;
+        _builder.FreeRegister = register + 1;
     }
 
     private void CompileIf(IfStatement statement)
@@ -165,7 +165,7 @@ internal sealed partial class FunctionCompiler
                 ends.Add(_builder.Jump(statement.Line));
             }
 
-            _builder.Land(skips);
+            _builder.PatchJump(skips);
         }
 
         if (statement.Otherwise is { } otherwise)
@@ -173,7 +173,7 @@ internal sealed partial class FunctionCompiler
             Compile(otherwise);
         }
 
-        _builder.Land(ends);
+        _builder.PatchJump(ends);
     }
 
     private void CompileReturn(ReturnStatement statement)
@@ -182,18 +182,18 @@ internal sealed partial class FunctionCompiler
         {
             var function = PushCall(call, out var count);
             _builder.Emit(Operation.TailCall, function, count, 0, call.Line);
-            NameCalled(call);
+            NameCallee(call);
 
             // Emit a return as well, because a built-in function can't take over the current frame and returns here instead.
             _builder.Emit(Operation.Return, function, 0, 0, statement.Line);
         }
-        else if (statement.Values is [LocalExpression { Variable: { IsShared: false } variable }])
+        else if (statement.Values is [LocalExpression { Variable: { IsCaptured: false } variable }])
         {
             _builder.Emit(Operation.Return, variable.Register, 2, 0, statement.Line);
         }
         else
         {
-            var first = _builder.Free;
+            var first = _builder.FreeRegister;
             var count = PushOpen(statement.Values);
             _builder.Emit(Operation.Return, first, count, 0, statement.Line);
         }
@@ -214,7 +214,7 @@ internal sealed partial class FunctionCompiler
                 var again = new List<int>();
                 CompileStatements(loop.Body);
                 JumpWhen(loop.Condition, isTrue: false, again);
-                again.ForEach(jump => _builder.Land(jump, start));
+                again.ForEach(jump => _builder.PatchJump(jump, start));
                 break;
             case NumericForStatement loop:
                 CompileFor(loop);
@@ -226,7 +226,7 @@ internal sealed partial class FunctionCompiler
                 throw new InvalidOperationException($"{statement.GetType().Name} is not a supported statement type.");
         }
 
-        _builder.Land(_breaks.Pop());
+        _builder.PatchJump(_breaks.Pop());
     }
 
     private void CompileFor(NumericForStatement loop)
@@ -236,10 +236,10 @@ internal sealed partial class FunctionCompiler
         Push(loop.Step ?? new ConstantExpression(1, loop.Line));
         var prepare = _builder.Jump(loop.Line, Operation.PrepareFor, first);
         var body = _builder.Next;
-        Place(loop.Variable, _builder.Reserve(), loop.Line);
+        BindRegister(loop.Variable, _builder.Reserve(), loop.Line);
         Compile(loop.Body);
-        _builder.Land(prepare);
-        _builder.Land(_builder.Jump(loop.Line, Operation.NextFor, first), body);
+        _builder.PatchJump(prepare);
+        _builder.PatchJump(_builder.Jump(loop.Line, Operation.NextFor, first), body);
     }
 
     private void CompileFor(GenericForStatement loop)
@@ -250,14 +250,14 @@ internal sealed partial class FunctionCompiler
         var enter = _builder.Jump(loop.Line);
         var body = _builder.Next;
         var variables = _builder.Reserve(Math.Max(State, loop.Variables.Count));
-        _builder.Free = variables + loop.Variables.Count;
+        _builder.FreeRegister = variables + loop.Variables.Count;
         for (var i = 0; i < loop.Variables.Count; i++)
         {
-            Place(loop.Variables[i], variables + i, loop.Line);
+            BindRegister(loop.Variables[i], variables + i, loop.Line);
         }
 
         Compile(loop.Body);
-        _builder.Land(enter);
+        _builder.PatchJump(enter);
         _builder.Emit(Operation.NextIn, first, loop.Variables.Count, 0, loop.Line);
         _builder.JumpTo(body, loop.Line);
     }

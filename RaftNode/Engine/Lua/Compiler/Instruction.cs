@@ -25,10 +25,10 @@ internal enum Operation : byte
     SetBox,
 
     /// <summary>Reads an upvalue: <c>R[A] = Upvalues[B]</c>.</summary>
-    GetOuter,
+    GetUpvalue,
 
     /// <summary>Writes an upvalue: <c>Upvalues[B] = RK[C]</c>.</summary>
-    SetOuter,
+    SetUpvalue,
 
     /// <summary>Reads a global variable: <c>R[A] = Globals[K[C]]</c>.</summary>
     GetGlobal,

@@ -41,14 +41,14 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
     }
 
     /// <summary>Returns nil and an error message to the script, which is the Lua convention for reporting a failure.</summary>
-    public int Refuse(string reason) => Return(default, LuaString.Of(reason));
+    public int ReturnError(string reason) => Return(default, LuaString.Of(reason));
 
     public LuaTable Table(int index) => this[index].As<LuaTable>() ?? throw TypeError(index, "table");
 
     /// <summary>Returns a string argument. A number is converted to a string, and any other type raises an error.</summary>
     public LuaString Text(int index)
     {
-        var text = LuaThread.TextOf(this[index]) ?? throw TypeError(index, "string");
+        var text = LuaThread.ToLuaString(this[index]) ?? throw TypeError(index, "string");
         State.Step(text.Length);
         return text;
     }
@@ -77,14 +77,14 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
         ArgumentError(index, $"{expected} expected, got {(index < count ? this[index].TypeName : "no value")}");
 
     /// <summary>Creates a "bad argument" error for the argument at the given index.</summary>
-    public LuaException ArgumentError(int index, string problem)
+    public LuaException ArgumentError(int index, string message)
     {
         var called = thread.CalledName;
         var name = called?.Name.ToString() ?? "?";
 
         // In a method call, don't count the implicit self argument.
         var number = called is { Kind: "method" } ? index : index + 1;
-        return Error(number == 0 ? $"calling '{name}' on bad self ({problem})" : $"bad argument #{number} to '{name}' ({problem})");
+        return Error(number == 0 ? $"calling '{name}' on bad self ({message})" : $"bad argument #{number} to '{name}' ({message})");
     }
 
     /// <summary>Truncates a number to an integer in the same way as a C cast on x86-64.</summary>

@@ -11,11 +11,11 @@ internal sealed class LuaState
     /// The number of steps (calls and backward jumps) between invocations of <see cref="Interrupt"/>. This corresponds to tens of
     /// microseconds.
     /// </summary>
-    private const int StepsAtOnce = 10_000;
+    private const int StepsPerInterrupt = 10_000;
 
-    private const int BytesOfStep = 64;
+    private const int BytesPerStep = 64;
 
-    private int _steps = StepsAtOnce;
+    private int _steps = StepsPerInterrupt;
 
     public LuaState() => Main = Current = new LuaThread(this);
 
@@ -54,30 +54,30 @@ internal sealed class LuaState
     {
         if (--_steps < 0)
         {
-            LookOutside();
+            RaiseInterrupt();
         }
     }
 
     /// <summary>Counts the work that a library function does on a long string or table as execution steps.</summary>
-    /// <param name="length">The length of the string or table. Every <see cref="BytesOfStep"/> units count as one step.</param>
+    /// <param name="length">The length of the string or table. Every <see cref="BytesPerStep"/> units count as one step.</param>
     public void Step(int length)
     {
-        _steps -= length / BytesOfStep;
+        _steps -= length / BytesPerStep;
         if (_steps < 0)
         {
-            LookOutside();
+            RaiseInterrupt();
         }
     }
 
-    private void LookOutside()
+    private void RaiseInterrupt()
     {
-        _steps = StepsAtOnce;
+        _steps = StepsPerInterrupt;
         Interrupt?.Invoke();
     }
 
-    public LuaTable? MetatableOf(in LuaValue value) =>
+    public LuaTable? GetMetatable(in LuaValue value) =>
         value.Is<LuaTable>(out var table) ? table.Metatable : value.Type == LuaType.String ? StringMetatable : null;
 
     /// <summary>Returns the named metamethod of a value, or nil if there is none. The result isn't necessarily a function.</summary>
-    public LuaValue MetamethodOf(in LuaValue value, LuaString name) => MetatableOf(value) is { } metatable ? metatable[name] : default;
+    public LuaValue GetMetamethod(in LuaValue value, LuaString name) => GetMetatable(value) is { } metatable ? metatable[name] : default;
 }

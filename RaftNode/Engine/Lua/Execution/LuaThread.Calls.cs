@@ -46,7 +46,7 @@ internal sealed partial class LuaThread
         state.NativeCalls--;
     }
 
-    private void Place(int slot, in LuaValue function, ReadOnlySpan<LuaValue> arguments)
+    private void PrepareCall(int slot, in LuaValue function, ReadOnlySpan<LuaValue> arguments)
     {
         Reserve(slot + 1 + arguments.Length);
         _stack[slot] = function;
@@ -83,7 +83,7 @@ internal sealed partial class LuaThread
                 return false;
             }
 
-            var handler = state.MetamethodOf(_stack[slot], Metamethods.Call);
+            var handler = state.GetMetamethod(_stack[slot], Metamethods.Call);
             if (handler.As<LuaFunction>() is null)
             {
                 throw TypeError("call", _stack[slot], 0);
@@ -140,13 +140,13 @@ internal sealed partial class LuaThread
 
         if (prototype is { IsVararg: true, Line: > 0 })
         {
-            _stack[first + parameters] = prototype.HasArg ? ArgOf(slot + 1 + parameters, varargs) : default(LuaValue);
+            _stack[first + parameters] = prototype.HasArg ? CreateArgTable(slot + 1 + parameters, varargs) : default(LuaValue);
         }
 
         Add(new CallFrame { Closure = closure, Function = slot, Base = first, Wanted = wanted, Varargs = varargs, TailCalls = tailCalls });
     }
 
-    private LuaTable ArgOf(int first, int count)
+    private LuaTable CreateArgTable(int first, int count)
     {
         var table = new LuaTable(count, fields: 1);
         for (var i = 0; i < count; i++)

@@ -86,7 +86,7 @@ internal sealed partial class LuaThread
         if (_body is { } body)
         {
             _body = null;
-            Place(0, body, values);
+            PrepareCall(0, body, values);
             if (Begin(0, values.Length, wanted: -1))
             {
                 Execute(floor: 0);

@@ -43,10 +43,10 @@ internal sealed partial class LuaThread
                 case Operation.SetBox:
                     registers[instruction.A].As<Box>()!.Value = Operand(registers, constants, instruction.C);
                     continue;
-                case Operation.GetOuter:
+                case Operation.GetUpvalue:
                     registers[instruction.A] = closure.Boxes[instruction.B].Value;
                     continue;
-                case Operation.SetOuter:
+                case Operation.SetUpvalue:
                     closure.Boxes[instruction.B].Value = Operand(registers, constants, instruction.C);
                     continue;
                 case Operation.GetGlobal:
@@ -179,25 +179,25 @@ internal sealed partial class LuaThread
 
                     continue;
                 case Operation.Closure:
-                    registers[instruction.A] = Close(prototype.Functions[instruction.C], closure, registers);
+                    registers[instruction.A] = CreateClosure(prototype.Functions[instruction.C], closure, registers);
                     continue;
                 case Operation.NextIn:
                     frame.Next = next;
                     state.Step();
                     NextIn(instruction);
                     registers = _stack.AsSpan(_frames[_depth - 1].Base, prototype.RegisterCount);
-                    var isOver = registers[instruction.A + 3].IsNil;
-                    if (!isOver)
+                    var isDone = registers[instruction.A + 3].IsNil;
+                    if (!isDone)
                     {
                         registers[instruction.A + 2] = registers[instruction.A + 3];
                     }
 
-                    _frames[_depth - 1].Next = next + (isOver ? 1 : code[next].C + 1);
+                    _frames[_depth - 1].Next = next + (isDone ? 1 : code[next].C + 1);
                     goto Enter;
             }
 
             frame.Next = next;
-            ExecuteSlowly(instruction);
+            ExecuteSlowPath(instruction);
             goto Enter;
         }
     }
@@ -217,16 +217,16 @@ internal sealed partial class LuaThread
     /// <summary>Returns whether a value is a valid table key, meaning that it is neither nil nor NaN.</summary>
     private static bool IsKey(in LuaValue key) => !key.IsNil && !(key.IsNumber && double.IsNaN(key.Number));
 
-    private static LuaClosure Close(FunctionPrototype prototype, LuaClosure around, Span<LuaValue> registers)
+    private static LuaClosure CreateClosure(FunctionPrototype prototype, LuaClosure enclosing, Span<LuaValue> registers)
     {
         var boxes = new Box[prototype.Captures.Length];
         for (var i = 0; i < boxes.Length; i++)
         {
             var capture = prototype.Captures[i];
-            boxes[i] = capture.IsLocal ? registers[capture.Index].As<Box>()! : around.Boxes[capture.Index];
+            boxes[i] = capture.IsLocal ? registers[capture.Index].As<Box>()! : enclosing.Boxes[capture.Index];
         }
 
-        return new LuaClosure(prototype, boxes, around.Globals);
+        return new LuaClosure(prototype, boxes, enclosing.Globals);
     }
 
     /// <summary>Executes a call instruction. A tail call to a Lua function replaces the current frame.</summary>
@@ -270,9 +270,9 @@ internal sealed partial class LuaThread
         if (ReferenceEquals(_stack[first].As<object>(), state.Next) && _stack[first + 1].Is<LuaTable>(out var table) && instruction.B <= 2)
         {
             var key = _stack[first + 2];
-            if (table.Next(ref key, out var value) is { } isThere)
+            if (table.Next(ref key, out var value) is { } hasNext)
             {
-                _stack[values] = isThere ? key : default;
+                _stack[values] = hasNext ? key : default;
                 _stack[values + 1] = value;
                 return;
             }
@@ -282,7 +282,7 @@ internal sealed partial class LuaThread
         Call(values, 2, instruction.B);
     }
 
-    private void ExecuteSlowly(in Instruction instruction)
+    private void ExecuteSlowPath(in Instruction instruction)
     {
         var frame = _frames[_depth - 1];
         var constants = frame.Closure!.Prototype.Constants;
@@ -322,7 +322,7 @@ internal sealed partial class LuaThread
                 _stack[target] = Negate(registers[instruction.B]);
                 break;
             case Operation.Length:
-                _stack[target] = LengthOf(registers[instruction.B]);
+                _stack[target] = GetLength(registers[instruction.B]);
                 break;
             case Operation.Concat:
                 _stack[target] = Concat(frame.Base + instruction.B, instruction.C - instruction.B + 1);

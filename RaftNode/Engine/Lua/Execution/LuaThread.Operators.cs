@@ -20,7 +20,7 @@ internal sealed partial class LuaThread
     {
         for (var i = 0; i < MaxIndirections; i++)
         {
-            var handler = state.MetamethodOf(container, Metamethods.Index);
+            var handler = state.GetMetamethod(container, Metamethods.Index);
             if (container.Is<LuaTable>(out var table))
             {
                 var value = table.Get(key);
@@ -50,7 +50,7 @@ internal sealed partial class LuaThread
     {
         for (var i = 0; i < MaxIndirections; i++)
         {
-            var handler = state.MetamethodOf(container, Metamethods.NewIndex);
+            var handler = state.GetMetamethod(container, Metamethods.NewIndex);
             if (container.Is<LuaTable>(out var table))
             {
                 CheckWritable(table, key);
@@ -122,7 +122,7 @@ internal sealed partial class LuaThread
     }
 
     /// <summary>Converts a string or a number to a Lua string. Returns <see langword="null"/> for any other type.</summary>
-    public static LuaString? TextOf(in LuaValue value) => value.IsNumber ? LuaNumbers.ToText(value.Number) : value.As<LuaString>();
+    public static LuaString? ToLuaString(in LuaValue value) => value.IsNumber ? LuaNumbers.ToText(value.Number) : value.As<LuaString>();
 
     private bool Compare(Operation operation, in LuaValue left, in LuaValue right)
     {
@@ -166,8 +166,8 @@ internal sealed partial class LuaThread
     /// <summary>Returns the comparison metamethod that both values share, or nil if their metamethods differ.</summary>
     private LuaValue SharedHandler(in LuaValue left, in LuaValue right, LuaString name)
     {
-        var handler = state.MetamethodOf(left, name);
-        return !handler.IsNil && handler.RawEquals(state.MetamethodOf(right, name)) ? handler : default;
+        var handler = state.GetMetamethod(left, name);
+        return !handler.IsNil && handler.RawEquals(state.GetMetamethod(right, name)) ? handler : default;
     }
 
     private LuaValue Calculate(Operation operation, in LuaValue left, in LuaValue right)
@@ -186,7 +186,7 @@ internal sealed partial class LuaThread
             };
         }
 
-        var handler = HandlerOf(left, right, Metamethods.Arithmetic[operation - Operation.Add]);
+        var handler = GetHandler(left, right, Metamethods.Arithmetic[operation - Operation.Add]);
         return !handler.IsNil ? CallOne(handler, left, right)
             : isLeftNumber ? throw TypeError("perform arithmetic on", right, 1)
             : throw TypeError("perform arithmetic on", left, 0);
@@ -199,20 +199,20 @@ internal sealed partial class LuaThread
             return -number;
         }
 
-        var handler = state.MetamethodOf(value, Metamethods.Minus);
+        var handler = state.GetMetamethod(value, Metamethods.Minus);
         return handler.IsNil ? throw TypeError("perform arithmetic on", value, 0) : CallOne(handler, value, value);
     }
 
-    private LuaValue LengthOf(in LuaValue value) =>
+    private LuaValue GetLength(in LuaValue value) =>
         value.Is<LuaTable>(out var table) ? table.Length
         : value.Is<LuaString>(out var text) ? text.Length
         : throw TypeError("get length of", value, 0);
 
     /// <summary>Returns the named metamethod of the left operand, falling back to that of the right operand.</summary>
-    private LuaValue HandlerOf(in LuaValue left, in LuaValue right, LuaString name)
+    private LuaValue GetHandler(in LuaValue left, in LuaValue right, LuaString name)
     {
-        var handler = state.MetamethodOf(left, name);
-        return handler.IsNil ? state.MetamethodOf(right, name) : handler;
+        var handler = state.GetMetamethod(left, name);
+        return handler.IsNil ? state.GetMetamethod(right, name) : handler;
     }
 
     /// <summary>Concatenates values from right to left. Adjacent strings and numbers are joined in a single copy.</summary>
@@ -221,15 +221,15 @@ internal sealed partial class LuaThread
         while (count > 1)
         {
             var last = first + count - 1;
-            if (TextOf(_stack[last]) is null || TextOf(_stack[last - 1]) is null)
+            if (ToLuaString(_stack[last]) is null || ToLuaString(_stack[last - 1]) is null)
             {
-                _stack[last - 1] = ConcatInOwnWay(last - 1, last - 1 - first);
+                _stack[last - 1] = ConcatByMetamethod(last - 1, last - 1 - first);
                 count--;
                 continue;
             }
 
             var texts = 2;
-            while (texts < count && TextOf(_stack[last - texts]) is not null)
+            while (texts < count && ToLuaString(_stack[last - texts]) is not null)
             {
                 texts++;
             }
@@ -241,12 +241,12 @@ internal sealed partial class LuaThread
         return _stack[first];
     }
 
-    private LuaValue ConcatInOwnWay(int slot, int operand)
+    private LuaValue ConcatByMetamethod(int slot, int operand)
     {
         var (left, right) = (_stack[slot], _stack[slot + 1]);
-        var handler = HandlerOf(left, right, Metamethods.Concat);
+        var handler = GetHandler(left, right, Metamethods.Concat);
         return !handler.IsNil ? CallOne(handler, left, right)
-            : TextOf(left) is null ? throw TypeError("concatenate", left, operand)
+            : ToLuaString(left) is null ? throw TypeError("concatenate", left, operand)
             : throw TypeError("concatenate", right, operand + 1);
     }
 
@@ -256,7 +256,7 @@ internal sealed partial class LuaThread
         for (var i = 0; i < count; i++)
         {
             // Store the string back on the stack so that each number is converted only once.
-            var text = TextOf(_stack[first + i])!;
+            var text = ToLuaString(_stack[first + i])!;
             _stack[first + i] = text;
             length += text.Length;
         }

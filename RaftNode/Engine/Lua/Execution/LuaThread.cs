@@ -23,9 +23,9 @@ internal sealed partial class LuaThread(LuaState state)
     private const int FreeSlots = 20;
 
     /// <summary>The number of stack slots that are retained between script runs. A larger stack is discarded on reset.</summary>
-    private const int KeptSlots = 256;
+    private const int RetainedSlots = 256;
 
-    private LuaValue[] _stack = new LuaValue[KeptSlots];
+    private LuaValue[] _stack = new LuaValue[RetainedSlots];
     private CallFrame[] _frames = new CallFrame[FreeSlots];
     private int _depth;
 
@@ -43,7 +43,7 @@ internal sealed partial class LuaThread(LuaState state)
     public LuaValue[] Call(LuaFunction function, params ReadOnlySpan<LuaValue> arguments)
     {
         var slot = ScratchSlot;
-        Place(slot, function, arguments);
+        PrepareCall(slot, function, arguments);
         Call(slot, arguments.Length, wanted: -1);
         return _stack[slot.._top];
     }
@@ -52,7 +52,7 @@ internal sealed partial class LuaThread(LuaState state)
     public LuaValue CallOne(in LuaValue function, params ReadOnlySpan<LuaValue> arguments)
     {
         var (slot, top) = (ScratchSlot, _top);
-        Place(slot, function, arguments);
+        PrepareCall(slot, function, arguments);
         Call(slot, arguments.Length, wanted: 1);
         _top = top;
         return _stack[slot];
@@ -63,9 +63,9 @@ internal sealed partial class LuaThread(LuaState state)
     /// The stack slot of the function, which is followed by its arguments. The results or the error are stored starting at this slot.
     /// </param>
     /// <param name="count">The number of arguments.</param>
-    /// <param name="failed">An optional error handler that converts the error to the value that the caller receives.</param>
+    /// <param name="onError">An optional error handler that converts the error to the value that the caller receives.</param>
     /// <returns><see langword="true"/> if the call succeeded.</returns>
-    public bool TryCall(int first, int count, Func<LuaValue, LuaValue>? failed = null)
+    public bool TryCall(int first, int count, Func<LuaValue, LuaValue>? onError = null)
     {
         var (depth, nativeCalls) = (_depth, state.NativeCalls);
         try
@@ -73,11 +73,11 @@ internal sealed partial class LuaThread(LuaState state)
             Call(first, count, wanted: -1);
             return true;
         }
-        catch (LuaException problem)
+        catch (LuaException exception)
         {
             // Run the error handler before unwinding the frames, so that it can see where the error occurred.
             state.NativeCalls = nativeCalls;
-            var value = failed is null ? problem.Value : failed(problem.Value);
+            var value = onError is null ? exception.Value : onError(exception.Value);
             _depth = depth;
             _stack[first] = value;
             _top = first + 1;
@@ -87,24 +87,24 @@ internal sealed partial class LuaThread(LuaState state)
 
     /// <summary>Calls a Lua function from host code in protected mode.</summary>
     /// <param name="function">The function to call.</param>
-    /// <param name="failed">An error handler that converts the error to the value that the caller receives.</param>
+    /// <param name="onError">An error handler that converts the error to the value that the caller receives.</param>
     /// <param name="result">The function's first result, or the error.</param>
     /// <param name="arguments">The arguments to pass to the function.</param>
     /// <returns><see langword="true"/> if the call succeeded.</returns>
-    public bool TryCall(LuaFunction function, Func<LuaValue, LuaValue> failed, out LuaValue result, params ReadOnlySpan<LuaValue> arguments)
+    public bool TryCall(LuaFunction function, Func<LuaValue, LuaValue> onError, out LuaValue result, params ReadOnlySpan<LuaValue> arguments)
     {
         var slot = ScratchSlot;
-        Place(slot, function, arguments);
-        var isGood = TryCall(slot, arguments.Length, failed);
+        PrepareCall(slot, function, arguments);
+        var succeeded = TryCall(slot, arguments.Length, onError);
         result = _top > slot ? _stack[slot] : default;
-        return isGood;
+        return succeeded;
     }
 
     /// <summary>
     /// Gets the script name and line number where the current error was raised. An error in a built-in function is attributed to its call
     /// site.
     /// </summary>
-    public (string Script, int Line) PlaceOfError
+    public (string Script, int Line) ErrorLocation
     {
         get
         {
@@ -118,10 +118,10 @@ internal sealed partial class LuaThread(LuaState state)
     /// <summary>Clears the values that a previous script run left on the stack.</summary>
     public void Reset()
     {
-        if (_stack.Length > KeptSlots)
+        if (_stack.Length > RetainedSlots)
         {
-            _stack = new LuaValue[KeptSlots];
-            _frames = new CallFrame[KeptSlots];
+            _stack = new LuaValue[RetainedSlots];
+            _frames = new CallFrame[RetainedSlots];
         }
         else
         {
@@ -150,22 +150,22 @@ internal sealed partial class LuaThread(LuaState state)
         }
 
         return level == 0 && i >= 0 && _frames[i].Closure is { Prototype: var prototype }
-            ? $"{ChunkName.Shown(prototype.Script)}:{prototype.Lines[Math.Max(0, _frames[i].Next - 1)]}: "
+            ? $"{ChunkName.Format(prototype.Script)}:{prototype.Lines[Math.Max(0, _frames[i].Next - 1)]}: "
             : "";
     }
 
     /// <summary>Gets the name by which the running function was called, or <see langword="null"/> if the name is unknown.</summary>
-    public ValueName? CalledName => _depth > 1 ? NameOf(_frames[_depth - 2], 0) : null;
+    public ValueName? CalledName => _depth > 1 ? GetOperandName(_frames[_depth - 2], 0) : null;
 
     /// <summary>Creates the error for an operation on a value of the wrong type.</summary>
     private LuaException TypeError(string action, in LuaValue value, int operand)
     {
-        var name = _depth > 0 && operand >= 0 ? NameOf(_frames[_depth - 1], operand) : null;
+        var name = _depth > 0 && operand >= 0 ? GetOperandName(_frames[_depth - 1], operand) : null;
         return Error(name is var (kind, text)
             ? $"attempt to {action} {kind} '{text}' (a {value.TypeName} value)"
             : $"attempt to {action} a {value.TypeName} value");
     }
 
-    private static ValueName? NameOf(in CallFrame frame, int operand) =>
+    private static ValueName? GetOperandName(in CallFrame frame, int operand) =>
         frame.Closure is { } closure && closure.Prototype.Names.TryGetValue((frame.Next - 1, operand), out var name) ? name : null;
 }

@@ -10,7 +10,7 @@ namespace RaftNode.Lua.Libraries;
 /// </summary>
 internal static class BaseLibrary
 {
-    private const int BytesOfKilobyte = 1024;
+    private const int BytesPerKilobyte = 1024;
 
     /// <summary>The base of the fake addresses that <c>tostring</c> prints for objects, chosen to resemble C pointers.</summary>
     private const long FirstAddress = 0x7f00_0000_0000;
@@ -18,7 +18,7 @@ internal static class BaseLibrary
     /// <summary>
     /// The first byte of a precompiled Lua chunk. Loading bytecode is rejected because it could be used to escape the script sandbox.
     /// </summary>
-    private const byte CompiledMark = 27;
+    private const byte BytecodeSignature = 27;
 
     public static void AddTo(LuaState state)
     {
@@ -31,7 +31,7 @@ internal static class BaseLibrary
                 : ReturnAll(call, 0));
         globals.Add("collectgarbage", CollectGarbage);
         globals.Add("error", Error);
-        globals.Add("gcinfo", static (in call) => call.Return(GC.GetTotalMemory(forceFullCollection: false) / BytesOfKilobyte));
+        globals.Add("gcinfo", static (in call) => call.Return(GC.GetTotalMemory(forceFullCollection: false) / BytesPerKilobyte));
         globals.Add("getmetatable", GetMetatable);
         var step = new LuaBuiltin(NextElement);
         globals.Add("ipairs", (in call) =>
@@ -68,8 +68,8 @@ internal static class BaseLibrary
     /// <summary>Converts a value to a string like the Lua <c>tostring</c> function.</summary>
     public static LuaValue ToText(LuaThread thread, in LuaValue value)
     {
-        var handler = thread.State.MetamethodOf(value, Metamethods.Text);
-        return !handler.IsNil ? thread.CallOne(handler, value) : LuaThread.TextOf(value) ?? LuaString.Of(value.Type switch
+        var handler = thread.State.GetMetamethod(value, Metamethods.Text);
+        return !handler.IsNil ? thread.CallOne(handler, value) : LuaThread.ToLuaString(value) ?? LuaString.Of(value.Type switch
         {
             LuaType.Nil => "nil",
             LuaType.Boolean => value.IsFalse ? "false" : "true",
@@ -92,7 +92,7 @@ internal static class BaseLibrary
     /// <summary>
     /// Returns the outcome of a protected call: a success flag, followed by the results or the error that the call left on the stack.
     /// </summary>
-    public static int ReturnOutcome(in LuaCall call, bool isGood)
+    public static int ReturnOutcome(in LuaCall call, bool succeeded)
     {
         var thread = call.Thread;
         var count = thread.CountFrom(call.First);
@@ -102,7 +102,7 @@ internal static class BaseLibrary
             thread[call.First + i] = thread[call.First + i - 1];
         }
 
-        thread[call.First] = isGood;
+        thread[call.First] = succeeded;
         return count + 1;
     }
 
@@ -119,7 +119,7 @@ internal static class BaseLibrary
         var option = call.TextOrNull(0)?.ToString() ?? "collect";
         return option switch
         {
-            "count" => call.Return(GC.GetTotalMemory(forceFullCollection: false) / (double)BytesOfKilobyte),
+            "count" => call.Return(GC.GetTotalMemory(forceFullCollection: false) / (double)BytesPerKilobyte),
             "step" => call.Return(true),
             "collect" or "stop" or "restart" or "setpause" or "setstepmul" => call.Return(0),
             _ => throw call.ArgumentError(0, $"invalid option '{option}'"),
@@ -130,14 +130,14 @@ internal static class BaseLibrary
     {
         var level = (int)call.Integer(1, 1);
         var value = call[0];
-        throw new LuaException(level > 0 && LuaThread.TextOf(value) is { } text
+        throw new LuaException(level > 0 && LuaThread.ToLuaString(value) is { } text
             ? LuaString.Of([.. LuaString.Of(call.Thread.Where(level)).Span, .. text.Span])
             : value);
     }
 
     private static int GetMetatable(in LuaCall call)
     {
-        var metatable = call.State.MetatableOf(call.Any(0));
+        var metatable = call.State.GetMetatable(call.Any(0));
         var shown = metatable is null ? default : metatable[Metamethods.Metatable];
         return call.Return(shown.IsNil ? LuaValue.Of(metatable) : shown);
     }
@@ -171,13 +171,13 @@ internal static class BaseLibrary
         var script = new List<byte>();
         while (true)
         {
-            var piece = call.Thread.CallOne(reader);
-            if (piece.IsNil || piece.As<LuaString>() is { Length: 0 })
+            var chunk = call.Thread.CallOne(reader);
+            if (chunk.IsNil || chunk.As<LuaString>() is { Length: 0 })
             {
                 return Load(call, script.ToArray(), name);
             }
 
-            script.AddRange((LuaThread.TextOf(piece) ?? throw call.Error("reader function must return a string")).Span);
+            script.AddRange((LuaThread.ToLuaString(chunk) ?? throw call.Error("reader function must return a string")).Span);
         }
     }
 
@@ -189,18 +189,18 @@ internal static class BaseLibrary
 
     private static int Load(in LuaCall call, ReadOnlyMemory<byte> script, string name)
     {
-        if (script.Span is [CompiledMark, ..])
+        if (script.Span is [BytecodeSignature, ..])
         {
-            return call.Refuse("attempt to load chunk with wrong mode");
+            return call.ReturnError("attempt to load chunk with wrong mode");
         }
 
         try
         {
             return call.Return(call.State.Load(script, name));
         }
-        catch (LuaSyntaxException problem)
+        catch (LuaSyntaxException exception)
         {
-            return call.Refuse(problem.Message);
+            return call.ReturnError(exception.Message);
         }
     }
 

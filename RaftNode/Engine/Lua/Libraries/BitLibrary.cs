@@ -11,7 +11,7 @@ namespace RaftNode.Lua.Libraries;
 /// </summary>
 internal static class BitLibrary
 {
-    private const int MostDigits = 8;
+    private const int MaxDigits = 8;
     private const int ShiftMask = 31;
 
     /// <summary>
@@ -54,8 +54,8 @@ internal static class BitLibrary
     private static int ToHexadecimal(in LuaCall call)
     {
         var bits = Bits(call, 0);
-        var digits = call[1].IsNil ? MostDigits : Bits(call, 1);
+        var digits = call[1].IsNil ? MaxDigits : Bits(call, 1);
         var text = bits.ToString(digits < 0 ? "X8" : "x8", CultureInfo.InvariantCulture);
-        return call.Return(LuaString.Of(text[^(int)Math.Min(MostDigits, Math.Abs((long)digits))..]));
+        return call.Return(LuaString.Of(text[^(int)Math.Min(MaxDigits, Math.Abs((long)digits))..]));
     }
 }

@@ -41,9 +41,9 @@ internal static class CoroutineLibrary
             call.Return(true);
             return 1 + ReturnAll(call, results);
         }
-        catch (LuaException problem)
+        catch (LuaException exception)
         {
-            return call.Return(false, problem.Value);
+            return call.Return(false, exception.Value);
         }
     }
 
@@ -56,7 +56,7 @@ internal static class CoroutineLibrary
             {
                 return ReturnAll(inner, coroutine.Resume(ArgumentsFrom(inner, 0)));
             }
-            catch (LuaException problem) when (problem.Value.As<LuaString>() is { } text)
+            catch (LuaException exception) when (exception.Value.As<LuaString>() is { } text)
             {
                 // Prefix the error message with the location of the call that resumed the coroutine.
                 throw new LuaException(LuaString.Of([.. LuaString.Of(inner.Thread.Where(1)).Span, .. text.Span]));

@@ -131,14 +131,14 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
     private void Enter()
     {
         _depth++;
-        if (_depth > settings.DecodedDepth || !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        if (_depth > settings.MaxDecodeDepth || !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
             throw _call.Error($"Found too many nested data structures ({_depth}) at character {_at}");
         }
     }
 
     private readonly LuaException Unexpected(string expected, in Token token) =>
-        _call.Error($"Expected {expected} but found {token.Problem ?? Names[(int)token.Kind]} at character {token.Start + 1}");
+        _call.Error($"Expected {expected} but found {token.ErrorMessage ?? Names[(int)token.Kind]} at character {token.Start + 1}");
 
     private Token Next()
     {
@@ -202,7 +202,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
 
         var isNamed = settings.DecodesInvalid && rest.Length >= 3
             && (Ascii.EqualsIgnoreCase(rest[..3], "inf"u8) || Ascii.EqualsIgnoreCase(rest[..3], "nan"u8));
-        return isNamed ? NextNumber() : new Token(Kind.Error, start) { Problem = "invalid token" };
+        return isNamed ? NextNumber() : new Token(Kind.Error, start) { ErrorMessage = "invalid token" };
     }
 
     private Token NextNumber()
@@ -219,7 +219,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
         {
             if (LuaNumbers.TryParse(span[start..end], out var number))
             {
-                var isPlain = !span[start..end].ContainsAnyExcept(PlainCharacters) && !HasNeedlessZero(span[start..end]);
+                var isPlain = !span[start..end].ContainsAnyExcept(PlainCharacters) && !HasLeadingZero(span[start..end]);
                 if (isPlain || settings.DecodesInvalid)
                 {
                     _at = end;
@@ -230,11 +230,11 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
             }
         }
 
-        return new Token(Kind.Error, start) { Problem = "invalid number" };
+        return new Token(Kind.Error, start) { ErrorMessage = "invalid number" };
     }
 
     /// <summary>Returns whether a number has a leading zero followed by another digit, which JSON doesn't allow.</summary>
-    private static bool HasNeedlessZero(ReadOnlySpan<byte> number)
+    private static bool HasLeadingZero(ReadOnlySpan<byte> number)
     {
         var digits = number is [(byte)'-', ..] ? number[1..] : number;
         return digits is [(byte)'0', >= (byte)'0' and <= (byte)'9', ..];
@@ -259,7 +259,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
             {
                 if (!TryReadUnicode(result))
                 {
-                    return new Token(Kind.Error, _at - 1) { Problem = "invalid unicode escape code" };
+                    return new Token(Kind.Error, _at - 1) { ErrorMessage = "invalid unicode escape code" };
                 }
 
                 continue;
@@ -277,7 +277,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
             };
             if (character is null)
             {
-                return new Token(Kind.Error, _at - 1) { Problem = "invalid escape code" };
+                return new Token(Kind.Error, _at - 1) { ErrorMessage = "invalid escape code" };
             }
 
             result.Add(character.Value);
@@ -285,7 +285,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
 
         if (_at >= span.Length)
         {
-            return new Token(Kind.Error, _at) { Problem = "unexpected end of string" };
+            return new Token(Kind.Error, _at) { ErrorMessage = "unexpected end of string" };
         }
 
         _at++;
@@ -339,6 +339,6 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
     private readonly record struct Token(Kind Kind, int Start, LuaValue Value = default)
     {
         /// <summary>Gets the error message for an invalid token, or <see langword="null"/> if the token is valid.</summary>
-        public string? Problem { get; init; }
+        public string? ErrorMessage { get; init; }
     }
 }

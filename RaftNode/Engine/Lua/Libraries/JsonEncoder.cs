@@ -54,12 +54,12 @@ internal readonly ref struct JsonEncoder(LuaCall call, JsonSettings settings)
 
     private void AddTable(LuaTable table, int depth)
     {
-        if (depth > settings.EncodedDepth || !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        if (depth > settings.MaxEncodeDepth || !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
             throw _call.Error($"Cannot serialise, excessive depth ({depth})");
         }
 
-        var length = LengthOf(table);
+        var length = GetArrayLength(table);
         if (length <= 0)
         {
             AddObject(table, depth);
@@ -107,7 +107,7 @@ internal readonly ref struct JsonEncoder(LuaCall call, JsonSettings settings)
     }
 
     /// <summary>Returns the array length of a table, or -1 if the table must be encoded as an object.</summary>
-    private int LengthOf(LuaTable table)
+    private int GetArrayLength(LuaTable table)
     {
         var (greatest, count) = (0.0, 0);
         LuaValue key = default;
@@ -147,7 +147,7 @@ internal readonly ref struct JsonEncoder(LuaCall call, JsonSettings settings)
             }
         }
 
-        _result.AddRange(Encoding.ASCII.GetBytes(PrintedNumber.General(number, settings.Digits, keepsZeros: false)));
+        _result.AddRange(Encoding.ASCII.GetBytes(PrintfFormatter.General(number, settings.Digits, keepsZeros: false)));
     }
 
     private void AddText(ReadOnlySpan<byte> text)

@@ -9,7 +9,7 @@ namespace RaftNode.Lua.Libraries;
 internal static class JsonLibrary
 {
     /// <summary>The maximum number of significant digits in an encoded number, which is limited by the precision of a double.</summary>
-    private const int MostDigits = 16;
+    private const int MaxDigits = 16;
 
     public static void AddTo(LuaState state) => state.Globals[LuaString.Of("cjson"u8)] = Create();
 
@@ -36,10 +36,10 @@ internal static class JsonLibrary
             return call.Return(settings.ConvertsSparse) + call.Return(settings.SparseRatio) + call.Return(settings.SparseSafe);
         });
         library.Add(
-            "encode_max_depth", (in call) => call.Return(settings.EncodedDepth = Number(call, 0, settings.EncodedDepth, 1, int.MaxValue)));
+            "encode_max_depth", (in call) => call.Return(settings.MaxEncodeDepth = Number(call, 0, settings.MaxEncodeDepth, 1, int.MaxValue)));
         library.Add(
-            "decode_max_depth", (in call) => call.Return(settings.DecodedDepth = Number(call, 0, settings.DecodedDepth, 1, int.MaxValue)));
-        library.Add("encode_number_precision", (in call) => call.Return(settings.Digits = Number(call, 0, settings.Digits, 1, MostDigits)));
+            "decode_max_depth", (in call) => call.Return(settings.MaxDecodeDepth = Number(call, 0, settings.MaxDecodeDepth, 1, int.MaxValue)));
+        library.Add("encode_number_precision", (in call) => call.Return(settings.Digits = Number(call, 0, settings.Digits, 1, MaxDigits)));
         library.Add("encode_keep_buffer", (in call) => call.Return(settings.KeepsBuffer = Flag(call, 0, settings.KeepsBuffer)));
         library.Add("encode_invalid_numbers", (in call) =>
         {
@@ -62,18 +62,18 @@ internal static class JsonLibrary
         return library;
     }
 
-    private static void CheckCount(in LuaCall call, int least, int most)
+    private static void CheckCount(in LuaCall call, int min, int max)
     {
-        if (call.Count < least || call.Count > most)
+        if (call.Count < min || call.Count > max)
         {
-            throw call.ArgumentError(Math.Min(call.Count, most), most == 1 ? "expected 1 argument" : "found too many arguments");
+            throw call.ArgumentError(Math.Min(call.Count, max), max == 1 ? "expected 1 argument" : "found too many arguments");
         }
     }
 
-    private static bool Flag(in LuaCall call, int index, bool now)
+    private static bool Flag(in LuaCall call, int index, bool current)
     {
         var value = call[index];
-        return value.IsNil ? now : value.Type == LuaType.Boolean ? !value.IsFalse : call.Text(index).ToString() switch
+        return value.IsNil ? current : value.Type == LuaType.Boolean ? !value.IsFalse : call.Text(index).ToString() switch
         {
             "on" => true,
             "off" => false,
@@ -81,17 +81,17 @@ internal static class JsonLibrary
         };
     }
 
-    private static int Number(in LuaCall call, int index, int now, int least, int most)
+    private static int Number(in LuaCall call, int index, int current, int min, int max)
     {
         if (call[index].IsNil)
         {
-            return now;
+            return current;
         }
 
         var number = call.Integer(index);
-        return number >= least && number <= most
+        return number >= min && number <= max
             ? (int)number
-            : throw call.ArgumentError(index, $"expected integer between {least} and {most}");
+            : throw call.ArgumentError(index, $"expected integer between {min} and {max}");
     }
 }
 
@@ -108,9 +108,9 @@ internal sealed class JsonSettings
     /// <summary>Gets or sets the highest index up to which an array is never considered excessively sparse.</summary>
     public int SparseSafe { get; set; } = 10;
 
-    public int EncodedDepth { get; set; } = 1000;
+    public int MaxEncodeDepth { get; set; } = 1000;
 
-    public int DecodedDepth { get; set; } = 1000;
+    public int MaxDecodeDepth { get; set; } = 1000;
 
     public int Digits { get; set; } = 14;
 

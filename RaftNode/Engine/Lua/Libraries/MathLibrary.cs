@@ -32,7 +32,7 @@ internal static class MathLibrary
         library.Add("atan2", static (in call) => call.Return(Math.Atan2(call.Number(0), call.Number(1))));
         library.Add("fmod", static (in call) => call.Return(call.Number(0) % call.Number(1)));
         library.Add("mod", static (in call) => call.Return(call.Number(0) % call.Number(1)));
-        library.Add("frexp", Split);
+        library.Add("frexp", Frexp);
         library.Add(
             "ldexp",
             static (in call) => call.Return(Math.ScaleB(call.Number(0), (int)Math.Clamp(call.Integer(1), int.MinValue, int.MaxValue))));
@@ -45,7 +45,7 @@ internal static class MathLibrary
             return call.Return(whole, double.IsInfinity(number) ? Math.CopySign(0, number) : Math.CopySign(number - whole, number));
         });
         library.Add("pow", static (in call) => call.Return(Math.Pow(call.Number(0), call.Number(1))));
-        library.Add("random", (in call) => Draw(call, random));
+        library.Add("random", (in call) => NextRandom(call, random));
         library.Add("randomseed", (in call) =>
         {
             random.Seed((int)call.Integer(0));
@@ -68,7 +68,7 @@ internal static class MathLibrary
     /// <summary>
     /// Implements <c>math.frexp</c>, which splits a number into a fraction whose magnitude is in [0.5, 1) and a power of two.
     /// </summary>
-    private static int Split(in LuaCall call)
+    private static int Frexp(in LuaCall call)
     {
         var number = call.Number(0);
         if (number == 0 || !double.IsFinite(number))
@@ -80,22 +80,22 @@ internal static class MathLibrary
         return call.Return(Math.ScaleB(number, -exponent), exponent);
     }
 
-    private static int Draw(in LuaCall call, ScriptRandom random)
+    private static int NextRandom(in LuaCall call, ScriptRandom random)
     {
-        var drawn = random.Next();
+        var sample = random.Next();
         if (call.Count == 0)
         {
-            return call.Return(drawn);
+            return call.Return(sample);
         }
 
-        var (least, greatest) = call.Count switch
+        var (min, max) = call.Count switch
         {
             1 => (1, call.Integer(0)),
             2 => (call.Integer(0), call.Integer(1)),
             _ => throw call.Error("wrong number of arguments"),
         };
-        return least <= greatest
-            ? call.Return(Math.Floor(drawn * (greatest - least + 1)) + least)
+        return min <= max
+            ? call.Return(Math.Floor(sample * (max - min + 1)) + min)
             : throw call.ArgumentError(call.Count - 1, "interval is empty");
     }
 }

@@ -16,9 +16,9 @@ internal static class MessagePackLibrary
     {
         var library = state.Globals.AddLibrary("cmsgpack");
         library.Add("pack", Pack);
-        library.Add("unpack", static (in call) => Unpack(call, limit: int.MaxValue, offset: 0, tellsOffset: false));
-        library.Add("unpack_one", static (in call) => Unpack(call, limit: 1, (int)call.Integer(1, 0), tellsOffset: true));
-        library.Add("unpack_limit", static (in call) => Unpack(call, (int)call.Integer(1), (int)call.Integer(2, 0), tellsOffset: true));
+        library.Add("unpack", static (in call) => Unpack(call, limit: int.MaxValue, offset: 0, returnsOffset: false));
+        library.Add("unpack_one", static (in call) => Unpack(call, limit: 1, (int)call.Integer(1, 0), returnsOffset: true));
+        library.Add("unpack_limit", static (in call) => Unpack(call, (int)call.Integer(1), (int)call.Integer(2, 0), returnsOffset: true));
         library[LuaString.Of("_NAME"u8)] = LuaString.Of("cmsgpack"u8);
         library[LuaString.Of("_VERSION"u8)] = LuaString.Of("lua-cmsgpack 0.4.0"u8);
         library[LuaString.Of("_COPYRIGHT"u8)] = LuaString.Of("Copyright (C) 2012, Salvatore Sanfilippo"u8);
@@ -158,7 +158,7 @@ internal static class MessagePackLibrary
         result.AddRange(bytes[^size..]);
     }
 
-    private static int Unpack(in LuaCall call, int limit, int offset, bool tellsOffset)
+    private static int Unpack(in LuaCall call, int limit, int offset, bool returnsOffset)
     {
         var text = call.Text(0);
         if (offset < 0 || limit < 0)
@@ -183,7 +183,7 @@ internal static class MessagePackLibrary
             throw call.Error("too many results to unpack");
         }
 
-        if (tellsOffset)
+        if (returnsOffset)
         {
             call.Return(reader.IsAtEnd ? -1 : text.Length - reader.Left);
         }
@@ -193,6 +193,6 @@ internal static class MessagePackLibrary
             call.Return(value);
         }
 
-        return values.Count + (tellsOffset ? 1 : 0);
+        return values.Count + (returnsOffset ? 1 : 0);
     }
 }

@@ -38,14 +38,14 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
     }
 
     /// <summary>Returns the text of the whole match.</summary>
-    public LuaString Whole(int start, int end) => LuaString.Of(Text[start..end]);
+    public LuaString GetMatchText(int start, int end) => LuaString.Of(Text[start..end]);
 
     /// <summary>Returns the capture at the given index. If the pattern has no captures, index 0 returns the whole match.</summary>
     public LuaValue Capture(int index, int start, int end)
     {
         if (index >= CaptureCount)
         {
-            return index == 0 ? Whole(start, end) : throw thread.CallerError("invalid capture index");
+            return index == 0 ? GetMatchText(start, end) : throw thread.CallerError("invalid capture index");
         }
 
         var (first, length) = _captures[index];
@@ -119,7 +119,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
             switch (repetition)
             {
                 case (byte)'?':
-                    if (IsOne(at, p, next) && Continue(at + 1, next + 1) is not None and var found)
+                    if (MatchesSingle(at, p, next) && Continue(at + 1, next + 1) is not None and var found)
                     {
                         return found;
                     }
@@ -127,14 +127,14 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
                     p = next + 1;
                     continue;
                 case (byte)'*':
-                    return MatchMost(at, p, next);
+                    return MatchGreedy(at, p, next);
                 case (byte)'+':
-                    return IsOne(at, p, next) ? MatchMost(at + 1, p, next) : None;
+                    return MatchesSingle(at, p, next) ? MatchGreedy(at + 1, p, next) : None;
                 case (byte)'-':
-                    return MatchLeast(at, p, next);
+                    return MatchLazy(at, p, next);
             }
 
-            if (!IsOne(at, p, next))
+            if (!MatchesSingle(at, p, next))
             {
                 return None;
             }
@@ -175,7 +175,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
         return p + 1;
     }
 
-    private bool IsOne(int at, int p, int end)
+    private bool MatchesSingle(int at, int p, int end)
     {
         if (at >= Text.Length)
         {
@@ -186,13 +186,13 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
         return Pattern[p] switch
         {
             (byte)'.' => true,
-            Escape => IsOfClass(character, Pattern[p + 1]),
+            Escape => IsInClass(character, Pattern[p + 1]),
             (byte)'[' => IsInSet(character, p, end - 1),
             var other => other == character,
         };
     }
 
-    private static bool IsOfClass(byte character, byte name)
+    private static bool IsInClass(byte character, byte name)
     {
         var isOf = (char)(name | 0x20) switch
         {
@@ -229,7 +229,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
             if (Pattern[p] == Escape)
             {
                 p++;
-                if (IsOfClass(character, Pattern[p]))
+                if (IsInClass(character, Pattern[p]))
                 {
                     return isIn;
                 }
@@ -283,10 +283,10 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
         return None;
     }
 
-    private int MatchMost(int at, int p, int end)
+    private int MatchGreedy(int at, int p, int end)
     {
         var count = 0;
-        while (IsOne(at + count, p, end))
+        while (MatchesSingle(at + count, p, end))
         {
             count++;
         }
@@ -302,7 +302,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
         return None;
     }
 
-    private int MatchLeast(int at, int p, int end)
+    private int MatchLazy(int at, int p, int end)
     {
         while (true)
         {
@@ -311,7 +311,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
                 return found;
             }
 
-            if (!IsOne(at, p, end))
+            if (!MatchesSingle(at, p, end))
             {
                 return None;
             }

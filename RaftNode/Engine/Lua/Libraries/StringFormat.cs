@@ -65,10 +65,10 @@ internal static class StringFormat
                     isInteger: true);
                 break;
             case 'o' or 'x' or 'X':
-                AddNumber(result, OfBase(call.Integer(argument), item), item with { Sign = "" }, isInteger: true);
+                AddNumber(result, FormatInBase(call.Integer(argument), item), item with { Sign = "" }, isInteger: true);
                 break;
             case 'e' or 'E' or 'f' or 'g' or 'G':
-                AddNumber(result, Printed(call.Number(argument), item), item, isInteger: false);
+                AddNumber(result, FormatFloat(call.Number(argument), item), item, isInteger: false);
                 break;
             case 'q':
                 AddQuoted(result, call.Text(argument).Span);
@@ -81,7 +81,7 @@ internal static class StringFormat
         }
     }
 
-    private static string OfBase(long number, in Item item)
+    private static string FormatInBase(long number, in Item item)
     {
         var text = item.Kind == 'o'
             ? System.Convert.ToString(number, 8)
@@ -89,14 +89,14 @@ internal static class StringFormat
         return number == 0 || !item.IsAlternative ? text : item.Kind == 'o' ? "0" + text : $"0{item.Kind}{text}";
     }
 
-    private static string Printed(double number, in Item item)
+    private static string FormatFloat(double number, in Item item)
     {
         var precision = item.Precision ?? DefaultPrecision;
         var text = char.ToLowerInvariant(item.Kind) switch
         {
-            'e' => PrintedNumber.Scientific(number, precision),
-            'f' => PrintedNumber.Fixed(number, precision),
-            _ => PrintedNumber.General(number, precision, item.IsAlternative),
+            'e' => PrintfFormatter.Scientific(number, precision),
+            'f' => PrintfFormatter.Fixed(number, precision),
+            _ => PrintfFormatter.General(number, precision, item.IsAlternative),
         };
 
         // The # flag forces a decimal point, even if no digits follow it.

@@ -35,7 +35,7 @@ internal static class StringLibrary
         });
         library.Add("sub", static (in call) =>
         {
-            var (text, range) = RangeOf(call, first: call.Integer(1), last: call.Integer(2, -1));
+            var (text, range) = GetRange(call, first: call.Integer(1), last: call.Integer(2, -1));
             return call.Return(LuaString.Of(text.Span[range]));
         });
         library.Add("upper", static (in call) => Convert(
@@ -47,7 +47,7 @@ internal static class StringLibrary
     /// <summary>
     /// Returns the string argument and the byte range between two inclusive, one-based positions. Negative positions count from the end.
     /// </summary>
-    private static (LuaString Text, Range Range) RangeOf(in LuaCall call, long first, long last)
+    private static (LuaString Text, Range Range) GetRange(in LuaCall call, long first, long last)
     {
         var text = call.Text(0);
         first = Math.Max(1, first < 0 ? first + text.Length + 1 : first);
@@ -58,7 +58,7 @@ internal static class StringLibrary
     private static int Bytes(in LuaCall call)
     {
         var first = call.Integer(1, 1);
-        var (text, range) = RangeOf(call, first, call.Integer(2, first));
+        var (text, range) = GetRange(call, first, call.Integer(2, first));
         var bytes = text.Span[range];
         if (bytes.Length >= LuaThread.MaxResults)
         {
@@ -128,8 +128,8 @@ internal static class StringLibrary
             var end = match.Match(from, isAnchored ? 1 : 0);
             if (end >= 0)
             {
-                var places = isFind ? call.Return(from + 1, end) : 0;
-                return places + ReturnCaptures(call, match, from, end, isWholeOne: !isFind);
+                var positions = isFind ? call.Return(from + 1, end) : 0;
+                return positions + ReturnCaptures(call, match, from, end, includeWholeMatch: !isFind);
             }
 
             from++;
@@ -144,10 +144,10 @@ internal static class StringLibrary
     /// <param name="match">The matcher that holds the captures.</param>
     /// <param name="start">The start position of the match.</param>
     /// <param name="end">The end position of the match.</param>
-    /// <param name="isWholeOne">Whether to return the whole match if the pattern has no captures.</param>
-    private static int ReturnCaptures(in LuaCall call, PatternMatch match, int start, int end, bool isWholeOne)
+    /// <param name="includeWholeMatch">Whether to return the whole match if the pattern has no captures.</param>
+    private static int ReturnCaptures(in LuaCall call, PatternMatch match, int start, int end, bool includeWholeMatch)
     {
-        var count = match.CaptureCount == 0 && isWholeOne ? 1 : match.CaptureCount;
+        var count = match.CaptureCount == 0 && includeWholeMatch ? 1 : match.CaptureCount;
         for (var i = 0; i < count; i++)
         {
             call.Return(match.Capture(i, start, end));
@@ -169,7 +169,7 @@ internal static class StringLibrary
                 {
                     // After an empty match, advance by one byte so that the same match isn't found again.
                     from = end == start ? end + 1 : end;
-                    return ReturnCaptures(next, match, start, end, isWholeOne: true);
+                    return ReturnCaptures(next, match, start, end, includeWholeMatch: true);
                 }
             }
 
@@ -186,12 +186,12 @@ internal static class StringLibrary
             throw call.ArgumentError(2, "string/function/table expected");
         }
 
-        var most = call.Integer(3, text.Length + 1);
+        var maxCount = call.Integer(3, text.Length + 1);
         var isAnchored = pattern.Span is [(byte)'^', ..];
         var match = new PatternMatch(call.Thread, text, pattern);
         var result = new List<byte>(text.Length);
         var (at, count) = (0, 0);
-        while (count < most)
+        while (count < maxCount)
         {
             var end = match.Match(at, isAnchored ? 1 : 0);
             if (end >= 0)
@@ -225,7 +225,7 @@ internal static class StringLibrary
 
     private static void AddReplacement(in LuaCall call, List<byte> result, PatternMatch match, in LuaValue replacement, int start, int end)
     {
-        if (LuaThread.TextOf(replacement) is { } template)
+        if (LuaThread.ToLuaString(replacement) is { } template)
         {
             AddTemplate(result, match, template.Span, start, end);
         }
@@ -233,10 +233,10 @@ internal static class StringLibrary
         {
             var value = replacement.Is<LuaTable>(out _)
                 ? call.Thread.Index(replacement, match.Capture(0, start, end))
-                : call.Thread.CallOne(replacement, CapturesOf(match, start, end));
+                : call.Thread.CallOne(replacement, GetCaptures(match, start, end));
             var text = value.IsFalse
-                ? match.Whole(start, end)
-                : LuaThread.TextOf(value) ?? throw call.Error($"invalid replacement value (a {value.TypeName})");
+                ? match.GetMatchText(start, end)
+                : LuaThread.ToLuaString(value) ?? throw call.Error($"invalid replacement value (a {value.TypeName})");
             result.AddRange(text.Span);
         }
 
@@ -246,7 +246,7 @@ internal static class StringLibrary
         }
     }
 
-    private static LuaValue[] CapturesOf(PatternMatch match, int start, int end)
+    private static LuaValue[] GetCaptures(PatternMatch match, int start, int end)
     {
         var captures = new LuaValue[Math.Max(1, match.CaptureCount)];
         for (var i = 0; i < captures.Length; i++)
@@ -278,8 +278,8 @@ internal static class StringLibrary
             }
             else
             {
-                var value = character == '0' ? match.Whole(start, end) : match.Capture(character - '1', start, end);
-                result.AddRange(LuaThread.TextOf(value)!.Span);
+                var value = character == '0' ? match.GetMatchText(start, end) : match.Capture(character - '1', start, end);
+                result.AddRange(LuaThread.ToLuaString(value)!.Span);
             }
         }
     }

@@ -36,25 +36,25 @@ internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? c
                 return;
             }
 
-            var border = Part(first, last, middle);
+            var pivotIndex = Partition(first, last, middle);
 
             // Recurse into the smaller partition and loop on the larger one to limit the recursion depth.
-            if (border - first < last - border)
+            if (pivotIndex - first < last - pivotIndex)
             {
-                Run(first, border - 1);
-                first = border + 1;
+                Run(first, pivotIndex - 1);
+                first = pivotIndex + 1;
             }
             else
             {
-                Run(border + 1, last);
-                last = border - 1;
+                Run(pivotIndex + 1, last);
+                last = pivotIndex - 1;
             }
         }
     }
 
     /// <summary>Partitions the elements around a pivot.</summary>
     /// <returns>The final position of the pivot.</returns>
-    private int Part(int first, int last, int middle)
+    private int Partition(int first, int last, int middle)
     {
         var pivot = table[middle];
         Swap(middle, last - 1);
@@ -81,9 +81,9 @@ internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? c
         }
     }
 
-    private void CheckOrder(bool isGood)
+    private void CheckOrder(bool isValid)
     {
-        if (!isGood)
+        if (!isValid)
         {
             throw thread.CallerError("invalid order function for sorting");
         }

@@ -6,13 +6,13 @@ internal static class ChunkName
     /// <summary>The size of the buffer that Lua uses for a chunk name, including the terminating NUL byte.</summary>
     private const int MaxLength = 60;
 
-    private const string Cut = "...";
+    private const string Ellipsis = "...";
 
     /// <summary>
     /// Returns the display form of a chunk name. A prefix such as the <c>@</c> in <c>@user_script</c> is removed, and a name without a
     /// prefix is treated as source code.
     /// </summary>
-    public static string Shown(string name)
+    public static string Format(string name)
     {
         if (name is ['=', ..])
         {
@@ -21,13 +21,13 @@ internal static class ChunkName
 
         if (name is ['@', ..])
         {
-            var room = MaxLength - 1 - Cut.Length - 1;
-            return name.Length - 1 > room ? Cut + name[^room..] : name[1..];
+            var room = MaxLength - 1 - Ellipsis.Length - 1;
+            return name.Length - 1 > room ? Ellipsis + name[^room..] : name[1..];
         }
 
         var end = name.IndexOfAny(['\n', '\r']);
         var line = end < 0 ? name : name[..end];
-        var most = MaxLength - " [string \"...\"] ".Length - 1;
-        return line.Length > most || end >= 0 ? $"[string \"{line[..Math.Min(line.Length, most)]}{Cut}\"]" : $"[string \"{line}\"]";
+        var maxLine = MaxLength - " [string \"...\"] ".Length - 1;
+        return line.Length > maxLine || end >= 0 ? $"[string \"{line[..Math.Min(line.Length, maxLine)]}{Ellipsis}\"]" : $"[string \"{line}\"]";
     }
 }

@@ -11,7 +11,7 @@ internal abstract class Expression(int line)
     /// <summary>
     /// Gets a value indicating whether the expression can produce any number of values, as a function call or <c>...</c> can.
     /// </summary>
-    public virtual bool IsOpen => false;
+    public virtual bool IsMultiValue => false;
 }
 
 internal sealed class ConstantExpression(LuaValue value, int line) : Expression(line)
@@ -22,7 +22,7 @@ internal sealed class ConstantExpression(LuaValue value, int line) : Expression(
 /// <summary>Represents the vararg expression, <c>...</c>.</summary>
 internal sealed class VarargExpression(int line) : Expression(line)
 {
-    public override bool IsOpen => true;
+    public override bool IsMultiValue => true;
 }
 
 internal sealed class LocalExpression(LocalVariable variable, int line) : Expression(line)
@@ -31,7 +31,7 @@ internal sealed class LocalExpression(LocalVariable variable, int line) : Expres
 }
 
 /// <summary>Represents a reference to an upvalue, which is a local variable of an enclosing function.</summary>
-internal sealed class OuterExpression(int index, LuaString name, int line) : Expression(line)
+internal sealed class UpvalueExpression(int index, LuaString name, int line) : Expression(line)
 {
     public int Index => index;
 
@@ -61,11 +61,11 @@ internal sealed class CallExpression(Expression function, ConstantExpression? me
 
     public IReadOnlyList<Expression> Arguments => arguments;
 
-    public override bool IsOpen => true;
+    public override bool IsMultiValue => true;
 }
 
 /// <summary>Represents an expression in parentheses, which always produces exactly one value.</summary>
-internal sealed class BracketedExpression(Expression inner, int line) : Expression(line)
+internal sealed class ParenthesizedExpression(Expression inner, int line) : Expression(line)
 {
     public Expression Inner => inner;
 }

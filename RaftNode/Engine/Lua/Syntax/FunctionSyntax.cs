@@ -11,7 +11,7 @@ internal sealed class LocalVariable(LuaString name)
     /// Gets or sets a value indicating whether a nested function captures the variable. A captured variable is stored in a box so that it
     /// can outlive its scope.
     /// </summary>
-    public bool IsShared { get; set; }
+    public bool IsCaptured { get; set; }
 
     /// <summary>Gets or sets the register that holds the variable, or its box if the variable is captured.</summary>
     public int Register { get; set; }
@@ -23,12 +23,12 @@ internal sealed class LocalVariable(LuaString name)
 /// The local variable of the enclosing function, or <see langword="null"/> if the variable is also an upvalue there.
 /// </param>
 /// <param name="Index">The index of the variable among the upvalues of the enclosing function.</param>
-internal readonly record struct OuterVariable(LuaString Name, LocalVariable? Local, int Index);
+internal readonly record struct Upvalue(LuaString Name, LocalVariable? Local, int Index);
 
 /// <summary>Represents a parsed Lua function whose variable names have been resolved.</summary>
-/// <param name="around">The enclosing function, or <see langword="null"/> for the main chunk.</param>
+/// <param name="enclosing">The enclosing function, or <see langword="null"/> for the main chunk.</param>
 /// <param name="line">The line on which the function starts.</param>
-internal sealed class FunctionSyntax(FunctionSyntax? around, int line)
+internal sealed class FunctionSyntax(FunctionSyntax? enclosing, int line)
 {
     private readonly List<LocalVariable> _visible = [];
 
@@ -45,17 +45,17 @@ internal sealed class FunctionSyntax(FunctionSyntax? around, int line)
     /// </summary>
     public bool UsesVararg { get; set; }
 
-    public List<OuterVariable> Outer { get; } = [];
+    public List<Upvalue> Upvalues { get; } = [];
 
     public Block Body { get; set; } = new([]);
 
     /// <summary>Gets the number of local variables that are currently in scope.</summary>
     public int VisibleCount => _visible.Count;
 
-    public void Show(LocalVariable variable) => _visible.Add(variable);
+    public void AddToScope(LocalVariable variable) => _visible.Add(variable);
 
     /// <summary>Removes all but the first <paramref name="count"/> local variables from scope.</summary>
-    public void HideFrom(int count) => _visible.RemoveRange(count, _visible.Count - count);
+    public void TruncateScope(int count) => _visible.RemoveRange(count, _visible.Count - count);
 
     /// <summary>Resolves a name to a local variable, an upvalue, or a global variable, and returns the corresponding expression.</summary>
     public Expression Resolve(LuaString name, int line)
@@ -65,7 +65,7 @@ internal sealed class FunctionSyntax(FunctionSyntax? around, int line)
             return new LocalExpression(local, line);
         }
 
-        return FindOuter(name) is >= 0 and var index ? new OuterExpression(index, name, line) : new GlobalExpression(name, line);
+        return FindUpvalue(name) is >= 0 and var index ? new UpvalueExpression(index, name, line) : new GlobalExpression(name, line);
     }
 
     private LocalVariable? FindLocal(LuaString name)
@@ -81,28 +81,28 @@ internal sealed class FunctionSyntax(FunctionSyntax? around, int line)
         return null;
     }
 
-    private int FindOuter(LuaString name)
+    private int FindUpvalue(LuaString name)
     {
-        var known = Outer.FindIndex(variable => variable.Name.Equals(name));
-        if (known >= 0 || around is null)
+        var known = Upvalues.FindIndex(variable => variable.Name.Equals(name));
+        if (known >= 0 || enclosing is null)
         {
             return known;
         }
 
-        if (around.FindLocal(name) is { } local)
+        if (enclosing.FindLocal(name) is { } local)
         {
-            local.IsShared = true;
-            Outer.Add(new OuterVariable(name, local, 0));
-            return Outer.Count - 1;
+            local.IsCaptured = true;
+            Upvalues.Add(new Upvalue(name, local, 0));
+            return Upvalues.Count - 1;
         }
 
-        var index = around.FindOuter(name);
+        var index = enclosing.FindUpvalue(name);
         if (index < 0)
         {
             return index;
         }
 
-        Outer.Add(new OuterVariable(name, null, index));
-        return Outer.Count - 1;
+        Upvalues.Add(new Upvalue(name, null, index));
+        return Upvalues.Count - 1;
     }
 }

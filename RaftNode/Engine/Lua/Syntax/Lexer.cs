@@ -19,7 +19,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
 
     private readonly Dictionary<LuaString, LuaString> _names = [];
     private readonly List<byte> _text = [];
-    private int _at = FirstOf(script.Span);
+    private int _at = SkipShebang(script.Span);
 
     /// <summary>The byte offset at which the current token starts.</summary>
     private int _start;
@@ -49,15 +49,15 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
     public Token Ahead => _ahead ??= Read();
 
     /// <summary>Creates a syntax error that refers to the current token.</summary>
-    public LuaSyntaxException Error(string message) => Error(message, Shown(Current));
+    public LuaSyntaxException Error(string message) => Error(message, GetTokenText(Current));
 
     /// <summary>Creates a syntax error at the current line.</summary>
     /// <param name="message">The description of the error.</param>
     /// <param name="near">The source text near the error, or <see langword="null"/> to omit it.</param>
     public LuaSyntaxException Error(string message, string? near) =>
-        new($"{ChunkName.Shown(name)}:{Line}: {message}{(near is null ? "" : $" near '{near}'")}");
+        new($"{ChunkName.Format(name)}:{Line}: {message}{(near is null ? "" : $" near '{near}'")}");
 
-    private static int FirstOf(ReadOnlySpan<byte> script)
+    private static int SkipShebang(ReadOnlySpan<byte> script)
     {
         if (script is not [(byte)'#', ..])
         {
@@ -69,9 +69,9 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
         return end < 0 ? script.Length : end;
     }
 
-    private string Shown(Token token) => token.Kind is TokenKind.Name or TokenKind.String or TokenKind.Number
+    private string GetTokenText(Token token) => token.Kind is TokenKind.Name or TokenKind.String or TokenKind.Number
         ? ReadText()
-        : Token.TextOf(token.Kind, token.Character);
+        : Token.GetText(token.Kind, token.Character);
 
     private string ReadText() => Encoding.UTF8.GetString(script.Span[_start.._at]);
 
@@ -79,7 +79,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
     {
         while (true)
         {
-            SkipBlanks();
+            SkipWhitespace();
             _start = _at;
             if (IsAtEnd)
             {
@@ -93,7 +93,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
         }
     }
 
-    private void SkipBlanks()
+    private void SkipWhitespace()
     {
         while (!IsAtEnd)
         {
@@ -133,7 +133,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
         }
 
         _at += 2;
-        if (Character == '[' && LevelOf() is >= 0 and var level)
+        if (Character == '[' && GetBracketLevel() is >= 0 and var level)
         {
             ReadLong(level, "comment");
             return true;
@@ -152,7 +152,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
             return new Token(TokenKind.String, Value: ReadString(character));
         }
 
-        if (character == '[' && LevelOf() is var level and not -1)
+        if (character == '[' && GetBracketLevel() is var level and not -1)
         {
             return level >= 0
                 ? new Token(TokenKind.String, Value: ReadLong(level, "string"))
@@ -228,7 +228,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
     /// Returns the level of a long bracket, which is the number of equal signs between its two opening brackets. Returns -1 for a single
     /// bracket, or a lower value if the equal signs aren't followed by a second bracket.
     /// </summary>
-    private int LevelOf()
+    private int GetBracketLevel()
     {
         var rest = script.Span[(_at + 1)..];
         var level = Math.Max(0, rest.IndexOfAnyExcept((byte)'='));
@@ -264,7 +264,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
             }
         }
 
-        throw Error($"unfinished long {what}", Token.TextOf(TokenKind.EndOfScript));
+        throw Error($"unfinished long {what}", Token.GetText(TokenKind.EndOfScript));
     }
 
     private bool IsClosed(int level)
@@ -281,7 +281,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
         {
             if (IsAtEnd)
             {
-                throw Error("unfinished string", Token.TextOf(TokenKind.EndOfScript));
+                throw Error("unfinished string", Token.GetText(TokenKind.EndOfScript));
             }
 
             switch (Character)

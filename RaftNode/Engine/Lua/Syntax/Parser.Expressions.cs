@@ -28,7 +28,7 @@ internal sealed partial class Parser
     {
         Enter();
         Expression expression;
-        if (UnaryOf(Current) is { } unary)
+        if (GetUnaryOperator(Current) is { } unary)
         {
             _lexer.Next();
             var operand = ParseOperators(UnaryPriority);
@@ -41,12 +41,12 @@ internal sealed partial class Parser
             expression = ParseSimple();
         }
 
-        while (BinaryOf(Current) is var (operation, left, right) && left > limit)
+        while (GetBinaryOperator(Current) is var (operation, left, right) && left > limit)
         {
             _lexer.Next();
             var operand = ParseOperators(right);
-            expression = IsDecided(operation, expression)
-                ? new BracketedExpression(operand, _lexer.LastLine)
+            expression = YieldsRightOperand(operation, expression)
+                ? new ParenthesizedExpression(operand, _lexer.LastLine)
                 : new BinaryExpression(operation, expression, operand, _lexer.LastLine);
         }
 
@@ -58,10 +58,10 @@ internal sealed partial class Parser
     /// Returns whether a logical expression always evaluates to its right operand, as in <c>1 and x</c>. Lua 5.1 optimizes away the left
     /// operand in this case, which affects error messages.
     /// </summary>
-    private static bool IsDecided(BinaryOperator operation, Expression left) => left is ConstantExpression { Value: var value }
+    private static bool YieldsRightOperand(BinaryOperator operation, Expression left) => left is ConstantExpression { Value: var value }
         && (operation == BinaryOperator.And ? !value.IsFalse : operation == BinaryOperator.Or && value.IsFalse);
 
-    private static UnaryOperator? UnaryOf(Token token) => token switch
+    private static UnaryOperator? GetUnaryOperator(Token token) => token switch
     {
         { Kind: TokenKind.Not } => UnaryOperator.Not,
         { Kind: TokenKind.Character, Character: (byte)'-' } => UnaryOperator.Minus,
@@ -73,7 +73,7 @@ internal sealed partial class Parser
     /// Returns the binary operator for a token and its left and right precedence, or <see langword="null"/> if the token isn't a binary
     /// operator.
     /// </summary>
-    private static (BinaryOperator Operator, int Left, int Right)? BinaryOf(Token token) => token.Kind switch
+    private static (BinaryOperator Operator, int Left, int Right)? GetBinaryOperator(Token token) => token.Kind switch
     {
         TokenKind.Or => (BinaryOperator.Or, 1, 1),
         TokenKind.And => (BinaryOperator.And, 2, 2),
@@ -170,7 +170,7 @@ internal sealed partial class Parser
         {
             var inner = ParseExpression();
             ExpectBracket(')', '(', line);
-            return new BracketedExpression(inner, _lexer.LastLine);
+            return new ParenthesizedExpression(inner, _lexer.LastLine);
         }
 
         if (Current.Kind != TokenKind.Name)
@@ -179,7 +179,7 @@ internal sealed partial class Parser
         }
 
         var expression = _function.Resolve(ExpectName(), line);
-        CheckOuter();
+        CheckUpvalues();
         return expression;
     }
 
@@ -260,8 +260,8 @@ internal sealed partial class Parser
     /// <summary>Parses the parameter list and the body of a function.</summary>
     private FunctionExpression ParseFunction(bool isMethod, int line)
     {
-        var (around, loops) = (_function, _loops);
-        _function = new FunctionSyntax(around, line);
+        var (enclosing, loops) = (_function, _loops);
+        _function = new FunctionSyntax(enclosing, line);
         _loops = 0;
         if (isMethod)
         {
@@ -278,7 +278,7 @@ internal sealed partial class Parser
         _function.Body = ParseBlock();
         ExpectMatch(TokenKind.End, TokenKind.Function, line);
         var function = _function;
-        (_function, _loops) = (around, loops);
+        (_function, _loops) = (enclosing, loops);
         return new FunctionExpression(function, _lexer.LastLine);
     }
 
@@ -297,7 +297,7 @@ internal sealed partial class Parser
             }
             else
             {
-                throw _lexer.Error($"{Token.TextOf(TokenKind.Name)} or '...' expected");
+                throw _lexer.Error($"{Token.GetText(TokenKind.Name)} or '...' expected");
             }
         }
         while (!_function.IsVararg && Skip(','));

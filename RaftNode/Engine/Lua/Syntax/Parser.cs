@@ -9,7 +9,7 @@ internal sealed partial class Parser
     private const int MaxLocals = 200;
 
     /// <summary>The maximum number of upvalues in a function.</summary>
-    private const int MaxOuter = 60;
+    private const int MaxUpvalues = 60;
 
     /// <summary>The maximum nesting depth of blocks, functions, and expressions.</summary>
     private const int MaxDepth = 200;
@@ -43,14 +43,14 @@ internal sealed partial class Parser
 
     private Token Current => _lexer.Current;
 
-    private bool IsBlockOver =>
+    private bool IsAtBlockEnd =>
         Current.Kind is TokenKind.Else or TokenKind.ElseIf or TokenKind.End or TokenKind.EndOfScript or TokenKind.Until;
 
     private Block ParseBlock()
     {
         var visible = _function.VisibleCount;
         var block = ParseStatements();
-        _function.HideFrom(visible);
+        _function.TruncateScope(visible);
         return block;
     }
 
@@ -58,7 +58,7 @@ internal sealed partial class Parser
     {
         Enter();
         var statements = new List<Statement>();
-        while (!IsBlockOver)
+        while (!IsAtBlockEnd)
         {
             var isLast = Current.Kind is TokenKind.Return or TokenKind.Break;
             statements.Add(ParseStatement());
@@ -101,7 +101,7 @@ internal sealed partial class Parser
                 return TrySkip(TokenKind.Function) ? ParseLocalFunction(line) : ParseLocal();
             case TokenKind.Return:
                 _lexer.Next();
-                return new ReturnStatement(IsBlockOver || Current.Is(';') ? [] : ParseExpressions(), _lexer.LastLine);
+                return new ReturnStatement(IsAtBlockEnd || Current.Is(';') ? [] : ParseExpressions(), _lexer.LastLine);
             case TokenKind.Break:
                 _lexer.Next();
                 return _loops > 0 ? new BreakStatement(line) : throw _lexer.Error("no loop to break");
@@ -145,7 +145,7 @@ internal sealed partial class Parser
         _loops--;
         ExpectMatch(TokenKind.Until, TokenKind.Repeat, line);
         var condition = ParseExpression();
-        _function.HideFrom(visible);
+        _function.TruncateScope(visible);
         return new RepeatStatement(body, condition, line);
     }
 
@@ -185,7 +185,7 @@ internal sealed partial class Parser
             throw _lexer.Error("'=' or 'in' expected");
         }
 
-        _function.HideFrom(visible);
+        _function.TruncateScope(visible);
         return loop;
     }
 
@@ -193,7 +193,7 @@ internal sealed partial class Parser
     {
         _lexer.Next();
         var target = _function.Resolve(ExpectName(), _lexer.LastLine);
-        CheckOuter();
+        CheckUpvalues();
         while (Skip('.'))
         {
             target = new IndexExpression(target, ExpectKey(), _lexer.LastLine);
@@ -244,7 +244,7 @@ internal sealed partial class Parser
             targets.Add(ParsePrimary());
         }
 
-        if (!targets.TrueForAll(static target => target is LocalExpression or OuterExpression or GlobalExpression or IndexExpression))
+        if (!targets.TrueForAll(static target => target is LocalExpression or UpvalueExpression or GlobalExpression or IndexExpression))
         {
             throw _lexer.Error("syntax error");
         }
@@ -256,15 +256,15 @@ internal sealed partial class Parser
     private LocalVariable Declare(LuaString name)
     {
         var variable = new LocalVariable(name);
-        _function.Show(variable);
+        _function.AddToScope(variable);
         return _function.VisibleCount <= MaxLocals ? variable : throw LimitError(MaxLocals, "local variables");
     }
 
-    private void CheckOuter()
+    private void CheckUpvalues()
     {
-        if (_function.Outer.Count > MaxOuter)
+        if (_function.Upvalues.Count > MaxUpvalues)
         {
-            throw LimitError(MaxOuter, "upvalues");
+            throw LimitError(MaxUpvalues, "upvalues");
         }
     }
 
@@ -306,7 +306,7 @@ internal sealed partial class Parser
     {
         if (!TrySkip(kind))
         {
-            throw _lexer.Error($"'{Token.TextOf(kind)}' expected");
+            throw _lexer.Error($"'{Token.GetText(kind)}' expected");
         }
     }
 
@@ -326,7 +326,7 @@ internal sealed partial class Parser
     {
         if (!TrySkip(kind))
         {
-            throw MatchError(Token.TextOf(kind), Token.TextOf(begin), line);
+            throw MatchError(Token.GetText(kind), Token.GetText(begin), line);
         }
     }
 
@@ -337,7 +337,7 @@ internal sealed partial class Parser
     {
         if (Current.Kind != TokenKind.Name)
         {
-            throw _lexer.Error($"'{Token.TextOf(TokenKind.Name)}' expected");
+            throw _lexer.Error($"'{Token.GetText(TokenKind.Name)}' expected");
         }
 
         var name = Current.Value.As<LuaString>()!;

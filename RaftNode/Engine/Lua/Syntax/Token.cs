@@ -60,6 +60,6 @@ internal readonly record struct Token(TokenKind Kind, byte Character = 0, LuaVal
     public bool Is(char character) => Kind == TokenKind.Character && Character == character;
 
     /// <summary>Returns the text that represents a token kind or a character in error messages.</summary>
-    public static string TextOf(TokenKind kind, byte character = 0) =>
+    public static string GetText(TokenKind kind, byte character = 0) =>
         kind != TokenKind.Character ? Texts[(int)kind] : character < ' ' ? $"char({character})" : ((char)character).ToString();
 }

@@ -9,12 +9,12 @@ namespace RaftNode.Lua.Values;
 internal static class LuaNumbers
 {
     /// <summary>The number of significant digits that <c>tostring</c> produces.</summary>
-    private const int ShownDigits = 14;
+    private const int SignificantDigits = 14;
 
     private const int MaxNumberBase = 36;
 
     /// <summary>The smallest magnitude at which a whole number is formatted with an exponent.</summary>
-    private const double FirstWithExponent = 1e14;
+    private const double ExponentThreshold = 1e14;
 
     /// <summary>
     /// A NaN value whose sign bit is clear. The .NET <see cref="double.NaN"/> has its sign bit set and would be formatted as <c>-nan</c>.
@@ -23,19 +23,19 @@ internal static class LuaNumbers
 
     private static readonly SearchValues<byte> DecimalCharacters = SearchValues.Create("0123456789+-.eE"u8);
 
-    private static ReadOnlySpan<byte> Blanks => " \t\n\v\f\r"u8;
+    private static ReadOnlySpan<byte> Whitespace => " \t\n\v\f\r"u8;
 
     /// <summary>Formats a number like the Lua <c>tostring</c> function, which uses the C format <c>%.14g</c>.</summary>
     public static LuaString ToText(double number)
     {
-        if (Math.Abs(number) < FirstWithExponent && Math.Truncate(number) == number && !(number == 0 && double.IsNegative(number)))
+        if (Math.Abs(number) < ExponentThreshold && Math.Truncate(number) == number && !(number == 0 && double.IsNegative(number)))
         {
-            Span<byte> digits = stackalloc byte[ShownDigits + 2];
+            Span<byte> digits = stackalloc byte[SignificantDigits + 2];
             ((long)number).TryFormat(digits, out var length, default, CultureInfo.InvariantCulture);
             return LuaString.Of(digits[..length]);
         }
 
-        return new LuaString(Encoding.ASCII.GetBytes(PrintedNumber.General(number, ShownDigits, keepsZeros: false)));
+        return new LuaString(Encoding.ASCII.GetBytes(PrintfFormatter.General(number, SignificantDigits, keepsZeros: false)));
     }
 
     /// <summary>
@@ -44,7 +44,7 @@ internal static class LuaNumbers
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
     {
         var end = text.IndexOf((byte)0);
-        var trimmed = (end < 0 ? text : text[..end]).Trim(Blanks);
+        var trimmed = (end < 0 ? text : text[..end]).Trim(Whitespace);
         var isNegative = trimmed is [(byte)'-', ..];
         var isRead = TryParseUnsigned(isNegative || trimmed is [(byte)'+', ..] ? trimmed[1..] : trimmed, out number);
         number = isNegative ? -number : number;
@@ -56,7 +56,7 @@ internal static class LuaNumbers
     {
         number = 0;
         var end = text.IndexOf((byte)0);
-        var trimmed = (end < 0 ? text : text[..end]).Trim(Blanks);
+        var trimmed = (end < 0 ? text : text[..end]).Trim(Whitespace);
         var isNegative = trimmed is [(byte)'-', ..];
         trimmed = isNegative || trimmed is [(byte)'+', ..] ? trimmed[1..] : trimmed;
         if (numberBase == 16 && trimmed is [(byte)'0', (byte)'x' or (byte)'X', _, ..])
@@ -72,7 +72,7 @@ internal static class LuaNumbers
         var value = UInt128.Zero;
         foreach (var character in trimmed)
         {
-            var digit = DigitOf(character);
+            var digit = GetDigitValue(character);
             if (digit >= numberBase)
             {
                 return false;
@@ -86,7 +86,7 @@ internal static class LuaNumbers
         return true;
     }
 
-    private static int DigitOf(byte character) => character switch
+    private static int GetDigitValue(byte character) => character switch
     {
         >= (byte)'0' and <= (byte)'9' => character - '0',
         >= (byte)'a' and <= (byte)'z' => character - 'a' + 10,

@@ -215,7 +215,7 @@ internal sealed class LuaTable
             return None;
         }
 
-        var i = HomeOf(key);
+        var i = GetMainPosition(key);
         while (i != None && !_nodes[i].Key.RawEquals(key))
         {
             i = _nodes[i].Next;
@@ -225,7 +225,7 @@ internal sealed class LuaTable
     }
 
     /// <summary>Returns a key's main position, which is the index of the node that the key hashes to.</summary>
-    private int HomeOf(in LuaValue key)
+    private int GetMainPosition(in LuaValue key)
     {
         var last = (uint)(_nodes.Length - 1);
         if (key.Is<LuaString>(out var text))
@@ -251,7 +251,7 @@ internal sealed class LuaTable
             return ref Grow(key);
         }
 
-        var home = HomeOf(key);
+        var home = GetMainPosition(key);
         if (!_nodes[home].Value.IsNil)
         {
             var free = TakeFree();
@@ -260,7 +260,7 @@ internal sealed class LuaTable
                 return ref Grow(key);
             }
 
-            var homeOfOther = HomeOf(_nodes[home].Key);
+            var homeOfOther = GetMainPosition(_nodes[home].Key);
             if (homeOfOther == home)
             {
                 _nodes[free].Next = _nodes[home].Next;

@@ -19,23 +19,23 @@ internal struct LuaValue
 
     public static LuaValue Nil => default;
 
-    public static LuaValue True { get; } = new(Mark.True, 0);
+    public static LuaValue True { get; } = new(Marker.True, 0);
 
-    public static LuaValue False { get; } = new(Mark.False, 0);
+    public static LuaValue False { get; } = new(Marker.False, 0);
 
     /// <summary>Gets the userdata value that libraries such as <c>cjson</c> use to represent null, as distinct from nil.</summary>
-    public static LuaValue Null { get; } = new(Mark.Null, 0);
+    public static LuaValue Null { get; } = new(Marker.Null, 0);
 
     public readonly bool IsNil => _reference is null;
 
-    public readonly bool IsNumber => ReferenceEquals(_reference, Mark.Number);
+    public readonly bool IsNumber => ReferenceEquals(_reference, Marker.Number);
 
     /// <summary>
     /// Gets a value indicating whether the value is nil or false, which are the values that Lua conditions treat as false.
     /// </summary>
-    public readonly bool IsFalse => _reference is null || ReferenceEquals(_reference, Mark.False);
+    public readonly bool IsFalse => _reference is null || ReferenceEquals(_reference, Marker.False);
 
-    public readonly bool IsNull => ReferenceEquals(_reference, Mark.Null);
+    public readonly bool IsNull => ReferenceEquals(_reference, Marker.Null);
 
     /// <summary>Gets the numeric value, or 0 if the value isn't a number.</summary>
     public readonly double Number => _number;
@@ -43,7 +43,7 @@ internal struct LuaValue
     public readonly LuaType Type => _reference switch
     {
         null => LuaType.Nil,
-        Mark mark => mark.Type,
+        Marker mark => mark.Type,
         LuaString => LuaType.String,
         LuaTable => LuaType.Table,
         LuaFunction => LuaType.Function,
@@ -51,9 +51,9 @@ internal struct LuaValue
     };
 
     /// <summary>Gets the name of the value's type, as returned by the Lua <c>type</c> function.</summary>
-    public readonly string TypeName => NameOf(Type);
+    public readonly string TypeName => GetTypeName(Type);
 
-    public static implicit operator LuaValue(double number) => new(Mark.Number, number);
+    public static implicit operator LuaValue(double number) => new(Marker.Number, number);
 
     public static implicit operator LuaValue(bool value) => value ? True : False;
 
@@ -86,9 +86,9 @@ internal struct LuaValue
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Set(double number)
     {
-        if (!ReferenceEquals(_reference, Mark.Number))
+        if (!ReferenceEquals(_reference, Marker.Number))
         {
-            _reference = Mark.Number;
+            _reference = Marker.Number;
         }
 
         _number = number;
@@ -105,7 +105,7 @@ internal struct LuaValue
         return _reference is LuaString text && other._reference is LuaString otherText && text.Equals(otherText);
     }
 
-    public static string NameOf(LuaType type) => type switch
+    public static string GetTypeName(LuaType type) => type switch
     {
         LuaType.Nil => "nil",
         LuaType.Boolean => "boolean",
@@ -117,12 +117,12 @@ internal struct LuaValue
         _ => "userdata",
     };
 
-    private sealed class Mark(LuaType type)
+    private sealed class Marker(LuaType type)
     {
-        public static readonly Mark Number = new(LuaType.Number);
-        public static readonly Mark True = new(LuaType.Boolean);
-        public static readonly Mark False = new(LuaType.Boolean);
-        public static readonly Mark Null = new(LuaType.UserData);
+        public static readonly Marker Number = new(LuaType.Number);
+        public static readonly Marker True = new(LuaType.Boolean);
+        public static readonly Marker False = new(LuaType.Boolean);
+        public static readonly Marker Null = new(LuaType.UserData);
 
         public LuaType Type => type;
     }

@@ -24,7 +24,7 @@ internal sealed unsafe class EpollPoller : IPoller
     public void Add(IPollable socket, int token) => Control(LinuxCalls.ControlAdd, socket.Descriptor, token, LinuxCalls.EventIn);
 
     public void Watch(IPollable socket, int token, Readiness readiness) =>
-        Control(LinuxCalls.ControlModify, socket.Descriptor, token, EventsOf(readiness));
+        Control(LinuxCalls.ControlModify, socket.Descriptor, token, ToEvents(readiness));
 
     public void Remove(IPollable socket, int token) => Control(LinuxCalls.ControlDelete, socket.Descriptor, token, 0);
 
@@ -36,21 +36,21 @@ internal sealed unsafe class EpollPoller : IPoller
             return Marshal.GetLastPInvokeError() == LinuxCalls.Interrupted ? 0 : throw new Win32Exception();
         }
 
-        var answered = 0;
+        var readyCount = 0;
         for (var i = 0; i < count; i++)
         {
-            var happened = (PollEvent*)(_events + (i * PollEvent.Size));
-            if (happened->Token == WakeToken)
+            var pollEvent = (PollEvent*)(_events + (i * PollEvent.Size));
+            if (pollEvent->Token == WakeToken)
             {
-                ForgetWake();
+                ResetWake();
             }
             else
             {
-                ready[answered++] = (happened->Token, ReadinessOf(happened->Events));
+                ready[readyCount++] = (pollEvent->Token, ToReadiness(pollEvent->Events));
             }
         }
 
-        return answered;
+        return readyCount;
     }
 
     public void Wake()
@@ -80,10 +80,10 @@ internal sealed unsafe class EpollPoller : IPoller
         NativeMemory.Free(_events);
     }
 
-    private static int EventsOf(Readiness readiness) =>
+    private static int ToEvents(Readiness readiness) =>
         (readiness.HasFlag(Readiness.Read) ? LinuxCalls.EventIn : 0) | (readiness.HasFlag(Readiness.Write) ? LinuxCalls.EventOut : 0);
 
-    private static Readiness ReadinessOf(int events)
+    private static Readiness ToReadiness(int events)
     {
         // Report errors and hangups as readable, so that the next read detects them.
         var readiness = (events & ~LinuxCalls.EventOut) != 0 ? Readiness.Read : Readiness.None;
@@ -98,7 +98,7 @@ internal sealed unsafe class EpollPoller : IPoller
         Check(LinuxCalls.ControlPoll(_poll, operation, descriptor, &change));
     }
 
-    private void ForgetWake()
+    private void ResetWake()
     {
         long count;
         _ = LinuxCalls.Read(_wake, (byte*)&count, sizeof(long));

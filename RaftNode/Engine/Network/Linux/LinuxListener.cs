@@ -10,7 +10,7 @@ internal sealed unsafe class LinuxListener(Socket listener, string? path) : ILis
 {
     public int Descriptor => (int)listener.Handle;
 
-    public AcceptOutcome TryAccept(out INetworkSocket? socket)
+    public AcceptResult TryAccept(out INetworkSocket? socket)
     {
         socket = null;
         var descriptor = LinuxCalls.Accept(Descriptor, address: null, length: null, LinuxCalls.NonBlocking | LinuxCalls.CloseOnExec);
@@ -18,8 +18,8 @@ internal sealed unsafe class LinuxListener(Socket listener, string? path) : ILis
         {
             // A client that disconnected before it was accepted shouldn't cause the server to pause accepting.
             return Marshal.GetLastPInvokeError() is LinuxCalls.TryAgain or LinuxCalls.Interrupted or LinuxCalls.ConnectionAborted
-                ? AcceptOutcome.Nothing
-                : AcceptOutcome.Exhausted;
+                ? AcceptResult.NonePending
+                : AcceptResult.Exhausted;
         }
 
         var accepted = new LinuxSocket(descriptor, path);
@@ -29,7 +29,7 @@ internal sealed unsafe class LinuxListener(Socket listener, string? path) : ILis
         }
 
         socket = accepted;
-        return AcceptOutcome.Accepted;
+        return AcceptResult.Accepted;
     }
 
     public void Dispose()

@@ -11,12 +11,12 @@ internal sealed unsafe class LinuxNetwork : INetwork
 {
     public IPoller CreatePoller() => new EpollPoller();
 
-    public IListener Accepting(Socket socket, string? path) => new LinuxListener(socket, path);
+    public IListener CreateListener(Socket socket, string? path) => new LinuxListener(socket, path);
 
-    public INetworkSocket Connecting(IPEndPoint endpoint)
+    public INetworkSocket BeginConnect(IPEndPoint endpoint)
     {
         var descriptor = LinuxCalls.CreateSocket(
-            SocketName.FamilyOf(endpoint), LinuxCalls.StreamSocket | LinuxCalls.NonBlocking | LinuxCalls.CloseOnExec, protocol: 0);
+            SocketName.GetFamily(endpoint), LinuxCalls.StreamSocket | LinuxCalls.NonBlocking | LinuxCalls.CloseOnExec, protocol: 0);
         if (descriptor < 0)
         {
             throw new IOException(Marshal.GetLastPInvokeErrorMessage());
@@ -24,16 +24,16 @@ internal sealed unsafe class LinuxNetwork : INetwork
 
         var socket = new LinuxSocket(descriptor, path: null);
         socket.NoDelay();
-        socket.GivePortToListeners();
+        socket.AllowAddressReuse();
         var address = endpoint.Serialize();
         fixed (byte* bytes = address.Buffer.Span)
         {
             if (LinuxCalls.Connect(descriptor, bytes, address.Size) < 0
                 && Marshal.GetLastPInvokeError() is not (LinuxCalls.InProgress or LinuxCalls.Interrupted))
             {
-                var problem = Marshal.GetLastPInvokeErrorMessage();
+                var error = Marshal.GetLastPInvokeErrorMessage();
                 socket.Dispose();
-                throw new IOException(problem);
+                throw new IOException(error);
             }
         }
 

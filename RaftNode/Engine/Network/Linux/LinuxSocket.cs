@@ -15,9 +15,9 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
 
     public bool IsLoopback => IsUnix || SocketName.IsLoopback(Descriptor);
 
-    public string RemoteAddress => SocketName.OfPeer(Descriptor, path);
+    public string RemoteAddress => SocketName.GetRemote(Descriptor, path);
 
-    public string LocalAddress => SocketName.OfSelf(Descriptor, path);
+    public string LocalAddress => SocketName.GetLocal(Descriptor, path);
 
     public int Receive(Span<byte> target)
     {
@@ -44,7 +44,7 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
     /// Sets SO_REUSEADDR so that a server can still listen on this connection's local port. The ephemeral port may be the configured port
     /// of a node that is about to start.
     /// </summary>
-    public void GivePortToListeners() => Set(LinuxCalls.LevelSocket, LinuxCalls.OptionReuseAddress, 1);
+    public void AllowAddressReuse() => Set(LinuxCalls.LevelSocket, LinuxCalls.OptionReuseAddress, 1);
 
     public void KeepAlive(int seconds)
     {
@@ -56,12 +56,12 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
 
     public void LimitUnsent(int bytes) => Set(LinuxCalls.LevelTcp, LinuxCalls.OptionUnsentLimit, bytes);
 
-    public ConnectProblem? ConnectProblem()
+    public ConnectError? GetConnectError()
     {
-        var problem = 0;
+        var error = 0;
         var length = sizeof(int);
-        _ = LinuxCalls.GetOption(Descriptor, LinuxCalls.LevelSocket, LinuxCalls.OptionError, &problem, &length);
-        return problem == 0 ? null : new ConnectProblem(Marshal.GetPInvokeErrorMessage(problem), problem == LinuxCalls.ConnectionRefused);
+        _ = LinuxCalls.GetOption(Descriptor, LinuxCalls.LevelSocket, LinuxCalls.OptionError, &error, &length);
+        return error == 0 ? null : new ConnectError(Marshal.GetPInvokeErrorMessage(error), error == LinuxCalls.ConnectionRefused);
     }
 
     public void Dispose()

@@ -14,19 +14,19 @@ internal static unsafe class SocketName
     /// <summary>The size of the largest socket address, <c>struct sockaddr_un</c>.</summary>
     private const int MaxBytes = 110;
 
-    public static string OfPeer(int descriptor, string? path) =>
+    public static string GetRemote(int descriptor, string? path) =>
         path is null ? Format(Read(descriptor, &LinuxCalls.PeerName)) : $"{path}:0";
 
-    public static string OfSelf(int descriptor, string? path) =>
+    public static string GetLocal(int descriptor, string? path) =>
         path is null ? Format(Read(descriptor, &LinuxCalls.SocketName)) : $"{path}:0";
 
     public static bool IsLoopback(int descriptor) =>
         Read(descriptor, &LinuxCalls.PeerName) is { } address && IPAddress.IsLoopback(address.Address);
 
-    public static int FamilyOf(IPEndPoint endpoint) =>
+    public static int GetFamily(IPEndPoint endpoint) =>
         endpoint.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? FamilyInternet6 : FamilyInternet;
 
-    private static string Format(IPEndPoint? address) => address?.ToString() ?? INetworkSocket.Gone;
+    private static string Format(IPEndPoint? address) => address?.ToString() ?? INetworkSocket.UnknownAddress;
 
     private static IPEndPoint? Read(int descriptor, delegate*<int, byte*, int*, int> call)
     {

@@ -9,12 +9,12 @@ internal sealed class PortableListener(Socket listener, string? path) : IListene
 
     public int Descriptor => (int)listener.Handle;
 
-    public AcceptOutcome TryAccept(out INetworkSocket? socket)
+    public AcceptResult TryAccept(out INetworkSocket? socket)
     {
         socket = null;
         if (!listener.Poll(0, SelectMode.SelectRead))
         {
-            return AcceptOutcome.Nothing;
+            return AcceptResult.NonePending;
         }
 
         try
@@ -27,15 +27,15 @@ internal sealed class PortableListener(Socket listener, string? path) : IListene
             }
 
             socket = accepted;
-            return AcceptOutcome.Accepted;
+            return AcceptResult.Accepted;
         }
-        catch (SocketException problem)
+        catch (SocketException exception)
         {
             // A client that disconnected before it was accepted shouldn't cause the server to pause accepting.
-            return problem.SocketErrorCode
+            return exception.SocketErrorCode
                 is SocketError.WouldBlock or SocketError.Interrupted or SocketError.ConnectionAborted or SocketError.ConnectionReset
-                ? AcceptOutcome.Nothing
-                : AcceptOutcome.Exhausted;
+                ? AcceptResult.NonePending
+                : AcceptResult.Exhausted;
         }
     }
 

@@ -8,9 +8,9 @@ internal sealed class PortableNetwork : INetwork
 {
     public IPoller CreatePoller() => new SelectPoller();
 
-    public IListener Accepting(Socket socket, string? path) => new PortableListener(socket, path);
+    public IListener CreateListener(Socket socket, string? path) => new PortableListener(socket, path);
 
-    public INetworkSocket Connecting(IPEndPoint endpoint)
+    public INetworkSocket BeginConnect(IPEndPoint endpoint)
     {
         try
         {
@@ -18,9 +18,9 @@ internal sealed class PortableNetwork : INetwork
             Begin(socket, endpoint);
             return new PortableSocket(socket, path: null);
         }
-        catch (SocketException problem)
+        catch (SocketException exception)
         {
-            throw new IOException(problem.Message, problem);
+            throw new IOException(exception.Message, exception);
         }
     }
 
@@ -33,7 +33,7 @@ internal sealed class PortableNetwork : INetwork
             socket.Bind(new IPEndPoint(endpoint.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0));
             socket.Connect(endpoint);
         }
-        catch (SocketException problem) when (problem.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
+        catch (SocketException exception) when (exception.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
             // The connection attempt continues in the background.
         }

@@ -16,11 +16,11 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
 
     public bool IsUnix => path is not null;
 
-    public bool IsLoopback => IsUnix || EndpointOf(isRemote: true) is IPEndPoint endpoint && IPAddress.IsLoopback(endpoint.Address);
+    public bool IsLoopback => IsUnix || GetEndpoint(isRemote: true) is IPEndPoint endpoint && IPAddress.IsLoopback(endpoint.Address);
 
-    public string RemoteAddress => NameOf(EndpointOf(isRemote: true));
+    public string RemoteAddress => FormatAddress(GetEndpoint(isRemote: true));
 
-    public string LocalAddress => NameOf(EndpointOf(isRemote: false));
+    public string LocalAddress => FormatAddress(GetEndpoint(isRemote: false));
 
     /// <summary>Disables Nagle's algorithm so that small replies are sent immediately.</summary>
     public void NoDelay() => Set(SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1);
@@ -35,12 +35,12 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
 
     public void LimitUnsent(int bytes) => Set(SocketOptionLevel.Socket, SocketOptionName.SendBuffer, bytes);
 
-    public ConnectProblem? ConnectProblem()
+    public ConnectError? GetConnectError()
     {
-        var problem = (SocketError)(int)Socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
-        return problem == SocketError.Success
+        var failure = (SocketError)(int)Socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
+        return failure == SocketError.Success
             ? null
-            : new ConnectProblem(new SocketException((int)problem).Message, problem == SocketError.ConnectionRefused);
+            : new ConnectError(new SocketException((int)failure).Message, failure == SocketError.ConnectionRefused);
     }
 
     public int Receive(Span<byte> target)
@@ -63,7 +63,7 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
         {
             await Socket.ReceiveAsync(Memory<byte>.Empty).ConfigureAwait(false);
         }
-        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
             // The next receive will report that the connection is closed.
         }
@@ -79,7 +79,7 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
                 Socket.Shutdown(SocketShutdown.Send);
             }
         }
-        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
             // The connection is already closed.
         }
@@ -90,15 +90,15 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
     private static bool IsTransient(SocketError error) =>
         error is SocketError.WouldBlock or SocketError.Interrupted or SocketError.NoBufferSpaceAvailable;
 
-    private string NameOf(EndPoint? endpoint) => path is null ? endpoint?.ToString() ?? INetworkSocket.Gone : $"{path}:0";
+    private string FormatAddress(EndPoint? endpoint) => path is null ? endpoint?.ToString() ?? INetworkSocket.UnknownAddress : $"{path}:0";
 
-    private EndPoint? EndpointOf(bool isRemote)
+    private EndPoint? GetEndpoint(bool isRemote)
     {
         try
         {
             return isRemote ? Socket.RemoteEndPoint : Socket.LocalEndPoint;
         }
-        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
             return null;
         }

@@ -15,12 +15,12 @@ internal sealed class SelectPoller : IPoller
     /// The number of consecutive select calls for which a connection can be idle before it is parked. Polling it this many times costs
     /// about as much as parking it.
     /// </summary>
-    public const int MaxSilentSelects = 256;
+    public const int MaxIdleSelects = 256;
 
     /// <summary>
     /// The socket count at or below which idle connections stay in the select set. Polling this many sockets is as fast as a thread switch.
     /// </summary>
-    private const int FewSockets = 128;
+    private const int ParkingThreshold = 128;
 
     private readonly Dictionary<Socket, Entry> _entries = [];
     private readonly HashSet<Entry> _selected = [];
@@ -39,13 +39,13 @@ internal sealed class SelectPoller : IPoller
 
     public void Add(IPollable socket, int token)
     {
-        _entries.Add(SocketOf(socket), new Entry(SocketOf(socket), socket as PortableSocket));
+        _entries.Add(GetSocket(socket), new Entry(GetSocket(socket), socket as PortableSocket));
         Watch(socket, token, Readiness.Read);
     }
 
     public void Watch(IPollable socket, int token, Readiness readiness)
     {
-        var entry = _entries[SocketOf(socket)];
+        var entry = _entries[GetSocket(socket)];
         (entry.Token, entry.Wanted) = (token, readiness);
         Refresh(entry);
     }
@@ -53,7 +53,7 @@ internal sealed class SelectPoller : IPoller
     public void Remove(IPollable socket, int token)
     {
         Watch(socket, token, Readiness.None);
-        _entries.Remove(SocketOf(socket));
+        _entries.Remove(GetSocket(socket));
     }
 
     public int Wait(Span<(int Token, Readiness Readiness)> ready, int milliseconds)
@@ -83,11 +83,11 @@ internal sealed class SelectPoller : IPoller
 
     public void Dispose() => _wake.Dispose();
 
-    private static Socket SocketOf(IPollable socket) => ((IPortablePollable)socket).Socket;
+    private static Socket GetSocket(IPollable socket) => ((IPortablePollable)socket).Socket;
 
     private void Refresh(Entry entry)
     {
-        entry.SilentSelects = 0;
+        entry.IdleSelects = 0;
         _ = entry.Wanted == Readiness.None ? _selected.Remove(entry) : _selected.Add(entry);
     }
 
@@ -110,7 +110,7 @@ internal sealed class SelectPoller : IPoller
                 _writable.Add(entry.Socket);
                 _failed.Add(entry.Socket);
             }
-            else if (_entries.Count > FewSockets && entry.Connection is { } connection && ++entry.SilentSelects > MaxSilentSelects)
+            else if (_entries.Count > ParkingThreshold && entry.Connection is { } connection && ++entry.IdleSelects > MaxIdleSelects)
             {
                 _ = ParkAsync(entry, connection);
                 continue;
@@ -141,7 +141,7 @@ internal sealed class SelectPoller : IPoller
         {
             Socket.Select(_readable, _writable, _failed, TimeSpan.FromMilliseconds(milliseconds));
         }
-        catch (SocketException problem) when (problem.SocketErrorCode == SocketError.Interrupted)
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.Interrupted)
         {
             return;
         }
@@ -168,7 +168,7 @@ internal sealed class SelectPoller : IPoller
             }
 
             entry.Found |= readiness;
-            entry.SilentSelects = 0;
+            entry.IdleSelects = 0;
         }
     }
 
@@ -186,7 +186,7 @@ internal sealed class SelectPoller : IPoller
         /// <summary>Gets or sets the events that the last select found and that haven't been reported yet.</summary>
         public Readiness Found { get; set; }
 
-        public int SilentSelects { get; set; }
+        public int IdleSelects { get; set; }
 
         /// <summary>
         /// Gets or sets a value indicating whether a zero-byte receive is pending. The receive stays pending even if the socket rejoins the

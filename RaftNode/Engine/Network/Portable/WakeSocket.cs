@@ -32,7 +32,7 @@ internal sealed class WakeSocket : IDisposable
         {
             Socket.Send([1]);
         }
-        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
             // Either the event loop has exited, or the system is out of buffers and the wait will end at its timeout.
             Volatile.Write(ref _isSet, false);

@@ -28,9 +28,9 @@ internal sealed class TlsContext
             Credentials = new TlsCredentials(files, now);
             if (Platform.UsesLinuxCalls && LibSsl.IsInstalled)
             {
-                var accepting = new OpenSslContext(Credentials, Credentials.Server, Credentials.ClientAuthorities);
-                var isSame = files.Client is null && Credentials.ServerAuthorities.SequenceEqual(Credentials.ClientAuthorities);
-                _openSsl = (accepting, isSame ? accepting : new(Credentials, Credentials.Client, Credentials.ServerAuthorities));
+                var accepting = new OpenSslContext(Credentials, Credentials.Server, Credentials.ClientCaCertificates);
+                var isSame = files.Client is null && Credentials.ServerCaCertificates.SequenceEqual(Credentials.ClientCaCertificates);
+                _openSsl = (accepting, isSame ? accepting : new(Credentials, Credentials.Client, Credentials.ServerCaCertificates));
             }
             else
             {
@@ -38,9 +38,9 @@ internal sealed class TlsContext
                 _options = new SslStreamOptions(Credentials);
             }
         }
-        catch (Exception problem) when (problem is CryptographicException or NotSupportedException)
+        catch (Exception error) when (error is CryptographicException or NotSupportedException)
         {
-            var cause = problem as TlsFileException ?? files.Server.Certificate.Problem($"is not usable on this system: {problem.Message}");
+            var cause = error as TlsFileException ?? files.Server.Certificate.CreateException($"is not usable on this system: {error.Message}");
             throw new TlsException(cause.Message);
         }
     }
@@ -52,17 +52,17 @@ internal sealed class TlsContext
     private SslStreamOptions Options => _options ??= new SslStreamOptions(Credentials);
 
     /// <summary>Returns the TLS client options for connecting to another node from outside the event loop.</summary>
-    public SslClientAuthenticationOptions DialingOptions(string host = "") =>
-        Options.ForDialing(TlsRole.DialsMember, ServerNameOf(host), problem => throw new AuthenticationException(problem));
+    public SslClientAuthenticationOptions GetClientOptions(string host = "") =>
+        Options.CreateClientOptions(TlsRole.DialsNode, GetServerName(host), error => throw new AuthenticationException(error));
 
     /// <summary>Creates the TLS engine for a connection. <paramref name="host"/> is empty for an incoming connection.</summary>
     public ITlsEngine CreateEngine(TlsRole role, string host, ByteQueue input, ByteQueue output) =>
         Platform.UsesLinuxCalls && _openSsl is var (accepting, dialing)
-            ? new OpenSslEngine(role.IsOutgoing() ? dialing : accepting, role, ServerNameOf(host), role.Demand(Settings), input, output)
-            : new SslStreamEngine(Options, role, ServerNameOf(host), input, output);
+            ? new OpenSslEngine(role.IsOutgoing() ? dialing : accepting, role, GetServerName(host), role.GetCertificateMode(Settings), input, output)
+            : new SslStreamEngine(Options, role, GetServerName(host), input, output);
 
     /// <summary>
     /// Returns the host name to send as SNI, or an empty string for an IP address. RFC 6066 doesn't allow IP addresses or a trailing dot.
     /// </summary>
-    private static string ServerNameOf(string host) => IPAddress.TryParse(host, out _) ? "" : host.TrimEnd('.');
+    private static string GetServerName(string host) => IPAddress.TryParse(host, out _) ? "" : host.TrimEnd('.');
 }

@@ -26,7 +26,7 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
 
         var entry = _entries[token] = new Entry(tls, token);
         _handshakes += entry.IsHandshaking ? 1 : 0;
-        tls.LeftUnread = () => Refresh(entry);
+        tls.UnreadAvailable = () => Refresh(entry);
         inner.Add(tls.Inner, token);
         Refresh(entry);
     }
@@ -48,7 +48,7 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
         if (socket is TlsSocket tls && _entries.Remove(token, out var entry))
         {
             _handshakes -= entry.IsHandshaking ? 1 : 0;
-            (entry.Wanted, entry.AwaitsStep, tls.LeftUnread) = (Readiness.None, false, null);
+            (entry.Wanted, entry.AwaitsStep, tls.UnreadAvailable) = (Readiness.None, false, null);
             socket = tls.Inner;
         }
 
@@ -65,7 +65,7 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
         // Reserve half of the result buffer for the handshake and buffered-data events added below.
         var count = inner.Wait(ready[..(ready.Length / 2)], _steps.Count + _unread.Count > 0 ? 0 : milliseconds);
         count = QueueSteps(ready[..count]);
-        count += TakeSteps(ready[count..]);
+        count += RunSteps(ready[count..]);
         return AddUnread(ready, count);
     }
 
@@ -102,7 +102,7 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
     }
 
     /// <summary>Advances a limited number of queued handshakes and reports the sockets whose handshake has finished.</summary>
-    private int TakeSteps(Span<(int Token, Readiness Readiness)> ready)
+    private int RunSteps(Span<(int Token, Readiness Readiness)> ready)
     {
         var count = 0;
         for (var steps = 0; steps < MaxSteps && count < ready.Length && _steps.TryDequeue(out var entry); steps++)
@@ -141,14 +141,14 @@ internal sealed class TlsPoller(IPoller inner) : IPoller
 
             _unread.Enqueue(entry);
             ready[count] = (entry.Token, Readiness.None);
-            var place = 0;
-            while (ready[place].Token != entry.Token)
+            var index = 0;
+            while (ready[index].Token != entry.Token)
             {
-                place++;
+                index++;
             }
 
-            ready[place].Readiness |= Readiness.Read;
-            count = Math.Max(count, place + 1);
+            ready[index].Readiness |= Readiness.Read;
+            count = Math.Max(count, index + 1);
         }
 
         return count;

@@ -36,14 +36,14 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     private readonly ByteQueue _input = new();
     private readonly ByteQueue _output = new();
     private ITlsEngine? _engine;
-    private ConnectProblem? _problem;
+    private ConnectError? _error;
     private bool _isOpen;
     private bool _hasInputEnded;
 
     /// <summary>
     /// The number of encrypted bytes that must still be flushed before the last byte passed to <see cref="Send"/> is reported as sent.
     /// </summary>
-    private int _owedBytes;
+    private int _unflushedBytes;
 
     public INetworkSocket Inner => inner;
 
@@ -57,16 +57,16 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
 
     public bool IsLoopback => inner.IsLoopback;
 
-    public bool IsEncrypted => _engine is not ClearEngine;
+    public bool IsEncrypted => _engine is not PlaintextEngine;
 
-    public string? TlsProblem => _problem?.Message;
+    public string? TlsError => _error?.Message;
 
-    public CertificateNames? PeerNames => ReadPeerCertificate(CertificateNames.Of);
+    public CertificateNames? PeerNames => ReadPeerCertificate(CertificateNames.FromCertificate);
 
     /// <summary>
     /// Gets a value indicating whether any data has been received from the peer. Port probes connect without sending data.
     /// </summary>
-    public bool HasHeard { get; private set; }
+    public bool HasReceivedData { get; private set; }
 
     /// <summary>
     /// Gets the I/O event that the handshake is waiting for, or <see cref="Readiness.None"/> once the handshake has succeeded or failed.
@@ -80,34 +80,34 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     public bool HasUnread { get; private set; }
 
     /// <summary>Gets or sets a callback that is invoked when <see cref="HasUnread"/> is still set after a receive.</summary>
-    public Action? LeftUnread { get; set; }
+    public Action? UnreadAvailable { get; set; }
 
     /// <summary>Determines whether the first bytes received on a connection are the start of a TLS handshake.</summary>
-    public static bool IsGreeting(ReadOnlySpan<byte> bytes) => bytes is [HandshakeRecord, MajorVersion, ..];
+    public static bool IsHandshakeStart(ReadOnlySpan<byte> bytes) => bytes is [HandshakeRecord, MajorVersion, ..];
 
     public void KeepAlive(int seconds) => inner.KeepAlive(seconds);
 
     public void LimitUnsent(int bytes) => inner.LimitUnsent(bytes);
 
-    public ConnectProblem? ConnectProblem() => _problem;
+    public ConnectError? GetConnectError() => _error;
 
     public void ContinueHandshake()
     {
         try
         {
-            _problem = role.IsOutgoing() && _engine is null ? inner.ConnectProblem() : null;
-            _isOpen = _isOpen || (_problem is null && TryHandshake());
+            _error = role.IsOutgoing() && _engine is null ? inner.GetConnectError() : null;
+            _isOpen = _isOpen || (_error is null && TryHandshake());
             if (!TryFlush() && !_isOpen)
             {
                 Fail("the connection was lost during the handshake");
             }
         }
-        catch (TlsException problem)
+        catch (TlsException error)
         {
-            Fail(problem.Message);
+            Fail(error.Message);
         }
 
-        Awaited = _problem is not null ? Readiness.None : _output.Length > 0 ? Readiness.Write : _isOpen ? Readiness.None : Readiness.Read;
+        Awaited = _error is not null ? Readiness.None : _output.Length > 0 ? Readiness.Write : _isOpen ? Readiness.None : Readiness.Read;
 
         // The first request may have arrived together with the last handshake message.
         HasUnread = Awaited == Readiness.None;
@@ -120,12 +120,12 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
             return -1;
         }
 
-        _hasInputEnded = _hasInputEnded || _problem is not null || (!HasUnread && !TryFill());
+        _hasInputEnded = _hasInputEnded || _error is not null || (!HasUnread && !TryFill());
         var count = Decrypt(target);
         HasUnread = _hasInputEnded || count == target.Length;
         if (HasUnread)
         {
-            LeftUnread?.Invoke();
+            UnreadAvailable?.Invoke();
         }
 
         return count > 0 ? count : _hasInputEnded ? 0 : -1;
@@ -139,37 +139,37 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     /// </remarks>
     public int Send(ReadOnlySpan<byte> bytes)
     {
-        if (_problem is not null || Awaited != Readiness.None || bytes.IsEmpty)
+        if (_error is not null || Awaited != Readiness.None || bytes.IsEmpty)
         {
-            return _problem is null ? 0 : -1;
+            return _error is null ? 0 : -1;
         }
 
         var count = 1;
-        if (_owedBytes == 0)
+        if (_unflushedBytes == 0)
         {
             count = Math.Min(bytes.Length, BatchBytes);
             try
             {
                 _engine!.Write(bytes[..count]);
             }
-            catch (TlsException problem)
+            catch (TlsException error)
             {
-                Fail(problem.Message);
+                Fail(error.Message);
                 return -1;
             }
 
-            _owedBytes = _output.Length;
+            _unflushedBytes = _output.Length;
         }
 
-        return !TryFlush() ? -1 : _owedBytes > 0 ? count - 1 : count;
+        return !TryFlush() ? -1 : _unflushedBytes > 0 ? count - 1 : count;
     }
 
     public void Dispose()
     {
-        if (_isOpen && _problem is null)
+        if (_isOpen && _error is null)
         {
-            _engine!.WriteEnd();
-            FlushUnlessOwed();
+            _engine!.WriteCloseNotify();
+            FlushUnlessSending();
         }
 
         _engine?.Dispose();
@@ -183,27 +183,27 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     {
         if (!TryFill())
         {
-            throw new TlsException(HasHeard
+            throw new TlsException(HasReceivedData
                 ? "the peer closed the connection during the handshake, possibly because it rejected this server's certificate or its names"
                 : "the peer closed the connection without responding, possibly because it does not use TLS on this port");
         }
 
-        if (!HasHeard && _input.Bytes is [var first, ..])
+        if (!HasReceivedData && _input.Bytes is [var first, ..])
         {
-            HasHeard = true;
+            HasReceivedData = true;
             if (first is not (HandshakeRecord or AlertRecord))
             {
-                _engine = role == TlsRole.AcceptsMember
-                    ? new ClearEngine(_input, _output)
+                _engine = role == TlsRole.AcceptsNode
+                    ? new PlaintextEngine(_input, _output)
                     : throw new TlsException("the peer is not using TLS");
                 return true;
             }
         }
 
-        var isComplete = (HasHeard || role.IsOutgoing())
+        var isComplete = (HasReceivedData || role.IsOutgoing())
             && (_engine ??= context.CreateEngine(role, host, _input, _output)).TryHandshake();
-        return isComplete && (role == TlsRole.AcceptsMember || role.IsOutgoing()) && MemberProblem() is { } problem
-            ? throw new TlsException(problem)
+        return isComplete && (role == TlsRole.AcceptsNode || role.IsOutgoing()) && ValidatePeer() is { } error
+            ? throw new TlsException(error)
             : isComplete;
     }
 
@@ -211,9 +211,9 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     /// Validates the peer's certificate and returns an error message, or <see langword="null"/> if it is acceptable. The certificate can be
     /// missing after a successful handshake if <c>tls-ciphers</c> allows an anonymous cipher.
     /// </summary>
-    private string? MemberProblem() => _engine!.PeerCertificate is null ? TlsProblems.NoCertificate
+    private string? ValidatePeer() => _engine!.PeerCertificate is null ? TlsErrors.NoCertificate
         : role == TlsRole.DialsSource || context.Settings.PeerNames.Length == 0 ? null
-        : ReadPeerCertificate(context.Credentials.MemberProblem, fallback: "its certificate is malformed");
+        : ReadPeerCertificate(context.Credentials.ValidatePeerName, fallback: "its certificate is malformed");
 
     private T? ReadPeerCertificate<T>(Func<X509Certificate2, T?> read, T? fallback = null)
         where T : class
@@ -223,7 +223,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
             using var certificate = _engine?.PeerCertificate is { } der ? X509CertificateLoader.LoadCertificate(der) : null;
             return certificate is null ? fallback : read(certificate);
         }
-        catch (Exception problem) when (problem is CryptographicException or System.Formats.Asn1.AsnContentException)
+        catch (Exception error) when (error is CryptographicException or System.Formats.Asn1.AsnContentException)
         {
             return fallback;
         }
@@ -240,12 +240,12 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
                 _hasInputEnded = count == 0;
             }
 
-            FlushUnlessOwed();
+            FlushUnlessSending();
             return _output.Length <= MaxOutputBytes ? total : throw new TlsException("the peer is not reading TLS responses");
         }
-        catch (TlsException problem)
+        catch (TlsException error)
         {
-            Fail(problem.Message);
+            Fail(error.Message);
             return total;
         }
     }
@@ -262,25 +262,25 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     private bool TryFlush()
     {
         var sent = _output.Length == 0 ? 0 : inner.Send(_output.Bytes);
-        var gone = sent < 0 ? _output.Length : sent;
-        _output.Drop(gone);
-        _owedBytes = Math.Max(0, _owedBytes - gone);
+        var consumed = sent < 0 ? _output.Length : sent;
+        _output.Drop(consumed);
+        _unflushedBytes = Math.Max(0, _unflushedBytes - consumed);
         return sent >= 0;
     }
 
-    private void FlushUnlessOwed()
+    private void FlushUnlessSending()
     {
-        if (_output.Length > 0 && _owedBytes == 0)
+        if (_output.Length > 0 && _unflushedBytes == 0)
         {
             TryFlush();
         }
     }
 
     /// <summary>Records the error and tries to send the pending TLS alert to the peer.</summary>
-    private void Fail(string problem)
+    private void Fail(string error)
     {
-        _problem ??= new ConnectProblem($"TLS has failed: {problem}", IsRefused: false);
+        _error ??= new ConnectError($"TLS has failed: {error}", IsRefused: false);
         _hasInputEnded = true;
-        FlushUnlessOwed();
+        FlushUnlessSending();
     }
 }

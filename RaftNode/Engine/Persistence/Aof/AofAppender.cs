@@ -22,7 +22,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// The buffer size, in bytes, above which pending data is written without waiting for the end of the event loop iteration. Chunks of
     /// this size stay in the CPU cache and allow the buffer to be reused.
     /// </summary>
-    private const int PartBytes = 512 * 1024;
+    private const int ChunkBytes = 512 * 1024;
 
     /// <summary>
     /// The maximum number of bytes to buffer while the disk is blocking writes. Without a limit, the buffer could grow as large as the
@@ -39,10 +39,10 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// The duration above which a write is considered to have been blocked by the disk. A write to the page cache normally takes
     /// microseconds.
     /// </summary>
-    private static readonly TimeSpan LongWrite = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SlowWriteThreshold = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How long after a blocked write further writes are expected to block too.</summary>
-    private static readonly TimeSpan Caution = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SlowDiskPeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The minimum interval between logged write errors. A full disk would otherwise log an error on every event loop iteration.
@@ -59,10 +59,10 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     private long _written;
     private long _synced;
     private long? _postponedAt;
-    private long? _heldUpAt;
+    private long? _blockedAt;
     private long? _errorLoggedAt;
-    private string? _writeProblem;
-    private volatile SyncProblem? _syncProblem;
+    private string? _writeError;
+    private volatile SyncFailure? _syncFailure;
     private volatile bool _isSyncing;
 
     /// <summary>Gets a value indicating whether a file is open for appending.</summary>
@@ -80,7 +80,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>
     /// Gets the number of appended commands and transactions that have been fsynced, or <see langword="null"/> if an fsync has failed.
     /// </summary>
-    public long? Synced => Volatile.Read(ref _synced) is var synced && !HasLostSync ? synced : null;
+    public long? Synced => Volatile.Read(ref _synced) is var synced && !HasSyncError ? synced : null;
 
     /// <summary>Gets a value indicating whether a background fsync is in progress.</summary>
     public bool IsSyncing => _isSyncing;
@@ -96,17 +96,17 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>
     /// Gets the operating system's error message for the failed write or fsync, or <see langword="null"/> if there is no error.
     /// </summary>
-    public string? Problem => _writeProblem ?? _syncProblem?.Message;
+    public string? Error => _writeError ?? _syncFailure?.Message;
 
     /// <summary>Gets a value indicating whether the last write failed and its data is still buffered.</summary>
-    public bool IsStuck => _writeProblem is not null;
+    public bool HasWriteError => _writeError is not null;
 
     /// <summary>Gets a value indicating whether an fsync has failed, so written data may not be on disk.</summary>
     /// <remarks>
     /// Only a new base file recovers from this state. The kernel drops the pages that it failed to write, and the next fsync reports
     /// success.
     /// </remarks>
-    public bool HasLostSync => _syncProblem is not null;
+    public bool HasSyncError => _syncFailure is not null;
 
     /// <summary>Starts appending to the specified file. The existing contents of the file are assumed to be on disk.</summary>
     public void Open(IAppendFile file)
@@ -147,7 +147,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         var (previous, written) = (_file!, _written);
         worker.Post(() =>
         {
-            Bring(previous, written);
+            SyncFile(previous, written);
             previous.Dispose();
         });
         Open(file);
@@ -157,11 +157,11 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>
     /// Clears the fsync error of a previous file. Call this method once a new base file with the data of all previous files is on disk.
     /// </summary>
-    public void ForgetLostSync()
+    public void ClearSyncError()
     {
-        if (_syncProblem?.File != _file)
+        if (_syncFailure?.File != _file)
         {
-            _syncProblem = null;
+            _syncFailure = null;
         }
     }
 
@@ -196,7 +196,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
             Write("EXEC"u8);
         }
 
-        if (_pending.WrittenCount > PartBytes)
+        if (_pending.WrittenCount > ChunkBytes)
         {
             TryWrite(isForced: _pending.WrittenCount > MaxPendingBytes);
         }
@@ -225,15 +225,15 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
 
         var isWritten = TryWrite(isForced: true);
-        var writeProblem = _writeProblem;
-        var file = Leave();
+        var writeError = _writeError;
+        var file = Detach();
         try
         {
             file.Flush();
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            throw new AofException($"Fail to fsync the AOF file: {problem.Message}", problem);
+            throw new AofException($"Fail to fsync the AOF file: {exception.Message}", exception);
         }
         finally
         {
@@ -242,7 +242,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
 
         if (!isWritten)
         {
-            throw new AofException($"Error writing to the AOF file: {writeProblem}");
+            throw new AofException($"Error writing to the AOF file: {writeError}");
         }
     }
 
@@ -251,20 +251,20 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     {
         if (_file is not null)
         {
-            worker.Post(Leave().Dispose);
+            worker.Post(Detach().Dispose);
         }
     }
 
     /// <summary>
     /// Resets the appender and returns its current file. The caller must dispose the file on the worker thread, after any queued fsync.
     /// </summary>
-    private IAppendFile Leave()
+    private IAppendFile Detach()
     {
         var file = _file!;
         _file = null;
         _pending.Clear();
-        _writeProblem = null;
-        _syncProblem = null;
+        _writeError = null;
+        _syncFailure = null;
         _postponedAt = null;
         return file;
     }
@@ -291,7 +291,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         if (settings.HasTimestamps && time.GetUtcNow().ToUnixTimeSeconds() is var now && now != _timestamp)
         {
             _timestamp = now;
-            _pending.WriteRaw(AofTimestamp.LineOf(now));
+            _pending.WriteRaw(AofTimestamp.FormatLine(now));
         }
     }
 
@@ -302,7 +302,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
             return true;
         }
 
-        if (!isForced && MayPostpone())
+        if (!isForced && CanPostpone())
         {
             return false;
         }
@@ -317,23 +317,23 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         {
             _file!.Append(_pending.Written.Span);
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            WriteFailed(problem);
+            OnWriteFailed(exception);
             return false;
         }
 
-        if (time.GetElapsedTime(start) > LongWrite)
+        if (time.GetElapsedTime(start) > SlowWriteThreshold)
         {
-            _heldUpAt = start;
+            _blockedAt = start;
         }
 
         _postponedAt = null;
         _written = Appended;
         _pending.Clear();
-        if (_writeProblem is not null)
+        if (_writeError is not null)
         {
-            _writeProblem = null;
+            _writeError = null;
             _errorLoggedAt = null;
             log.AofWriteSolved();
         }
@@ -342,9 +342,9 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     }
 
     /// <summary>Determines whether the write can be postponed until the background fsync completes.</summary>
-    private bool MayPostpone()
+    private bool CanPostpone()
     {
-        if (settings.Sync != AofSync.EverySecond || !_isSyncing || _heldUpAt is not { } heldUpAt || time.GetElapsedTime(heldUpAt) > Caution)
+        if (settings.Sync != AofSync.EverySecond || !_isSyncing || _blockedAt is not { } blockedAt || time.GetElapsedTime(blockedAt) > SlowDiskPeriod)
         {
             return false;
         }
@@ -360,24 +360,24 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         return false;
     }
 
-    private void WriteFailed(IOException problem)
+    private void OnWriteFailed(IOException exception)
     {
         if (settings.Sync == AofSync.Always)
         {
-            throw new AofException($"Can't recover from AOF write error when the AOF fsync policy is 'always': {problem.Message}", problem);
+            throw new AofException($"Can't recover from AOF write error when the AOF fsync policy is 'always': {exception.Message}", exception);
         }
 
-        _writeProblem = problem.Message;
+        _writeError = exception.Message;
         if (_errorLoggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) > ErrorLogInterval)
         {
             _errorLoggedAt = time.GetTimestamp();
-            log.AofWriteFailed(problem.Message);
+            log.AofWriteFailed(exception.Message);
         }
     }
 
     private void Synchronize()
     {
-        if (_syncedLength == _file!.Length || (settings.HasNoSyncOnRewrite && IsSnapshotting))
+        if (_syncedLength == _file!.Length || (settings.NoSyncOnRewrite && IsSnapshotting))
         {
             return;
         }
@@ -399,12 +399,12 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         {
             _file!.Flush();
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            throw new AofException($"Can't persist AOF for fsync error when the AOF fsync policy is 'always': {problem.Message}", problem);
+            throw new AofException($"Can't persist AOF for fsync error when the AOF fsync policy is 'always': {exception.Message}", exception);
         }
 
-        NoteSynced(_written);
+        AdvanceSynced(_written);
         _syncedLength = _file.Length;
         _syncedAt = time.GetTimestamp();
     }
@@ -417,33 +417,33 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         _isSyncing = true;
         worker.Post(() =>
         {
-            Bring(file, written);
+            SyncFile(file, written);
             _isSyncing = false;
         });
     }
 
     /// <summary>Fsyncs a file and records the result. Runs on the worker thread.</summary>
-    private void Bring(IAppendFile file, long written)
+    private void SyncFile(IAppendFile file, long written)
     {
         try
         {
             file.Flush();
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            _syncProblem = new SyncProblem(file, problem.Message);
-            log.AofSyncFailed(problem.Message);
+            _syncFailure = new SyncFailure(file, exception.Message);
+            log.AofSyncFailed(exception.Message);
         }
 
         // After a failed fsync, this count is not exposed until a new base file contains the same data.
-        NoteSynced(written);
+        AdvanceSynced(written);
     }
 
     /// <summary>
     /// Advances the count of fsynced commands. The count never decreases, because a background fsync can complete after a later fsync on
     /// the event loop thread.
     /// </summary>
-    private void NoteSynced(long written)
+    private void AdvanceSynced(long written)
     {
         for (var seen = Volatile.Read(ref _synced); seen < written;)
         {
@@ -451,5 +451,5 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    private sealed record SyncProblem(IAppendFile File, string Message);
+    private sealed record SyncFailure(IAppendFile File, string Message);
 }

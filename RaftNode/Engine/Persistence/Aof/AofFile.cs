@@ -19,14 +19,14 @@ internal enum AofFileKind
 /// <param name="Kind">The type of the file.</param>
 internal sealed record AofFile(string Name, long Sequence, AofFileKind Kind)
 {
-    private const string RdbEnding = ".rdb";
+    private const string RdbExtension = ".rdb";
 
     /// <summary>Gets a value indicating whether this is a base file in RDB format.</summary>
-    public bool IsRdb => Kind == AofFileKind.Base && Name.EndsWith(RdbEnding, StringComparison.Ordinal);
+    public bool IsRdb => Kind == AofFileKind.Base && Name.EndsWith(RdbExtension, StringComparison.Ordinal);
 
     /// <summary>Creates the manifest entry for a base file in either RDB or AOF format.</summary>
     public static AofFile Base(string name, long sequence, bool isRdb) =>
-        new($"{name}.{sequence}.base{(isRdb ? RdbEnding : ".aof")}", sequence, AofFileKind.Base);
+        new($"{name}.{sequence}.base{(isRdb ? RdbExtension : ".aof")}", sequence, AofFileKind.Base);
 
     public static AofFile Increment(string name, long sequence) => new($"{name}.{sequence}.incr.aof", sequence, AofFileKind.Increment);
 }

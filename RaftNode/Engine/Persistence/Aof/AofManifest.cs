@@ -22,7 +22,7 @@ internal sealed record AofManifest
     private const string KindKey = "type";
 
     /// <summary>The minimum number of tokens on a manifest line: three keys and their values. Newer Redis versions may add more.</summary>
-    private const int LeastWords = 6;
+    private const int MinTokens = 6;
 
     /// <summary>The length limit for a manifest line. Redis rejects lines of this length or longer.</summary>
     private const int MaxLineLength = 1024;
@@ -66,9 +66,9 @@ internal sealed record AofManifest
                     ? throw new AofException("The AOF manifest file contains too long line, or its last line is not terminated")
                     : manifest.With(ParseLine(lines[i]));
             }
-            catch (AofException problem)
+            catch (AofException exception)
             {
-                throw new AofException($"{problem.Message}: line {i + 1}, '{lines[i]}'", problem);
+                throw new AofException($"{exception.Message}: line {i + 1}, '{lines[i]}'", exception);
             }
         }
 
@@ -78,9 +78,9 @@ internal sealed record AofManifest
     /// <summary>Returns a copy of this manifest with a new incremental file appended.</summary>
     public AofManifest WithIncrement(string name) => this with { Increments = [.. Increments, NextIncrement(name)] };
 
-    public AofFile NextIncrement(string name) => AofFile.Increment(name, Next(Increments));
+    public AofFile NextIncrement(string name) => AofFile.Increment(name, NextSequence(Increments));
 
-    public AofFile NextBase(string name, bool isRdb) => AofFile.Base(name, Next(Base is null ? [] : [Base]), isRdb);
+    public AofFile NextBase(string name, bool isRdb) => AofFile.Base(name, NextSequence(Base is null ? [] : [Base]), isRdb);
 
     /// <summary>
     /// Returns a copy of this manifest with a new base file. The old base file and the incremental files that are not kept become history
@@ -90,7 +90,7 @@ internal sealed record AofManifest
     /// <param name="increments">The number of most recent incremental files to keep.</param>
     public AofManifest WithBase(AofFile file, int increments)
     {
-        var superfluous = Increments.SkipLast(increments);
+        var obsolete = Increments.SkipLast(increments);
         return new AofManifest
         {
             Base = file,
@@ -98,7 +98,7 @@ internal sealed record AofManifest
             History =
             [
                 .. History,
-                .. (Base is null ? superfluous : [Base, .. superfluous]).Select(file => file with { Kind = AofFileKind.History }),
+                .. (Base is null ? obsolete : [Base, .. obsolete]).Select(file => file with { Kind = AofFileKind.History }),
             ],
         };
     }
@@ -111,7 +111,7 @@ internal sealed record AofManifest
         var text = new StringBuilder();
         foreach (var file in (Base is null ? [] : new[] { Base }).Concat(History).Concat(Increments))
         {
-            text.Append($"{NameKey} {Quoted(file.Name)} {SequenceKey} {file.Sequence} {KindKey} {(char)file.Kind}\n");
+            text.Append($"{NameKey} {Quote(file.Name)} {SequenceKey} {file.Sequence} {KindKey} {(char)file.Kind}\n");
         }
 
         return text.ToString();
@@ -119,7 +119,7 @@ internal sealed record AofManifest
 
     private static AofFile ParseLine(string line)
     {
-        if (!InlineWords.TrySplit(Encoding.UTF8.GetBytes(line.Trim()), out var bytes) || bytes.Count < LeastWords || bytes.Count % 2 != 0)
+        if (!InlineWords.TrySplit(Encoding.UTF8.GetBytes(line.Trim()), out var bytes) || bytes.Count < MinTokens || bytes.Count % 2 != 0)
         {
             throw InvalidFormat();
         }
@@ -142,7 +142,7 @@ internal sealed record AofManifest
     private static AofException InvalidFormat() => new("Invalid AOF manifest file format");
 
     /// <summary>Quotes and escapes a file name using redis-cli syntax if it is empty or contains special characters.</summary>
-    private static string Quoted(string name)
+    private static string Quote(string name)
     {
         if (name.Length > 0
             && !name.Any(character => char.IsWhiteSpace(character) || char.IsControl(character) || character is '"' or '\'' or '\\'))
@@ -167,7 +167,7 @@ internal sealed record AofManifest
     /// <summary>
     /// Returns the next unused sequence number. The numbers of history files are skipped too, because those files may still exist.
     /// </summary>
-    private long Next(IReadOnlyList<AofFile> files) => files.Concat(History).Select(file => file.Sequence).DefaultIfEmpty(0).Max() + 1;
+    private long NextSequence(IReadOnlyList<AofFile> files) => files.Concat(History).Select(file => file.Sequence).DefaultIfEmpty(0).Max() + 1;
 
     private AofManifest With(AofFile file) => file.Kind switch
     {

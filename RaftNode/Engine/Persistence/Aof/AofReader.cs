@@ -9,20 +9,20 @@ namespace RaftNode.Persistence.Aof;
 internal sealed class AofReader(Stream stream, string name, long start)
 {
     /// <summary>The initial size of the read buffer, which is large enough to hold many typical commands.</summary>
-    private const int FirstBufferBytes = 256 * 1024;
+    private const int InitialBufferBytes = 256 * 1024;
 
     private readonly RespLogReader _reader = new();
-    private byte[] _buffer = new byte[FirstBufferBytes];
+    private byte[] _buffer = new byte[InitialBufferBytes];
     private long _bufferStart = start;
-    private int _at;
+    private int _position;
     private int _end;
     private bool _isAtEnd;
 
     /// <summary>Gets the byte offset of the next command, or the length of the file if all commands have been read.</summary>
-    public long Offset => _bufferStart + _at;
+    public long Offset => _bufferStart + _position;
 
     /// <summary>Gets a value indicating whether the file ends with an incomplete command.</summary>
-    public bool IsTruncated => _isAtEnd && _at < _end;
+    public bool IsTruncated => _isAtEnd && _position < _end;
 
     /// <summary>Reads the next command. The command is valid only until the next call.</summary>
     /// <returns><see langword="false"/> if the end of the file has been reached.</returns>
@@ -33,9 +33,9 @@ internal sealed class AofReader(Stream stream, string name, long start)
         try
         {
             int next;
-            while (!_reader.TryRead(_buffer, _at, _end, out request, out next))
+            while (!_reader.TryRead(_buffer, _position, _end, out request, out next))
             {
-                _at = next;
+                _position = next;
                 if (_isAtEnd)
                 {
                     return false;
@@ -44,15 +44,15 @@ internal sealed class AofReader(Stream stream, string name, long start)
                 Fill();
             }
 
-            _at = next;
+            _position = next;
             return true;
         }
-        catch (RespProtocolException problem)
+        catch (RespProtocolException exception)
         {
             throw new AofException(
-                $"Bad file format reading the append only file {name} at offset {_bufferStart + problem.Offset}: {problem.Problem}. "
+                $"Bad file format reading the append only file {name} at offset {_bufferStart + exception.Offset}: {exception.Problem}. "
                 + "Make a backup of your AOF file, then use redis-check-aof --fix <filename.manifest>",
-                problem);
+                exception);
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed class AofReader(Stream stream, string name, long start)
     /// </summary>
     private void Fill()
     {
-        var unread = _buffer.AsSpan(_at, _end - _at);
+        var unread = _buffer.AsSpan(_position, _end - _position);
         if (unread.Length == Array.MaxLength)
         {
             throw new AofException($"The command at offset {Offset} of the append only file {name} is too large to load");
@@ -79,9 +79,9 @@ internal sealed class AofReader(Stream stream, string name, long start)
             unread.CopyTo(_buffer);
         }
 
-        _bufferStart += _at;
+        _bufferStart += _position;
         _end = unread.Length;
-        _at = 0;
+        _position = 0;
         var count = stream.ReadAtLeast(_buffer.AsSpan(_end), 1, throwOnEndOfStream: false);
         _isAtEnd = count == 0;
         _end += count;

@@ -17,23 +17,23 @@ internal enum AofSync
 internal sealed class AofSettings
 {
     /// <summary>Gets or sets a value indicating whether the AOF is enabled (<c>appendonly</c>).</summary>
-    public bool IsOn { get; set; }
+    public bool IsEnabled { get; set; }
 
-    /// <summary>Gets or sets a callback that is invoked before <see cref="IsOn"/> changes at run time.</summary>
-    public Action<bool> Turning { get; set; } = static _ => { };
+    /// <summary>Gets or sets a callback that is invoked before <see cref="IsEnabled"/> changes at run time.</summary>
+    public Action<bool> EnabledChanging { get; set; } = static _ => { };
 
     /// <summary>Gets or sets the prefix of the AOF file names (<c>appendfilename</c>).</summary>
     public string FileName { get; set; } = "appendonly.aof";
 
     /// <summary>Gets or sets the name of the AOF directory within the data directory (<c>appenddirname</c>).</summary>
-    public string FolderName { get; set; } = "appendonlydir";
+    public string DirectoryName { get; set; } = "appendonlydir";
 
     public AofSync Sync { get; set; } = AofSync.EverySecond;
 
     /// <summary>
     /// Gets or sets a value indicating whether fsync is skipped while a snapshot is being written (<c>no-appendfsync-on-rewrite</c>).
     /// </summary>
-    public bool HasNoSyncOnRewrite { get; set; }
+    public bool NoSyncOnRewrite { get; set; }
 
     /// <summary>
     /// Gets or sets a value indicating whether an AOF that ends with an incomplete command is truncated and loaded instead of rejected

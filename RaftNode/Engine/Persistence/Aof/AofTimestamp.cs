@@ -9,5 +9,5 @@ namespace RaftNode.Persistence.Aof;
 internal static class AofTimestamp
 {
     /// <summary>Returns the annotation line for the specified Unix time in seconds.</summary>
-    public static byte[] LineOf(long seconds) => Encoding.ASCII.GetBytes($"#TS:{seconds}\r\n");
+    public static byte[] FormatLine(long seconds) => Encoding.ASCII.GetBytes($"#TS:{seconds}\r\n");
 }

@@ -10,5 +10,5 @@ internal enum NextIncrement
     First,
 
     /// <summary>Writes go to an additional incremental file, which is added to the manifest immediately.</summary>
-    Another,
+    Additional,
 }

@@ -23,10 +23,10 @@ internal sealed class AppendFile : IAppendFile
         {
             RandomAccess.Write(_handle, bytes, Length);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
         {
             RemoveTail();
-            throw new IOException(FileErrors.Describe(problem), problem);
+            throw new IOException(FileErrors.Describe(exception), exception);
         }
 
         Length += bytes.Length;
@@ -38,9 +38,9 @@ internal sealed class AppendFile : IAppendFile
         {
             FileSync.FlushData(_handle);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new IOException(FileErrors.Describe(problem), problem);
+            throw new IOException(FileErrors.Describe(exception), exception);
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed class AppendFile : IAppendFile
         {
             RandomAccess.SetLength(_handle, Length);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             // If the server exits before the next append, the file ends with an incomplete command, which is truncated on the next startup.
         }

@@ -44,7 +44,7 @@ internal sealed class AtomicFile : ISnapshotTarget
     /// Fsyncs the temporary file and renames it to the final path. The rename is not durable until the directory is also fsynced.
     /// </summary>
     /// <exception cref="IOException">The operation failed. The previous file is still in place.</exception>
-    public void PutInPlace()
+    public void MoveIntoPlace()
     {
         if (!_isComplete)
         {
@@ -53,7 +53,7 @@ internal sealed class AtomicFile : ISnapshotTarget
 
         // Close the file first. Windows can't replace an open file, and a newer version may replace this file before it is disposed.
         _file.Dispose();
-        DataFiles.Move(_temporaryPath, _path, overwrites: true);
+        DataFiles.Move(_temporaryPath, _path, overwrite: true);
         _isInPlace = true;
     }
 
@@ -63,8 +63,8 @@ internal sealed class AtomicFile : ISnapshotTarget
     /// </exception>
     public void Commit()
     {
-        PutInPlace();
-        FolderSync.Flush(Path.GetDirectoryName(_temporaryPath)!);
+        MoveIntoPlace();
+        DirectorySync.Flush(Path.GetDirectoryName(_temporaryPath)!);
     }
 
     /// <summary>Closes the temporary file and deletes it unless it was renamed to the final path.</summary>

@@ -11,7 +11,7 @@ internal static class DataFiles
     /// <summary>
     /// How long to retry when another process has a file open on Windows. Antivirus software briefly locks each new file.
     /// </summary>
-    private static readonly TimeSpan InUsePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan InUseTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Opens a file for sequential reading. The file can still be written to or renamed while it is open.</summary>
     /// <exception cref="IOException">The file can't be read.</exception>
@@ -32,7 +32,7 @@ internal static class DataFiles
 
     /// <summary>Truncates a file to the specified length and fsyncs it.</summary>
     /// <exception cref="IOException">The file can't be written.</exception>
-    public static void Cut(string path, long length) => Try(() =>
+    public static void Truncate(string path, long length) => Try(() =>
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         file.SetLength(length);
@@ -45,42 +45,42 @@ internal static class DataFiles
 
     /// <summary>Returns the length of a file in bytes, or <see langword="null"/> if the file doesn't exist.</summary>
     /// <exception cref="IOException">The length can't be read.</exception>
-    public static long? LengthOf(string path) => Try(() => new FileInfo(path) is { Exists: true } file ? file.Length : (long?)null);
+    public static long? GetLength(string path) => Try(() => new FileInfo(path) is { Exists: true } file ? file.Length : (long?)null);
 
     /// <summary>Renames a file.</summary>
     /// <param name="path">The current path of the file.</param>
     /// <param name="to">The new path of the file.</param>
-    /// <param name="overwrites">Whether to replace an existing file at the new path.</param>
+    /// <param name="overwrite">Whether to replace an existing file at the new path.</param>
     /// <exception cref="IOException">The file can't be renamed.</exception>
-    public static void Move(string path, string to, bool overwrites) => TryWhenFree(() => File.Move(path, to, overwrites));
+    public static void Move(string path, string to, bool overwrite) => RetryWhileInUse(() => File.Move(path, to, overwrite));
 
     /// <summary>
     /// Renames a file or directory by appending <c>.old</c> and the first unused number, for example <c>appendonlydir.old.1</c>.
     /// </summary>
     /// <returns>The new name, without the parent directory.</returns>
     /// <exception cref="IOException">The file or directory can't be renamed.</exception>
-    public static string SetAside(string path) => Try(() =>
+    public static string Archive(string path) => Try(() =>
     {
         var free = Enumerable.Range(1, int.MaxValue).Select(number => $"{path}.old.{number}").First(name => !Path.Exists(name));
-        TryWhenFree(() => Directory.Move(path, free));
+        RetryWhileInUse(() => Directory.Move(path, free));
         return Path.GetFileName(free);
     });
 
     /// <summary>Deletes a file if it exists.</summary>
     /// <exception cref="IOException">The file can't be deleted.</exception>
-    public static void Delete(string path) => TryWhenFree(() => File.Delete(path));
+    public static void Delete(string path) => RetryWhileInUse(() => File.Delete(path));
 
     /// <summary>Creates a directory.</summary>
     /// <exception cref="IOException">The directory can't be created.</exception>
-    public static void CreateFolder(string path) => Try(() => Directory.CreateDirectory(path));
+    public static void CreateDirectory(string path) => Try(() => Directory.CreateDirectory(path));
 
     /// <summary>Returns the paths of the files in a directory that match a wildcard pattern.</summary>
     /// <exception cref="IOException">The directory can't be read.</exception>
-    public static IReadOnlyList<string> In(string folder, string form) => Try(() => Directory.GetFiles(folder, form));
+    public static IReadOnlyList<string> GetFiles(string directory, string pattern) => Try(() => Directory.GetFiles(directory, pattern));
 
-    private static void TryWhenFree(Action action) => Try(() =>
+    private static void RetryWhileInUse(Action action) => Try(() =>
     {
-        if (!SpinWait.SpinUntil(() => RunUnlessInUse(action), InUsePatience))
+        if (!SpinWait.SpinUntil(() => RunUnlessInUse(action), InUseTimeout))
         {
             action();
         }
@@ -93,7 +93,7 @@ internal static class DataFiles
             action();
             return true;
         }
-        catch (Exception problem) when (FileErrors.IsInUse(problem))
+        catch (Exception exception) when (FileErrors.IsInUse(exception))
         {
             return false;
         }
@@ -111,9 +111,9 @@ internal static class DataFiles
         {
             return action();
         }
-        catch (UnauthorizedAccessException problem)
+        catch (UnauthorizedAccessException exception)
         {
-            throw new IOException(problem.Message, problem);
+            throw new IOException(exception.Message, exception);
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class FileErrors
     private const int WindowsSharingViolation = WindowsError | 32;
 
     private const int BadDescriptor = 9;
-    private const int IsFolder = 21;
+    private const int IsDirectory = 21;
     private const int InvalidArgument = 22;
     private const int WindowsInvalidFunction = WindowsError | 1;
     private const int WindowsNotSupported = WindowsError | 50;
@@ -31,33 +31,33 @@ internal static class FileErrors
     private static int QuotaExceeded => OperatingSystem.IsLinux() ? 122 : 69;
 
     /// <summary>Creates an exception for the error from the last P/Invoke call.</summary>
-    public static IOException Last()
+    public static IOException GetLastError()
     {
         var error = Marshal.GetLastPInvokeError();
         return new IOException(Marshal.GetPInvokeErrorMessage(error), error);
     }
 
     /// <summary>Determines whether the exception indicates a full disk or an exceeded disk quota.</summary>
-    public static bool IsFull(Exception problem) =>
-        problem.HResult is NoSpace or WindowsHandleDiskFull or WindowsDiskFull or WindowsQuotaExceeded || problem.HResult == QuotaExceeded;
+    public static bool IsFull(Exception exception) =>
+        exception.HResult is NoSpace or WindowsHandleDiskFull or WindowsDiskFull or WindowsQuotaExceeded || exception.HResult == QuotaExceeded;
 
-    public static bool IsDenied(Exception problem) => problem.HResult is AccessDenied or WindowsAccessDenied;
+    public static bool IsDenied(Exception exception) => exception.HResult is AccessDenied or WindowsAccessDenied;
 
     /// <summary>Determines whether the exception may have been caused by another process having the file open on Windows.</summary>
-    public static bool IsInUse(Exception problem) =>
-        OperatingSystem.IsWindows() && problem.HResult is WindowsAccessDenied or WindowsSharingViolation;
+    public static bool IsInUse(Exception exception) =>
+        OperatingSystem.IsWindows() && exception.HResult is WindowsAccessDenied or WindowsSharingViolation;
 
     /// <summary>Determines whether the exception indicates that the file system doesn't support the operation on a directory.</summary>
-    public static bool IsUnsupported(Exception problem) => problem.HResult
-        is BadDescriptor or IsFolder or InvalidArgument or WindowsInvalidFunction or WindowsNotSupported or WindowsInvalidParameter;
+    public static bool IsUnsupported(Exception exception) => exception.HResult
+        is BadDescriptor or IsDirectory or InvalidArgument or WindowsInvalidFunction or WindowsNotSupported or WindowsInvalidParameter;
 
     /// <summary>Returns the operating system's error message, without the file path that .NET adds.</summary>
-    public static string Describe(Exception problem) => problem switch
+    public static string Describe(Exception exception) => exception switch
     {
         // .NET reports EFBIG as an ArgumentOutOfRangeException.
         ArgumentOutOfRangeException => "File too large",
         UnauthorizedAccessException => "Permission denied",
-        _ when (problem.HResult & ~CodeMask) is 0 or WindowsError => Marshal.GetPInvokeErrorMessage(problem.HResult & CodeMask).TrimEnd(),
-        _ => problem.Message,
+        _ when (exception.HResult & ~CodeMask) is 0 or WindowsError => Marshal.GetPInvokeErrorMessage(exception.HResult & CodeMask).TrimEnd(),
+        _ => exception.Message,
     };
 }

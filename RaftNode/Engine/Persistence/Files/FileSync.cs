@@ -33,7 +33,7 @@ internal static partial class FileSync
         }
         else if (SynchronizeData(file) < 0)
         {
-            throw FileErrors.Last();
+            throw FileErrors.GetLastError();
         }
     }
 
@@ -51,7 +51,7 @@ internal static partial class FileSync
         {
             if (Marshal.GetLastPInvokeError() != Interrupted)
             {
-                throw FileErrors.Last();
+                throw FileErrors.GetLastError();
             }
         }
     }

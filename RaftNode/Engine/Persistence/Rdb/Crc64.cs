@@ -16,7 +16,7 @@ internal static class Crc64
     private const int Slices = sizeof(ulong);
     private const int ByteValues = 256;
 
-    private static readonly ulong[] Table = MakeTable();
+    private static readonly ulong[] Table = CreateTable();
 
     /// <summary>Updates a running checksum with more data and returns the new checksum.</summary>
     /// <param name="checksum">The checksum of the preceding data, or 0 to start a new checksum.</param>
@@ -46,7 +46,7 @@ internal static class Crc64
         return checksum;
     }
 
-    private static ulong[] MakeTable()
+    private static ulong[] CreateTable()
     {
         var table = new ulong[Slices * ByteValues];
         for (var value = 0; value < ByteValues; value++)

@@ -16,7 +16,7 @@ internal static class DumpPayload
     /// <summary>Serializes the value of an entry as a DUMP payload.</summary>
     /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(Entry entry, ObjectStore objects, RdbSettings settings) =>
-        Create(entry, objects, settings, RdbVersions.Of(entry, objects));
+        Create(entry, objects, settings, RdbVersions.GetRequired(entry, objects));
 
     /// <summary>
     /// Serializes the value of an entry as a DUMP payload in the specified RDB version. State that the version can't represent is omitted.
@@ -25,8 +25,8 @@ internal static class DumpPayload
     public static byte[] Create(Entry entry, ObjectStore objects, RdbSettings settings, int version) =>
         Create(version, settings, writer =>
         {
-            writer.WriteByte((byte)TypeTable.Of(entry).FileTypeOf(entry, objects, version));
-            TypeTable.Of(entry).Write(writer, entry, objects, static () => { });
+            writer.WriteByte((byte)TypeTable.Get(entry).GetRdbType(entry, objects, version));
+            TypeTable.Get(entry).Write(writer, entry, objects, static () => { });
         });
 
     /// <summary>Creates a payload from the content that a callback writes, and appends the footer.</summary>
@@ -54,7 +54,7 @@ internal static class DumpPayload
     {
         var buffer = new RdbBuffer();
         var output = new RdbOutput(Stream.Null, hasChecksum: false);
-        TypeTable.Of(entry).Write(new RdbWriter(buffer, settings.Compresses), entry, objects, () => output.WriteFull(buffer));
+        TypeTable.Get(entry).Write(new RdbWriter(buffer, settings.Compresses), entry, objects, () => output.WriteIfFull(buffer));
         output.Write(buffer);
         return output.Position;
     }
@@ -68,22 +68,22 @@ internal static class DumpPayload
         }
 
         var summed = payload[..^RdbFormat.ChecksumBytes];
-        var (version, checksum) = (VersionOf(payload), BinaryPrimitives.ReadUInt64LittleEndian(payload[summed.Length..]));
+        var (version, checksum) = (GetVersion(payload), BinaryPrimitives.ReadUInt64LittleEndian(payload[summed.Length..]));
 
         // Redis also accepts version 0. Redis 8 omits the checksum from the payloads that it writes to its own AOF.
-        return RdbFormat.IsRead(Math.Max(1, version))
-            && ((checksum == 0 && version >= RdbFormat.VersionWithTimes) || checksum == Crc64.Append(0, summed));
+        return RdbFormat.IsSupported(Math.Max(1, version))
+            && ((checksum == 0 && version >= RdbFormat.VersionWithFieldTtl) || checksum == Crc64.Append(0, summed));
     }
 
     /// <summary>
     /// Determines whether earlier RaftNode releases might reject a payload. This applies to newer RDB versions and to streams, whose stored
     /// length may be incorrect.
     /// </summary>
-    public static bool IsForeign(ReadOnlySpan<byte> payload) => VersionOf(payload) > RdbFormat.Version || IsOf(DataType.Stream, payload);
+    public static bool NeedsNewerRelease(ReadOnlySpan<byte> payload) => GetVersion(payload) > RdbFormat.Version || HasType(DataType.Stream, payload);
 
     /// <summary>Determines whether a payload contains a value of the specified data type, based on its type byte.</summary>
-    public static bool IsOf(DataType type, ReadOnlySpan<byte> payload) =>
-        payload.Length > FooterBytes && TypeTable.Of(RdbFormat.TypeOf(payload[0], VersionOf(payload)))?.Type == type;
+    public static bool HasType(DataType type, ReadOnlySpan<byte> payload) =>
+        payload.Length > FooterBytes && TypeTable.Get(RdbFormat.GetValueType(payload[0], GetVersion(payload)))?.Type == type;
 
     /// <summary>Deserializes a payload and stores the value under a key that doesn't exist yet.</summary>
     /// <exception cref="RdbException">
@@ -93,18 +93,18 @@ internal static class DumpPayload
         ReadOnlySpan<byte> payload, Keyspace database, ReadOnlySpan<byte> key, StoreState state, StoreSettings settings)
     {
         var reader = new RdbReader(payload[..^FooterBytes].ToArray());
-        var type = RdbFormat.TypeOf(reader.ReadByte(), VersionOf(payload));
+        var type = RdbFormat.GetValueType(reader.ReadByte(), GetVersion(payload));
         var entry = new RdbValueReader(reader, state, settings).Read(type, database, key);
-        if (VersionOf(payload) > RdbFormat.Version && reader.Position != payload.Length - FooterBytes && !state.IsReplaying)
+        if (GetVersion(payload) > RdbFormat.Version && reader.Position != payload.Length - FooterBytes && !state.IsReplaying)
         {
             database.Remove(key);
             throw reader.Unsupported("The value contains data that this server does not recognize. Upgrade RaftNode");
         }
 
-        return entry.IsNone ? throw reader.Problem("The collection is empty") : entry;
+        return entry.IsNone ? throw reader.Error("The collection is empty") : entry;
     }
 
     /// <summary>Returns the RDB version of a payload, or 0 if the payload is too short.</summary>
-    public static int VersionOf(ReadOnlySpan<byte> payload) =>
+    public static int GetVersion(ReadOnlySpan<byte> payload) =>
         payload.Length < FooterBytes ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterBytes..]);
 }

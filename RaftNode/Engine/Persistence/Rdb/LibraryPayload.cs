@@ -29,7 +29,7 @@ internal static class LibraryPayload
         {
             if (reader.ReadByte() != (byte)RdbOpcode.Function2)
             {
-                throw reader.Problem("given type is not a function");
+                throw reader.Error("given type is not a function");
             }
 
             libraries.Add(reader.ReadString().ToArray());

@@ -25,7 +25,7 @@ internal sealed class Lzf
 
     // Maps the hash of each three-byte sequence to its last position. Positions keep increasing across inputs,
     // so the table doesn't need to be cleared for each input.
-    private readonly int[] _seen = new int[1 << TableBits];
+    private readonly int[] _positions = new int[1 << TableBits];
     private int _base = 1;
 
     /// <summary>Compresses the input and returns the compressed length, or 0 if the result doesn't fit in the output buffer.</summary>
@@ -33,7 +33,7 @@ internal sealed class Lzf
     {
         if (_base > int.MaxValue - input.Length - 1)
         {
-            Array.Clear(_seen);
+            Array.Clear(_positions);
             _base = 1;
         }
 
@@ -84,7 +84,7 @@ internal sealed class Lzf
                 return false;
             }
 
-            Repeat(output, source, written, length);
+            CopyMatch(output, source, written, length);
             written += length;
         }
 
@@ -98,7 +98,7 @@ internal sealed class Lzf
         var at = 0;
         while (at <= input.Length - MinMatch)
         {
-            ref var seen = ref _seen[PlaceOf(input[at..])];
+            ref var seen = ref _positions[Hash(input[at..])];
             var source = seen - start;
             seen = at + start;
             if (source < 0 || at - source > MaxDistance || !input.Slice(source, MinMatch).SequenceEqual(input.Slice(at, MinMatch)))
@@ -121,7 +121,7 @@ internal sealed class Lzf
     }
 
     /// <summary>Copies the bytes of a back reference. The source and destination ranges may overlap.</summary>
-    private static void Repeat(Span<byte> output, int source, int target, int length)
+    private static void CopyMatch(Span<byte> output, int source, int target, int length)
     {
         if (target - source >= length)
         {
@@ -135,7 +135,7 @@ internal sealed class Lzf
         }
     }
 
-    private static int PlaceOf(ReadOnlySpan<byte> bytes)
+    private static int Hash(ReadOnlySpan<byte> bytes)
     {
         var sequence = (uint)(bytes[0] | (bytes[1] << 8) | (bytes[2] << 16));
         return (int)((sequence * 2_654_435_761u) >> (32 - TableBits));
@@ -143,8 +143,8 @@ internal sealed class Lzf
 
     private static int MatchLength(ReadOnlySpan<byte> input, int source, int at)
     {
-        var most = Math.Min(MaxMatch, input.Length - at);
-        return input.Slice(at, most).CommonPrefixLength(input[source..]);
+        var maxLength = Math.Min(MaxMatch, input.Length - at);
+        return input.Slice(at, maxLength).CommonPrefixLength(input[source..]);
     }
 
     private static bool TryWriteLiterals(ReadOnlySpan<byte> bytes, Span<byte> output, ref int written)

@@ -4,15 +4,15 @@ namespace RaftNode.Persistence.Rdb;
 /// Buffers a chunk of an RDB file. Long strings are marked but left uncompressed, so that another thread can compress them later.
 /// </summary>
 /// <param name="maxBytes">The maximum size of the buffer, in bytes. Defaults to the maximum array length.</param>
-internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
+internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MaxArrayBytes)
 {
     /// <summary>The maximum length of a byte array, about 2 GB.</summary>
-    public const int MostBytes = 0x7fffffc7;
+    public const int MaxArrayBytes = 0x7fffffc7;
 
-    private const int FirstBytes = 1024;
+    private const int InitialBytes = 1024;
 
     private readonly List<RdbString> _strings = [];
-    private byte[] _bytes = new byte[FirstBytes];
+    private byte[] _bytes = new byte[InitialBytes];
 
     public int Count { get; private set; }
 

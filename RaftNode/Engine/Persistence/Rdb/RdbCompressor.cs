@@ -2,12 +2,12 @@ namespace RaftNode.Persistence.Rdb;
 
 /// <summary>Compresses the marked strings in an RDB buffer. This class is not thread-safe.</summary>
 /// <param name="maxBytes">The maximum size of the output, in bytes.</param>
-internal sealed class RdbCompressor(int maxBytes = RdbBuffer.MostBytes)
+internal sealed class RdbCompressor(int maxBytes = RdbBuffer.MaxArrayBytes)
 {
     private const byte LzfMark = (RdbLength.Encoded << 6) | (int)RdbStringEncoding.Lzf;
 
     /// <summary>The minimum number of bytes that compression must save for a string to be stored compressed.</summary>
-    private const int LeastSavedBytes = 4;
+    private const int MinSavedBytes = 4;
 
     private readonly Lzf _lzf = new();
     private readonly RdbWriter _writer = new(new RdbBuffer(maxBytes), compresses: false);
@@ -49,7 +49,7 @@ internal sealed class RdbCompressor(int maxBytes = RdbBuffer.MostBytes)
             _compressed = new byte[content.Length];
         }
 
-        var length = _lzf.Compress(content, _compressed.AsSpan(0, content.Length - LeastSavedBytes));
+        var length = _lzf.Compress(content, _compressed.AsSpan(0, content.Length - MinSavedBytes));
         if (length == 0)
         {
             return false;

@@ -1,12 +1,12 @@
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>Thrown when RDB data is invalid or truncated. Data that was already read from the file must be discarded.</summary>
-/// <param name="problem">The description of the error, without the offset.</param>
+/// <param name="reason">The description of the error, without the offset.</param>
 /// <param name="offset">The byte offset of the error.</param>
-internal sealed class RdbException(string problem, long offset) : Exception($"{problem} (at offset {offset})")
+internal sealed class RdbException(string reason, long offset) : Exception($"{reason} (at offset {offset})")
 {
     /// <summary>Gets the description of the error, without the offset.</summary>
-    public string Problem { get; } = problem;
+    public string Reason { get; } = reason;
 
     /// <summary>Gets the byte offset of the error.</summary>
     public long Offset { get; } = offset;

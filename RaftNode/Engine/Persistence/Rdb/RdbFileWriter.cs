@@ -23,14 +23,14 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
     /// <param name="version">
     /// The RDB version to write, or <see langword="null"/> to use the oldest version that can represent the data.
     /// </param>
-    public void WriteHead(
+    public void WriteHeader(
         IEnumerable<(string Name, string Value)> auxiliary, IReadOnlyList<Keyspace> databases, bool hasScripts, int? version = null)
     {
         // A node running the first RaftNode release would silently skip the scripts and never get them.
         // Write a newer RDB version so that such a node rejects the file instead.
         var scripts = hasScripts ? state.Scripts.All : [];
-        var oldest = scripts.Count > 0 ? RdbFormat.VersionWithTimes : RdbFormat.Version;
-        writer.Write(RdbFormat.HeaderOf(version ?? Math.Max(oldest, RdbVersions.Of(databases))));
+        var oldest = scripts.Count > 0 ? RdbFormat.VersionWithFieldTtl : RdbFormat.Version;
+        writer.Write(RdbFormat.GetHeader(version ?? Math.Max(oldest, RdbVersions.GetRequired(databases))));
         foreach (var (name, value) in auxiliary)
         {
             writer.WriteOpcode(RdbOpcode.Auxiliary);
@@ -64,7 +64,7 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
     public void WriteEntry(int database, Entry entry)
     {
         WriteKey(database, entry);
-        TypeTable.Of(entry).Write(writer, entry, state.Objects, written);
+        TypeTable.Get(entry).Write(writer, entry, state.Objects, written);
     }
 
     /// <summary>
@@ -80,8 +80,8 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
             writer.WriteInt64(entry.ExpiresAt);
         }
 
-        WriteUse(entry);
-        writer.WriteByte((byte)TypeTable.Of(entry).FileTypeOf(entry, state.Objects, writer.Version));
+        WriteAccessInfo(entry);
+        writer.WriteByte((byte)TypeTable.Get(entry).GetRdbType(entry, state.Objects, writer.Version));
         writer.WriteString(entry.Key);
         written();
     }
@@ -93,17 +93,17 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
     /// Writes the key's idle time (LRU) or access frequency (LFU), depending on the eviction policy, so that the loading server can restore
     /// it.
     /// </summary>
-    private void WriteUse(Entry entry)
+    private void WriteAccessInfo(Entry entry)
     {
-        if (state.Uses.Settings.IsByIdleTime)
+        if (state.AccessTracker.Settings.IsLru)
         {
             writer.WriteOpcode(RdbOpcode.Idle);
-            writer.WriteLength(KeyUses.IdleSecondsOf(entry.Access, state.Now));
+            writer.WriteLength(KeyAccessTracker.GetIdleSeconds(entry.Access, state.Now));
         }
-        else if (state.Uses.Settings.IsByFrequency)
+        else if (state.AccessTracker.Settings.IsLfu)
         {
             writer.WriteOpcode(RdbOpcode.Frequency);
-            writer.WriteByte((byte)state.Uses.FrequencyOf(entry.Access, state.Now));
+            writer.WriteByte((byte)state.AccessTracker.GetFrequency(entry.Access, state.Now));
         }
     }
 

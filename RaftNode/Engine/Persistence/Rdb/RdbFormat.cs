@@ -15,7 +15,7 @@ internal static class RdbFormat
     public const int Version = 10;
 
     /// <summary>The RDB version of Redis 7.4, which is required for hashes with field expiration.</summary>
-    public const int VersionWithTimes = 12;
+    public const int VersionWithFieldTtl = 12;
 
     /// <summary>The RDB version of Redis 8.6, which is required for streams with idempotent producers.</summary>
     public const int VersionWithProducers = 13;
@@ -24,13 +24,13 @@ internal static class RdbFormat
     public const int VersionWithReleasedEntries = 14;
 
     /// <summary>The latest known Redis RDB version, used by Redis 8.10.</summary>
-    public const int NewestOfRedis = 15;
+    public const int LatestRedisVersion = 15;
 
     /// <summary>The first Valkey-specific RDB version, used by Valkey 9.</summary>
-    public const int FirstOfValkey = 80;
+    public const int FirstValkeyVersion = 80;
 
     /// <summary>The latest known Valkey RDB version, used by Valkey 10.</summary>
-    public const int NewestOfValkey = 82;
+    public const int LatestValkeyVersion = 82;
 
     /// <summary>The first RDB version in which files end with a checksum.</summary>
     public const int FirstVersionWithChecksum = 5;
@@ -44,10 +44,10 @@ internal static class RdbFormat
     /// The number of future RDB versions to accept beyond the latest known version. About one version is added per year, so a higher number
     /// indicates corruption or a different product.
     /// </summary>
-    private const int LaterVersions = 32;
+    private const int FutureVersions = 32;
 
     /// <summary>The lowest type number that has different meanings in Valkey and Redis.</summary>
-    private const int FirstOwnType = 22;
+    private const int FirstDivergentType = 22;
 
     public static ReadOnlySpan<byte> Magic => "REDIS"u8;
 
@@ -58,23 +58,23 @@ internal static class RdbFormat
     private static ReadOnlySpan<byte> ValkeyMagic => "VALKEY"u8;
 
     /// <summary>Determines whether the specified bytes are the start of an RDB file of any version.</summary>
-    public static bool IsFile(ReadOnlySpan<byte> head) => head.StartsWith(Magic) || head.StartsWith(ValkeyMagic) || IsCompressed(head);
+    public static bool IsFile(ReadOnlySpan<byte> header) => header.StartsWith(Magic) || header.StartsWith(ValkeyMagic) || IsCompressed(header);
 
     /// <summary>
     /// Determines whether the header indicates Valkey's whole-file compression, in which a seven-byte prefix is followed by an LZ4 or
     /// Zstandard frame.
     /// </summary>
-    public static bool IsCompressed(ReadOnlySpan<byte> head) => head.StartsWith("VCS"u8);
+    public static bool IsCompressed(ReadOnlySpan<byte> header) => header.StartsWith("VCS"u8);
 
     /// <summary>Returns the file header for the specified RDB version.</summary>
-    public static byte[] HeaderOf(int version) =>
-        System.Text.Encoding.ASCII.GetBytes(version >= FirstOfValkey ? $"VALKEY{version:000}" : $"REDIS{version:0000}");
+    public static byte[] GetHeader(int version) =>
+        System.Text.Encoding.ASCII.GetBytes(version >= FirstValkeyVersion ? $"VALKEY{version:000}" : $"REDIS{version:0000}");
 
     /// <summary>Parses the version from an RDB file header. Returns <see langword="null"/> if the header is invalid.</summary>
-    public static int? VersionOf(ReadOnlySpan<byte> head)
+    public static int? ParseVersion(ReadOnlySpan<byte> header)
     {
-        var digits = head[(head.StartsWith(ValkeyMagic) ? ValkeyMagic : Magic).Length..];
-        return IsFile(head) && Utf8Parser.TryParse(digits, out int version, out var length) && length == digits.Length ? version : null;
+        var digits = header[(header.StartsWith(ValkeyMagic) ? ValkeyMagic : Magic).Length..];
+        return IsFile(header) && Utf8Parser.TryParse(digits, out int version, out var length) && length == digits.Length ? version : null;
     }
 
     /// <summary>
@@ -85,12 +85,12 @@ internal static class RdbFormat
     /// So far, every change to a value's layout has introduced a new type number. A file of a later version is therefore safe to read if
     /// all of its type numbers are known.
     /// </remarks>
-    public static bool IsRead(int version) =>
-        version is (>= 1 and <= NewestOfRedis + LaterVersions) or (>= FirstOfValkey and <= NewestOfValkey + LaterVersions);
+    public static bool IsSupported(int version) =>
+        version is (>= 1 and <= LatestRedisVersion + FutureVersions) or (>= FirstValkeyVersion and <= LatestValkeyVersion + FutureVersions);
 
     /// <summary>Returns the value type that a type byte represents in the specified RDB version.</summary>
-    public static RdbType TypeOf(byte number, int version) =>
-        version >= FirstOfValkey && number >= FirstOwnType ? (RdbType)(number | (int)RdbType.OfValkey) : (RdbType)number;
+    public static RdbType GetValueType(byte number, int version) =>
+        version >= FirstValkeyVersion && number >= FirstDivergentType ? (RdbType)(number | (int)RdbType.ValkeyFlag) : (RdbType)number;
 }
 
 /// <summary>Defines the RDB opcodes, which appear in place of a value type byte and introduce other kinds of records.</summary>
@@ -112,7 +112,7 @@ internal enum RdbOpcode : byte
     SlotSize = 244,
 
     Function2 = 245,
-    FunctionOfCandidate = 246,
+    FunctionPreGa = 246,
     ModuleAuxiliary = 247,
     Idle = 248,
     Frequency = 249,
@@ -166,13 +166,13 @@ internal enum RdbType
     /// A hash with an expiration time (or 0) for each field, as written by Redis release candidates. Unlike the final format, it doesn't
     /// begin with the earliest expiration time.
     /// </summary>
-    HashOfCandidate = 22,
+    HashWithTtlPreGa = 22,
 
     /// <summary>A hash stored as a listpack of field, value, and expiration time triples, as written by Redis release candidates.</summary>
-    HashListpackOfCandidate = 23,
+    HashListpackWithTtlPreGa = 23,
 
-    HashWithTimes = 24,
-    HashListpackWithTimes = 25,
+    HashWithTtl = 24,
+    HashListpackWithTtl = 25,
 
     /// <summary>A stream that also stores the IDs sent by idempotent producers.</summary>
     Stream4 = 26,
@@ -187,11 +187,11 @@ internal enum RdbType
     HashTemplateStringsById = 32,
 
     /// <summary>A flag added to Valkey-specific type numbers to distinguish them from Redis type numbers.</summary>
-    OfValkey = 256,
+    ValkeyFlag = 256,
 
-    HashWithTimesOfValkey = OfValkey | 22,
-    PathHashOfValkey = OfValkey | 23,
-    SetWithTimesOfValkey = OfValkey | 24,
+    ValkeyHashWithTtl = ValkeyFlag | 22,
+    ValkeyPathHash = ValkeyFlag | 23,
+    ValkeySetWithTtl = ValkeyFlag | 24,
 }
 
 /// <summary>Defines the constants of the RDB length encoding. The two high bits of the first byte select the format.</summary>

@@ -12,7 +12,7 @@ namespace RaftNode.Persistence.Rdb;
 internal sealed class RdbLoader
 {
     /// <summary>The minimum size of an entry: a type byte, a one-byte key with its length prefix, and an empty value.</summary>
-    private const int LeastEntryBytes = 4;
+    private const int MinEntryBytes = 4;
 
     private readonly IReadOnlyList<Keyspace> _databases;
     private readonly StoreState _state;
@@ -20,7 +20,7 @@ internal sealed class RdbLoader
     private readonly RdbReader _reader;
     private readonly RdbValueReader _values;
     private readonly Dictionary<string, string> _auxiliary = [];
-    private readonly long _mostKeys;
+    private readonly long _maxKeys;
     private byte[] _key = new byte[256];
     private Keyspace _database;
     private int _version;
@@ -43,7 +43,7 @@ internal sealed class RdbLoader
         _settings = settings;
         _reader = new RdbReader(source);
         _values = new RdbValueReader(_reader, state, storeSettings);
-        _mostKeys = source.CanSeek ? source.Length / LeastEntryBytes : 0;
+        _maxKeys = source.CanSeek ? source.Length / MinEntryBytes : 0;
     }
 
     /// <summary>
@@ -61,7 +61,7 @@ internal sealed class RdbLoader
     public Action<int, Entry>? Consumer { get; init; }
 
     /// <summary>Gets the collection that loaded function libraries are added to.</summary>
-    public ProgramTexts Libraries { get; init; }
+    public ScriptSources Libraries { get; init; }
 
     /// <summary>Gets the offset of the next entry, or of the first byte after the RDB data once loading is complete.</summary>
     public long Position => _reader.Position;
@@ -69,8 +69,8 @@ internal sealed class RdbLoader
     /// <summary>Gets the auxiliary fields read from the file.</summary>
     public IReadOnlyDictionary<string, string> Auxiliary => _auxiliary;
 
-    /// <inheritdoc cref="RdbValueReader.Adaptations"/>
-    public IReadOnlyCollection<string> Adaptations => _values.Adaptations;
+    /// <inheritdoc cref="RdbValueReader.Corrections"/>
+    public IReadOnlyCollection<string> Corrections => _values.Corrections;
 
     public long LoadedKeys { get; private set; }
 
@@ -102,7 +102,7 @@ internal sealed class RdbLoader
         {
             if (_version == 0)
             {
-                ReadHead();
+                ReadHeader();
             }
 
             for (; entries > 0; entries--)
@@ -115,7 +115,7 @@ internal sealed class RdbLoader
 
             return true;
         }
-        catch (Exception problem) when (problem is RdbException or IOException)
+        catch (Exception exception) when (exception is RdbException or IOException)
         {
             foreach (var database in _databases)
             {
@@ -126,16 +126,16 @@ internal sealed class RdbLoader
         }
     }
 
-    private void ReadHead()
+    private void ReadHeader()
     {
         var head = _reader.Read(RdbFormat.HeaderBytes);
         if (RdbFormat.IsCompressed(head))
         {
-            throw new RdbException(RdbRefusals.Compressed, offset: 0);
+            throw new RdbException(RdbErrors.Compressed, offset: 0);
         }
 
-        var version = RdbFormat.VersionOf(head) ?? throw new RdbException("The file is not an RDB file", offset: 0);
-        _version = RdbFormat.IsRead(version) ? version : throw new RdbException(RdbRefusals.OfVersion(version), offset: 0);
+        var version = RdbFormat.ParseVersion(head) ?? throw new RdbException("The file is not an RDB file", offset: 0);
+        _version = RdbFormat.IsSupported(version) ? version : throw new RdbException(RdbErrors.UnsupportedVersion(version), offset: 0);
     }
 
     /// <summary>Reads the next key or opcode record. Returns <see langword="false"/> at the end of the file.</summary>
@@ -160,7 +160,7 @@ internal sealed class RdbLoader
                 Select(_reader.ReadLength());
                 break;
             case RdbOpcode.ResizeDatabase:
-                _database.Reserve(KeysOf(_reader.ReadLength()), KeysOf(_reader.ReadLength()));
+                _database.Reserve(ClampKeyCount(_reader.ReadLength()), ClampKeyCount(_reader.ReadLength()));
                 break;
             case RdbOpcode.Auxiliary:
                 ReadAuxiliary();
@@ -168,14 +168,14 @@ internal sealed class RdbLoader
             case RdbOpcode.Function2:
                 if (!Libraries.Add(_reader.ReadString().ToArray()) && !ReplacesKeys)
                 {
-                    throw _reader.Problem("The file contains a duplicate function library");
+                    throw _reader.Error("The file contains a duplicate function library");
                 }
 
                 break;
-            case RdbOpcode.FunctionOfCandidate:
+            case RdbOpcode.FunctionPreGa:
                 throw _reader.Unsupported("The file contains a function library in the unsupported Redis 7.0 release candidate format");
             case RdbOpcode.ModuleAuxiliary:
-                RdbModules.PassOver(_reader);
+                RdbModules.SkipAuxiliary(_reader);
                 break;
             case RdbOpcode.SlotSize:
                 // Skip the slot number, key count, and expiring key count. These sizing hints are only useful in cluster mode.
@@ -183,16 +183,16 @@ internal sealed class RdbLoader
                 _reader.ReadLength();
                 _reader.ReadLength();
                 break;
-            case RdbOpcode.HashTemplate when _version < RdbFormat.FirstOfValkey:
+            case RdbOpcode.HashTemplate when _version < RdbFormat.FirstValkeyVersion:
                 _values.Templates.ReadTemplate();
                 break;
             case RdbOpcode.End:
-                CheckEnd();
+                VerifyChecksum();
                 return false;
             case >= RdbOpcode.First:
-                throw _reader.Unsupported(RdbRefusals.OfRecord((RdbOpcode)type, _version));
+                throw _reader.Unsupported(RdbErrors.UnsupportedRecord((RdbOpcode)type, _version));
             default:
-                LoadEntry(RdbFormat.TypeOf(type, _version));
+                LoadEntry(RdbFormat.GetValueType(type, _version));
                 break;
         }
 
@@ -217,7 +217,7 @@ internal sealed class RdbLoader
         var key = ReadKey();
         if (!_database.Peek(key).IsNone && !(ReplacesKeys && _database.Remove(key)))
         {
-            throw _reader.Problem($"Duplicate key '{NameOf(key)}' in database {_database.Number}");
+            throw _reader.Error($"Duplicate key '{FormatKey(key)}' in database {_database.Number}");
         }
 
         var entry = ReadValue(type, key);
@@ -252,10 +252,10 @@ internal sealed class RdbLoader
         {
             return _values.Read(type, _database, key);
         }
-        catch (RdbException problem)
+        catch (RdbException exception)
         {
             throw new RdbException(
-                $"Can't load key '{NameOf(key)}' in database {_database.Number} (type {(byte)type}): {problem.Problem}", problem.Offset);
+                $"Can't load key '{FormatKey(key)}' in database {_database.Number} (type {(byte)type}): {exception.Reason}", exception.Offset);
         }
     }
 
@@ -267,7 +267,7 @@ internal sealed class RdbLoader
             _database.SetExpiry(entry, expiresAt == 0 ? 1 : expiresAt);
         }
 
-        entry.Access = _state.Uses.Restored(_idleSeconds, _frequency, _state.Now);
+        entry.Access = _state.AccessTracker.Restore(_idleSeconds, _frequency, _state.Now);
     }
 
     private ReadOnlySpan<byte> ReadKey()
@@ -282,19 +282,19 @@ internal sealed class RdbLoader
         return _key.AsSpan(0, key.Length);
     }
 
-    private static string NameOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key);
+    private static string FormatKey(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key);
 
     /// <summary>
     /// Returns the number of keys to preallocate. The count is capped by the file size, because a corrupt file can declare more keys than
     /// it could contain.
     /// </summary>
-    private int KeysOf(ulong count) => Consumer is null ? (int)Math.Min(count, (ulong)Math.Min(_mostKeys, int.MaxValue)) : 0;
+    private int ClampKeyCount(ulong count) => Consumer is null ? (int)Math.Min(count, (ulong)Math.Min(_maxKeys, int.MaxValue)) : 0;
 
     private void Select(ulong number) => _database = number < (ulong)_databases.Count
         ? _databases[(int)number]
-        : throw _reader.Problem($"The file contains keys in database {number}, but the 'databases' setting is only {_databases.Count}");
+        : throw _reader.Error($"The file contains keys in database {number}, but the 'databases' setting is only {_databases.Count}");
 
-    private void CheckEnd()
+    private void VerifyChecksum()
     {
         if (_version < RdbFormat.FirstVersionWithChecksum)
         {
@@ -305,7 +305,7 @@ internal sealed class RdbLoader
         var expected = BinaryPrimitives.ReadUInt64LittleEndian(_reader.Read(RdbFormat.ChecksumBytes));
         if (_settings.HasChecksum && expected != 0 && expected != actual)
         {
-            throw _reader.Problem($"The checksum is {actual:x16}, but {expected:x16} was expected");
+            throw _reader.Error($"The checksum is {actual:x16}, but {expected:x16} was expected");
         }
     }
 }

@@ -12,7 +12,7 @@ internal static class RdbModules
     private const int VersionBits = 10;
 
     /// <summary>Defines the opcodes that identify the type of each value in serialized module data.</summary>
-    private enum Part
+    private enum ModuleOpcode
     {
         End = 0,
         Signed = 1,
@@ -23,7 +23,7 @@ internal static class RdbModules
     }
 
     /// <summary>Decodes the module name, such as <c>ReJSON-RL</c>, from a module ID.</summary>
-    public static string NameOf(ulong number) => string.Create(NameLength, number >> VersionBits, static (name, bits) =>
+    public static string GetName(ulong number) => string.Create(NameLength, number >> VersionBits, static (name, bits) =>
     {
         for (var i = name.Length - 1; i >= 0; i--)
         {
@@ -37,24 +37,24 @@ internal static class RdbModules
     /// when they have no data.
     /// </summary>
     /// <exception cref="RdbException">The module has stored actual data.</exception>
-    public static void PassOver(RdbReader reader)
+    public static void SkipAuxiliary(RdbReader reader)
     {
         var module = reader.ReadLength();
 
         // Skip the opcode and value that indicate whether the data was written before or after the keys.
         reader.ReadLength();
         reader.ReadLength();
-        for (var part = (Part)reader.ReadLength(); part != Part.End; part = (Part)reader.ReadLength())
+        for (var opcode = (ModuleOpcode)reader.ReadLength(); opcode != ModuleOpcode.End; opcode = (ModuleOpcode)reader.ReadLength())
         {
-            var isNothing = part switch
+            var isEmpty = opcode switch
             {
-                Part.Signed or Part.Unsigned => reader.ReadLength() == 0,
-                Part.String => reader.ReadString().IsEmpty,
+                ModuleOpcode.Signed or ModuleOpcode.Unsigned => reader.ReadLength() == 0,
+                ModuleOpcode.String => reader.ReadString().IsEmpty,
                 _ => false,
             };
-            if (!isNothing)
+            if (!isEmpty)
             {
-                throw reader.Unsupported(RdbRefusals.OfModuleData(NameOf(module)));
+                throw reader.Unsupported(RdbErrors.ModuleData(GetName(module)));
             }
         }
     }

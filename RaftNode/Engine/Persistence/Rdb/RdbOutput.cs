@@ -8,7 +8,7 @@ namespace RaftNode.Persistence.Rdb;
 internal sealed class RdbOutput(Stream target, bool hasChecksum)
 {
     /// <summary>The number of bytes to buffer before writing, when latency doesn't matter.</summary>
-    private const int PieceBytes = 256 * 1024;
+    private const int ChunkBytes = 256 * 1024;
 
     private readonly RdbCompressor _compressor = new();
     private ulong _checksum;
@@ -29,9 +29,9 @@ internal sealed class RdbOutput(Stream target, bool hasChecksum)
     }
 
     /// <summary>Writes and clears the buffer if it has reached the chunk size.</summary>
-    public void WriteFull(RdbBuffer buffer)
+    public void WriteIfFull(RdbBuffer buffer)
     {
-        if (buffer.Count >= PieceBytes)
+        if (buffer.Count >= ChunkBytes)
         {
             Write(buffer);
             buffer.Clear();

@@ -14,10 +14,10 @@ internal sealed class RdbReader
     /// The maximum LZF expansion ratio, since three compressed bytes expand to at most 264. A string that declares a higher ratio is
     /// rejected as corrupt before memory is allocated for it.
     /// </summary>
-    private const int MostFromByte = 88;
+    private const int MaxExpansionRatio = 88;
 
     private readonly Stream? _source;
-    private readonly int _longestString;
+    private readonly int _maxStringLength;
     private byte[] _bytes;
     private int _at;
     private int _end;
@@ -28,23 +28,23 @@ internal sealed class RdbReader
 
     /// <summary>Initializes a reader that reads from a stream.</summary>
     /// <param name="source">The stream to read from.</param>
-    /// <param name="longestString">
+    /// <param name="maxStringLength">
     /// The maximum length of a string, in bytes. Longer strings are rejected because they can't be stored.
     /// </param>
-    public RdbReader(Stream source, int longestString = StoreSettings.MostBlockBytes)
+    public RdbReader(Stream source, int maxStringLength = StoreSettings.MaxBlockBytes)
     {
         _source = source;
         _bytes = new byte[BufferBytes];
-        _longestString = longestString;
+        _maxStringLength = maxStringLength;
     }
 
     /// <summary>Initializes a reader that reads from a byte array.</summary>
     /// <inheritdoc cref="RdbReader(Stream, int)" path="/param"/>
-    public RdbReader(byte[] bytes, int longestString = StoreSettings.MostBlockBytes)
+    public RdbReader(byte[] bytes, int maxStringLength = StoreSettings.MaxBlockBytes)
     {
         _bytes = bytes;
         _end = bytes.Length;
-        _longestString = longestString;
+        _maxStringLength = maxStringLength;
     }
 
     /// <summary>Gets the number of bytes read so far.</summary>
@@ -90,7 +90,7 @@ internal sealed class RdbReader
     public ulong ReadLength()
     {
         var length = ReadLength(out var isEncoded);
-        return isEncoded ? throw Problem("Expected a length but found a string encoding marker") : length;
+        return isEncoded ? throw Error("Expected a length but found a string encoding marker") : length;
     }
 
     /// <summary>Reads a string in any encoding: raw, integer, or LZF-compressed.</summary>
@@ -99,29 +99,29 @@ internal sealed class RdbReader
         var length = ReadLength(out var isEncoded);
         if (!isEncoded)
         {
-            return Read(LengthOf(length));
+            return Read(CheckLength(length));
         }
 
         switch ((RdbStringEncoding)length)
         {
             case RdbStringEncoding.Int8:
-                return TextOf((sbyte)ReadByte());
+                return FormatInteger((sbyte)ReadByte());
             case RdbStringEncoding.Int16:
-                return TextOf(BinaryPrimitives.ReadInt16LittleEndian(Read(sizeof(short))));
+                return FormatInteger(BinaryPrimitives.ReadInt16LittleEndian(Read(sizeof(short))));
             case RdbStringEncoding.Int32:
-                return TextOf(BinaryPrimitives.ReadInt32LittleEndian(Read(sizeof(int))));
+                return FormatInteger(BinaryPrimitives.ReadInt32LittleEndian(Read(sizeof(int))));
             case RdbStringEncoding.Lzf:
                 return ReadCompressed();
             default:
-                throw Problem($"Unknown string encoding {length}");
+                throw Error($"Unknown string encoding {length}");
         }
     }
 
     /// <summary>Creates an exception for invalid data at the current position.</summary>
-    public RdbException Problem(string problem) => new(problem, Position);
+    public RdbException Error(string reason) => new(reason, Position);
 
     /// <summary>Creates an exception for valid but unsupported data at the current position.</summary>
-    public RdbException Unsupported(string problem) => new(problem, Position) { IsUnsupported = true };
+    public RdbException Unsupported(string reason) => new(reason, Position) { IsUnsupported = true };
 
     private ulong ReadLength(out bool isEncoded)
     {
@@ -138,21 +138,21 @@ internal sealed class RdbReader
                 {
                     RdbLength.Bits32 => BinaryPrimitives.ReadUInt32BigEndian(Read(sizeof(uint))),
                     RdbLength.Bits64 => BinaryPrimitives.ReadUInt64BigEndian(Read(sizeof(ulong))),
-                    _ => throw Problem($"Unknown length encoding 0x{first:x2}"),
+                    _ => throw Error($"Unknown length encoding 0x{first:x2}"),
                 };
         }
     }
 
     private ReadOnlySpan<byte> ReadCompressed()
     {
-        var compressedLength = LengthOf(ReadLength());
+        var compressedLength = CheckLength(ReadLength());
         var claimedLength = ReadLength();
-        if (claimedLength > (ulong)compressedLength * MostFromByte)
+        if (claimedLength > (ulong)compressedLength * MaxExpansionRatio)
         {
-            throw Problem($"A compressed string of {compressedLength} bytes declares an invalid original length of {claimedLength} bytes");
+            throw Error($"A compressed string of {compressedLength} bytes declares an invalid original length of {claimedLength} bytes");
         }
 
-        var length = LengthOf(claimedLength);
+        var length = CheckLength(claimedLength);
         var compressed = Read(compressedLength);
         if (_text.Length < length)
         {
@@ -160,19 +160,19 @@ internal sealed class RdbReader
         }
 
         var text = _text.AsSpan(0, length);
-        return Lzf.TryDecompress(compressed, text) ? text : throw Problem("A compressed string is corrupt");
+        return Lzf.TryDecompress(compressed, text) ? text : throw Error("A compressed string is corrupt");
     }
 
-    private ReadOnlySpan<byte> TextOf(int number)
+    private ReadOnlySpan<byte> FormatInteger(int number)
     {
         Utf8Formatter.TryFormat(number, _text, out var length);
         return _text.AsSpan(0, length);
     }
 
-    private int LengthOf(ulong length) =>
-        length <= (ulong)_longestString
+    private int CheckLength(ulong length) =>
+        length <= (ulong)_maxStringLength
             ? (int)length
-            : throw Problem($"A string declares a length of {length} bytes, which exceeds the maximum of {_longestString}");
+            : throw Error($"A string declares a length of {length} bytes, which exceeds the maximum of {_maxStringLength}");
 
     /// <summary>
     /// Reads from the stream until the specified number of bytes is buffered. The buffer grows only as data arrives, because the requested
@@ -183,7 +183,7 @@ internal sealed class RdbReader
         Checksum();
         if (_source is null)
         {
-            throw End();
+            throw UnexpectedEnd();
         }
 
         _bytes.AsSpan(_at, _end - _at).CopyTo(_bytes);
@@ -201,12 +201,12 @@ internal sealed class RdbReader
             var read = _source.Read(_bytes, _end, _bytes.Length - _end);
             if (read == 0)
             {
-                throw End();
+                throw UnexpectedEnd();
             }
 
             _end += read;
         }
     }
 
-    private RdbException End() => new("Unexpected end of data", _start + _end);
+    private RdbException UnexpectedEnd() => new("Unexpected end of data", _start + _end);
 }

@@ -18,8 +18,8 @@ internal static class RdbSaver
     {
         var buffer = new RdbBuffer();
         var output = new RdbOutput(target, settings.HasChecksum);
-        var file = new RdbFileWriter(new RdbWriter(buffer, settings.Compresses), state, () => output.WriteFull(buffer));
-        file.WriteHead(auxiliary, databases, hasScripts);
+        var file = new RdbFileWriter(new RdbWriter(buffer, settings.Compresses), state, () => output.WriteIfFull(buffer));
+        file.WriteHeader(auxiliary, databases, hasScripts);
         foreach (var database in databases)
         {
             Blocks.ForEach(database.Scan, block => file.WriteEntry(database.Number, new Entry(block)));

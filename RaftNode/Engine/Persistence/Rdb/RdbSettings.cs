@@ -10,5 +10,5 @@ internal sealed class RdbSettings
     public bool HasChecksum { get; set; } = true;
 
     /// <summary>Gets or sets the maximum size of a DUMP payload, in bytes. A payload must fit in a single array.</summary>
-    public int MaxPayloadBytes { get; set; } = RdbBuffer.MostBytes;
+    public int MaxPayloadBytes { get; set; } = RdbBuffer.MaxArrayBytes;
 }

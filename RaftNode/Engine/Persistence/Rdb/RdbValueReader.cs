@@ -19,8 +19,8 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
 
     public HashTemplates Templates => field ??= new HashTemplates(this);
 
-    /// <summary>Gets the <see cref="Adaptation"/> messages for the corrections applied to the values read so far.</summary>
-    public HashSet<string> Adaptations { get; } = [];
+    /// <summary>Gets the <see cref="LoadCorrections"/> messages for the corrections applied to the values read so far.</summary>
+    public HashSet<string> Corrections { get; } = [];
 
     /// <summary>Reads the next value and stores it under a key that doesn't exist yet.</summary>
     /// <returns>The new entry, or <see cref="Entry.None"/> if the value is an empty collection, which can't be stored.</returns>
@@ -31,9 +31,9 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
         State.IsLoading = true;
         try
         {
-            var description = TypeTable.Of(type) ?? throw ProblemOf(type);
+            var description = TypeTable.Get(type) ?? throw CreateTypeError(type);
             var entry = description.Read(type, this, new RdbTarget(database, place, key));
-            if (!description.MayBeEmpty && IsEmpty(entry))
+            if (!description.CanBeEmpty && IsEmpty(entry))
             {
                 database.Remove(key);
                 return Entry.None;
@@ -56,7 +56,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
     public Listpack ReadListpack()
     {
         var bytes = Reader.ReadString();
-        return Listpack.IsValid(bytes) ? Listpack.From(bytes) : throw Reader.Problem("A listpack is corrupt");
+        return Listpack.IsValid(bytes) ? Listpack.From(bytes) : throw Reader.Error("A listpack is corrupt");
     }
 
     /// <summary>Reads a ziplist and converts it to a listpack.</summary>
@@ -70,7 +70,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
             listpack = listpack.Append(ziplist.Current.Text(scratch));
         }
 
-        return Whole(listpack, ziplist.IsDamaged, "A ziplist is corrupt");
+        return EnsureValid(listpack, ziplist.IsCorrupt, "A ziplist is corrupt");
     }
 
     /// <summary>Reads a zipmap and converts it to a listpack.</summary>
@@ -83,32 +83,32 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
             listpack = listpack.Append(zipmap.Field).Append(zipmap.Value);
         }
 
-        return Whole(listpack, zipmap.IsDamaged, "A zipmap is corrupt");
+        return EnsureValid(listpack, zipmap.IsCorrupt, "A zipmap is corrupt");
     }
 
-    private Listpack Whole(Listpack listpack, bool isDamaged, string problem)
+    private Listpack EnsureValid(Listpack listpack, bool isCorrupt, string error)
     {
-        if (!isDamaged)
+        if (!isCorrupt)
         {
             return listpack;
         }
 
         Listpack.Free(listpack.Block);
-        throw Reader.Problem(problem);
+        throw Reader.Error(error);
     }
 
     /// <summary>Creates the exception for a value whose type this server doesn't support.</summary>
-    private RdbException ProblemOf(RdbType type) => type switch
+    private RdbException CreateTypeError(RdbType type) => type switch
     {
-        RdbType.Module or RdbType.Module2 => Reader.Unsupported(RdbRefusals.OfModuleKey(RdbModules.NameOf(Reader.ReadLength()))),
-        RdbType.Unused => Reader.Problem("The value has an invalid RDB type"),
-        _ => Reader.Unsupported(RdbRefusals.OfType(type)),
+        RdbType.Module or RdbType.Module2 => Reader.Unsupported(RdbErrors.ModuleKey(RdbModules.GetName(Reader.ReadLength()))),
+        RdbType.Unused => Reader.Error("The value has an invalid RDB type"),
+        _ => Reader.Unsupported(RdbErrors.UnsupportedType(type)),
     };
 
     private bool IsEmpty(Entry entry) => entry.Encoding switch
     {
         DataEncoding.Listpack => new Listpack(entry.ValueBlock).Count == 0,
         DataEncoding.Intset => new Intset(entry.ValueBlock).Count == 0,
-        _ => State.Objects[entry.ObjectNumber].Pieces == 0,
+        _ => State.Objects[entry.ObjectNumber].AllocationCount == 0,
     };
 }

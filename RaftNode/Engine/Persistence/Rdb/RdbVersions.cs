@@ -8,19 +8,19 @@ namespace RaftNode.Persistence.Rdb;
 internal static class RdbVersions
 {
     /// <summary>Returns the oldest RDB version that can represent all data in the specified databases.</summary>
-    public static int Of(IReadOnlyList<Keyspace> databases) => databases
-        .SelectMany(static database => database.ExtendedStreams.Select(static one => Of((StreamValue)one.Value)))
-        .Append(databases.Any(static database => database.WithTimesCount > 0) ? RdbFormat.VersionWithTimes : RdbFormat.Version)
+    public static int GetRequired(IReadOnlyList<Keyspace> databases) => databases
+        .SelectMany(static database => database.ExtendedStreams.Select(static one => GetRequired((StreamValue)one.Value)))
+        .Append(databases.Any(static database => database.FieldTtlKeyCount > 0) ? RdbFormat.VersionWithFieldTtl : RdbFormat.Version)
         .Max();
 
-    public static int Of(Entry entry, ObjectStore objects) => entry.Encoding switch
+    public static int GetRequired(Entry entry, ObjectStore objects) => entry.Encoding switch
     {
-        DataEncoding.TableWithTimes => RdbFormat.VersionWithTimes,
-        DataEncoding.Stream => Of((StreamValue)objects[entry.ObjectNumber]),
+        DataEncoding.TableWithTtls => RdbFormat.VersionWithFieldTtl,
+        DataEncoding.Stream => GetRequired((StreamValue)objects[entry.ObjectNumber]),
         _ => RdbFormat.Version,
     };
 
-    public static int Of(StreamValue stream) =>
+    public static int GetRequired(StreamValue stream) =>
         stream.HasReleasedEntries ? RdbFormat.VersionWithReleasedEntries
         : stream.Producers is not null ? RdbFormat.VersionWithProducers
         : RdbFormat.Version;
@@ -39,15 +39,15 @@ internal static class RdbVersions
             foreach (var (entry, value) in database.ExtendedStreams)
             {
                 var stream = (StreamValue)value;
-                if (Of(stream) > version && (stream.HasReleasedEntries || stream.Producers?.CountLive(state.Now) > 0))
+                if (GetRequired(stream) > version && (stream.HasReleasedEntries || stream.Producers?.CountLive(state.Now) > 0))
                 {
-                    return (database.Number, entry, Of(stream));
+                    return (database.Number, entry, GetRequired(stream));
                 }
             }
 
-            if (version < RdbFormat.VersionWithTimes && FindExpiringFields(database, state) is { IsNone: false } hash)
+            if (version < RdbFormat.VersionWithFieldTtl && FindExpiringFields(database, state) is { IsNone: false } hash)
             {
-                return (database.Number, hash, RdbFormat.VersionWithTimes);
+                return (database.Number, hash, RdbFormat.VersionWithFieldTtl);
             }
         }
 
@@ -60,8 +60,8 @@ internal static class RdbVersions
         do
         {
             blocks.Clear();
-            cursor = database.ScanWithTimes(cursor, blocks);
-            var block = blocks.Find(one => ((ITimedValue)state.Objects[new Entry(one).ObjectNumber]).FirstEnd != long.MaxValue);
+            cursor = database.ScanFieldTtlKeys(cursor, blocks);
+            var block = blocks.Find(one => ((IExpiringElements)state.Objects[new Entry(one).ObjectNumber]).EarliestExpiry != long.MaxValue);
             if (!block.IsNone)
             {
                 return new Entry(block);

@@ -21,7 +21,7 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
     public RdbBuffer Target { get; set; } = target;
 
     /// <summary>Gets the newest RDB version whose types may be written. State that this version can't represent is omitted.</summary>
-    public int Version { get; init; } = RdbFormat.NewestOfRedis;
+    public int Version { get; init; } = RdbFormat.LatestRedisVersion;
 
     public void WriteByte(byte value)
     {

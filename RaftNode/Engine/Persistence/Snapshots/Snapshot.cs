@@ -18,16 +18,16 @@ internal sealed class Snapshot : ISnapshot
     /// <summary>
     /// The number of consecutive snapshots that can be aborted before the one-byte epoch stored in each entry wraps around.
     /// </summary>
-    private const int MaxGivenUp = byte.MaxValue - 1;
+    private const int MaxAbortedEpochs = byte.MaxValue - 1;
 
     private readonly StoreState _state;
     private readonly SnapshotLimits _limits;
     private readonly SnapshotSections _output;
-    private readonly Queue<DatabaseWalk> _walks = new();
-    private readonly Queue<IOpenValue> _open = new();
+    private readonly Queue<DatabaseScan> _scans = new();
+    private readonly Queue<IIncrementalWriter> _open = new();
 
     // Maps each value that is being written incrementally to its size in bytes if the snapshot is its only owner, or to 0 otherwise.
-    private readonly Dictionary<IStoredValue, long> _keptBytes = [];
+    private readonly Dictionary<IStoredValue, long> _retainedBytes = [];
 
     /// <summary>Starts a snapshot of the current data.</summary>
     /// <param name="state">The store state, which must not have a snapshot in progress.</param>
@@ -55,12 +55,12 @@ internal sealed class Snapshot : ISnapshot
 
         _state = state;
         _limits = limits;
-        _output = new SnapshotSections(rent, settings.Compresses, state, limits.PieceBytes, version ?? RdbFormat.NewestOfRedis);
+        _output = new SnapshotSections(rent, settings.Compresses, state, limits.ChunkBytes, version ?? RdbFormat.LatestRedisVersion);
         BeginEpoch(databases);
-        _output.Entries.File.WriteHead(auxiliary, databases, hasScripts, version);
+        _output.Entries.File.WriteHeader(auxiliary, databases, hasScripts, version);
         foreach (var database in databases.Where(database => database.Count > 0))
         {
-            _walks.Enqueue(new DatabaseWalk(database.Keys, database.Number));
+            _scans.Enqueue(new DatabaseScan(database.Keys, database.Number));
         }
 
         state.Snapshot = this;
@@ -69,7 +69,7 @@ internal sealed class Snapshot : ISnapshot
     /// <summary>Gets the number of keys that have been written or are being written.</summary>
     public long WrittenKeys { get; private set; }
 
-    public long KeptBytes { get; private set; }
+    public long RetainedBytes { get; private set; }
 
     public bool IsDone { get; private set; }
 
@@ -84,22 +84,22 @@ internal sealed class Snapshot : ISnapshot
                 Close(_open.Dequeue());
             }
         }
-        else if (!_walks.TryPeek(out var walk))
+        else if (!_scans.TryPeek(out var scan))
         {
             Finish();
         }
-        else if (!walk.IsDone)
+        else if (!scan.IsDone)
         {
-            Visit(walk);
+            Visit(scan);
         }
         else
         {
-            Leave(_walks.Dequeue());
+            Release(_scans.Dequeue());
         }
     }
 
     /// <summary>Gets the next chunk of the RDB file, if one is ready.</summary>
-    public bool TryTake(out RdbBuffer piece) => _output.TryTake(out piece);
+    public bool TryTake(out RdbBuffer chunk) => _output.TryTake(out chunk);
 
     /// <summary>Aborts the snapshot. Any output produced so far must be discarded.</summary>
     public void Abort()
@@ -110,39 +110,39 @@ internal sealed class Snapshot : ISnapshot
             Close(open);
         }
 
-        while (_walks.TryDequeue(out var walk))
+        while (_scans.TryDequeue(out var scan))
         {
-            Leave(walk);
+            Release(scan);
         }
     }
 
     public void BeforeChange(HashIndex<EntryLayout> keys, Entry entry)
     {
-        var walk = _walks.FirstOrDefault(walk => walk.Keys == keys)
+        var scan = _scans.FirstOrDefault(scan => scan.Keys == keys)
             ?? throw new InvalidOperationException("Internal error: an entry that the snapshot scan missed is being modified.");
-        Write(walk.Number, entry);
+        Write(scan.Number, entry);
     }
 
-    public bool Keeps(HashIndex<EntryLayout> keys)
+    public bool TryRetain(HashIndex<EntryLayout> keys)
     {
-        var walk = _walks.FirstOrDefault(walk => walk.Keys == keys);
-        if (walk is not null)
+        var scan = _scans.FirstOrDefault(scan => scan.Keys == keys);
+        if (scan is not null)
         {
-            walk.KeptBytes = Math.Max(1, DetachedKeys.BytesOf(keys, _state.Objects, IStoredObject.FewSamples));
-            KeptBytes += walk.KeptBytes;
+            scan.RetainedBytes = Math.Max(1, DetachedKeys.EstimateBytes(keys, _state.Objects, IStoredObject.QuickSampleCount));
+            RetainedBytes += scan.RetainedBytes;
         }
 
-        return walk is not null;
+        return scan is not null;
     }
 
-    public bool Keeps(IStoredValue value)
+    public bool TryRetain(IStoredValue value)
     {
-        var isOpen = _keptBytes.ContainsKey(value);
+        var isOpen = _retainedBytes.ContainsKey(value);
         if (isOpen)
         {
-            var bytes = Math.Max(1, value.BytesTaken(IStoredObject.FewSamples));
-            _keptBytes[value] = bytes;
-            KeptBytes += bytes;
+            var bytes = Math.Max(1, value.GetMemoryUsage(IStoredObject.QuickSampleCount));
+            _retainedBytes[value] = bytes;
+            RetainedBytes += bytes;
         }
 
         return isOpen;
@@ -154,28 +154,28 @@ internal sealed class Snapshot : ISnapshot
     /// </summary>
     private void BeginEpoch(IReadOnlyList<Keyspace> databases)
     {
-        if (_state.GivenUpEpochs == MaxGivenUp)
+        if (_state.AbandonedEpochs == MaxAbortedEpochs)
         {
             foreach (var database in databases)
             {
                 Blocks.ForEach(database.Scan, block => new Entry(block).Epoch = _state.Epoch);
             }
 
-            _state.GivenUpEpochs = 0;
+            _state.AbandonedEpochs = 0;
         }
 
         _state.Epoch++;
-        _state.GivenUpEpochs++;
+        _state.AbandonedEpochs++;
     }
 
-    private void Visit(DatabaseWalk walk)
+    private void Visit(DatabaseScan scan)
     {
-        foreach (var block in walk.Next())
+        foreach (var block in scan.Next())
         {
             var entry = new Entry(block);
             if (entry.Epoch != _state.Epoch)
             {
-                Write(walk.Number, entry);
+                Write(scan.Number, entry);
                 entry.Epoch = _state.Epoch;
             }
         }
@@ -188,7 +188,7 @@ internal sealed class Snapshot : ISnapshot
         {
             Open(database, entry, _state.Objects[entry.ObjectNumber]);
         }
-        else if (entry.Encoding == DataEncoding.Raw && entry.ValueLength > _limits.StringBytesAtOnce)
+        else if (entry.Encoding == DataEncoding.Raw && entry.ValueLength > _limits.StringBytesPerStep)
         {
             Open(database, entry);
         }
@@ -203,8 +203,8 @@ internal sealed class Snapshot : ISnapshot
     /// elements can be large.
     /// </summary>
     private bool IsLarge(IStoredValue value) =>
-        value.Pieces > (value is Quicklist ? _limits.NodesAtOnce : _limits.ElementsAtOnce)
-            || value.BytesTaken(samples: value.Pieces) > _limits.BytesAtOnce;
+        value.AllocationCount > (value is Quicklist ? _limits.NodesPerStep : _limits.ElementsPerStep)
+            || value.GetMemoryUsage(samples: value.AllocationCount) > _limits.BytesPerStep;
 
     private void Open(int database, Entry entry, IStoredValue value)
     {
@@ -212,36 +212,36 @@ internal sealed class Snapshot : ISnapshot
         section.File.WriteKey(database, entry);
         _open.Enqueue(value switch
         {
-            Quicklist list => new OpenList(section, list),
-            StreamValue stream => new OpenStream(section, stream, _output.Open, _limits.ElementsAtOnce, _state.Observer),
-            _ => new OpenTable(section, (ITableDescription)TypeTable.Of(entry), (IStoredTable)value),
+            Quicklist list => new IncrementalListWriter(section, list),
+            StreamValue stream => new IncrementalStreamWriter(section, stream, _output.Open, _limits.ElementsPerStep, _state.Observer),
+            _ => new IncrementalTableWriter(section, (ITableDescriptor)TypeTable.Get(entry), (IStoredTable)value),
         });
-        _keptBytes.Add(value, 0);
+        _retainedBytes.Add(value, 0);
     }
 
     private void Open(int database, Entry entry)
     {
         var section = _output.Open();
         section.File.WriteKey(database, entry);
-        _open.Enqueue(new OpenString(section, entry, _limits.PieceBytes, _state.OpenStrings));
+        _open.Enqueue(new IncrementalStringWriter(section, entry, _limits.ChunkBytes, _state.OpenStrings));
     }
 
-    private void Close(IOpenValue open)
+    private void Close(IIncrementalWriter open)
     {
         open.Close();
-        if (open.Value is { } value && _keptBytes.Remove(value, out var bytes) && bytes > 0)
+        if (open.Value is { } value && _retainedBytes.Remove(value, out var bytes) && bytes > 0)
         {
-            KeptBytes -= bytes;
+            RetainedBytes -= bytes;
             _state.Observer.Discarded(value);
         }
     }
 
-    private void Leave(DatabaseWalk walk)
+    private void Release(DatabaseScan scan)
     {
-        if (walk.KeptBytes > 0)
+        if (scan.RetainedBytes > 0)
         {
-            KeptBytes -= walk.KeptBytes;
-            _state.Observer.Discarded(new DetachedKeys(walk.Keys, _state));
+            RetainedBytes -= scan.RetainedBytes;
+            _state.Observer.Discarded(new DetachedKeys(scan.Keys, _state));
         }
     }
 
@@ -250,7 +250,7 @@ internal sealed class Snapshot : ISnapshot
         _output.Entries.File.WriteEnd();
         _output.Complete();
         _state.Snapshot = null;
-        _state.GivenUpEpochs = 0;
+        _state.AbandonedEpochs = 0;
         IsDone = true;
     }
 }

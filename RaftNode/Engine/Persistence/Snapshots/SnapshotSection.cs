@@ -7,15 +7,15 @@ namespace RaftNode.Persistence.Snapshots;
 internal sealed class SnapshotSection
 {
     private readonly Func<RdbBuffer> _rent;
-    private readonly int _pieceBytes;
+    private readonly int _chunkBytes;
     private readonly Queue<RdbBuffer> _full = new();
 
-    public SnapshotSection(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes, int version)
+    public SnapshotSection(Func<RdbBuffer> rent, bool compresses, StoreState state, int chunkBytes, int version)
     {
         _rent = rent;
-        _pieceBytes = pieceBytes;
+        _chunkBytes = chunkBytes;
         Writer = new RdbWriter(rent(), compresses) { Version = version };
-        File = new RdbFileWriter(Writer, state, Cut);
+        File = new RdbFileWriter(Writer, state, FlushIfFull);
     }
 
     public RdbWriter Writer { get; }
@@ -26,9 +26,9 @@ internal sealed class SnapshotSection
     public bool IsComplete { get; private set; }
 
     /// <summary>Queues the current buffer for output and starts a new one if the buffer has reached the chunk size.</summary>
-    public void Cut()
+    public void FlushIfFull()
     {
-        if (Writer.Target.Count >= _pieceBytes)
+        if (Writer.Target.Count >= _chunkBytes)
         {
             _full.Enqueue(Writer.Target);
             Writer.Target = _rent();
@@ -43,11 +43,11 @@ internal sealed class SnapshotSection
     }
 
     /// <summary>Moves the finished chunks to the specified queue.</summary>
-    public void MoveTo(Queue<RdbBuffer> pieces)
+    public void MoveTo(Queue<RdbBuffer> chunks)
     {
-        while (_full.TryDequeue(out var piece))
+        while (_full.TryDequeue(out var chunk))
         {
-            pieces.Enqueue(piece);
+            chunks.Enqueue(chunk);
         }
     }
 }

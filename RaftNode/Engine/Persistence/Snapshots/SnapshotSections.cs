@@ -7,7 +7,7 @@ namespace RaftNode.Persistence.Snapshots;
 /// <remarks>
 /// The first section is output as it grows. Later sections are buffered in memory until the sections before them are complete.
 /// </remarks>
-internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes, int version)
+internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, StoreState state, int chunkBytes, int version)
 {
     private readonly Queue<SnapshotSection> _sections = new();
     private readonly Queue<RdbBuffer> _ready = new();
@@ -46,7 +46,7 @@ internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, St
     }
 
     /// <summary>Gets the next chunk of the RDB file, if one is ready.</summary>
-    public bool TryTake(out RdbBuffer piece)
+    public bool TryTake(out RdbBuffer chunk)
     {
         while (_sections.TryPeek(out var first))
         {
@@ -59,8 +59,8 @@ internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, St
             _sections.Dequeue();
         }
 
-        return _ready.TryDequeue(out piece!);
+        return _ready.TryDequeue(out chunk!);
     }
 
-    private SnapshotSection Create() => new(rent, compresses, state, pieceBytes, version);
+    private SnapshotSection Create() => new(rent, compresses, state, chunkBytes, version);
 }

@@ -15,7 +15,7 @@ internal sealed class SnapshotWriter
     public const long MaxPendingBytes = 4 * 1024 * 1024;
 
     /// <summary>The number of queued bytes below which the producer is woken to resume.</summary>
-    private const long FewPendingBytes = MaxPendingBytes / 2;
+    private const long ResumeThresholdBytes = MaxPendingBytes / 2;
 
     /// <summary>
     /// The maximum number of buffers to pool for reuse, which matches the number of chunks that are normally queued at once.
@@ -25,7 +25,7 @@ internal sealed class SnapshotWriter
     /// <summary>The maximum capacity of a pooled buffer. Buffers that grew larger to hold a large value are discarded.</summary>
     private const int MaxSpareBytes = 256 * 1024;
 
-    private readonly BlockingCollection<RdbBuffer> _pieces = new(new ConcurrentQueue<RdbBuffer>());
+    private readonly BlockingCollection<RdbBuffer> _chunks = new(new ConcurrentQueue<RdbBuffer>());
     private readonly ConcurrentQueue<RdbBuffer> _spare = new();
     private readonly Func<ISnapshotTarget> _open;
     private readonly RdbSettings _settings;
@@ -46,7 +46,7 @@ internal sealed class SnapshotWriter
         _open = open;
         _settings = settings;
         _wake = wake;
-        _join = (startThread ?? StartOfSystem)(Run);
+        _join = (startThread ?? StartDefaultThread)(Run);
     }
 
     /// <summary>Gets a value indicating whether the write queue is full and the producer should pause.</summary>
@@ -59,20 +59,20 @@ internal sealed class SnapshotWriter
     public bool IsDone => _isDone;
 
     /// <summary>Gets the error that caused the snapshot to fail, if any. The value is valid once the writer has finished.</summary>
-    public IOException? Problem { get; private set; }
+    public IOException? Error { get; private set; }
 
     /// <summary>Returns an empty buffer, reusing a pooled buffer if one is available.</summary>
     public RdbBuffer Rent() => _spare.TryDequeue(out var spare) ? spare : new RdbBuffer();
 
     /// <summary>Queues a chunk for writing. The caller must not use the buffer afterward.</summary>
-    public void Write(RdbBuffer piece)
+    public void Write(RdbBuffer chunk)
     {
-        Interlocked.Add(ref _pendingBytes, piece.Count);
-        _pieces.Add(piece);
+        Interlocked.Add(ref _pendingBytes, chunk.Count);
+        _chunks.Add(chunk);
     }
 
     /// <summary>Signals that all chunks have been queued.</summary>
-    public void Complete() => _pieces.CompleteAdding();
+    public void Complete() => _chunks.CompleteAdding();
 
     /// <summary>Cancels the snapshot, even if it is waiting for approval. A snapshot that hasn't been committed yet is discarded.</summary>
     public void Cancel()
@@ -86,7 +86,7 @@ internal sealed class SnapshotWriter
     /// <summary>Blocks until the writer thread exits.</summary>
     public void Join() => _join();
 
-    private static Action StartOfSystem(Action run)
+    private static Action StartDefaultThread(Action run)
     {
         var thread = new Thread(() => run()) { IsBackground = true, Name = "snapshot" };
         thread.UnsafeStart();
@@ -100,9 +100,9 @@ internal sealed class SnapshotWriter
             using var target = _open();
             WriteTo(target, _cancellation.Token);
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            Problem = problem;
+            Error = exception;
         }
         catch (OperationCanceledException) when (_cancellation.IsCancellationRequested)
         {
@@ -116,10 +116,10 @@ internal sealed class SnapshotWriter
     private void WriteTo(ISnapshotTarget target, CancellationToken cancellation)
     {
         var output = new RdbOutput(target.Stream, _settings.HasChecksum);
-        foreach (var piece in _pieces.GetConsumingEnumerable(cancellation))
+        foreach (var chunk in _chunks.GetConsumingEnumerable(cancellation))
         {
-            output.Write(piece);
-            Release(piece);
+            output.Write(chunk);
+            Release(chunk);
         }
 
         output.WriteChecksum();
@@ -132,18 +132,18 @@ internal sealed class SnapshotWriter
         }
     }
 
-    private void Release(RdbBuffer piece)
+    private void Release(RdbBuffer chunk)
     {
-        var after = Interlocked.Add(ref _pendingBytes, -piece.Count);
-        if (after < FewPendingBytes && after + piece.Count >= FewPendingBytes)
+        var after = Interlocked.Add(ref _pendingBytes, -chunk.Count);
+        if (after < ResumeThresholdBytes && after + chunk.Count >= ResumeThresholdBytes)
         {
             _wake();
         }
 
-        piece.Clear();
-        if (piece.Capacity <= MaxSpareBytes && _spare.Count < MaxSpareBuffers)
+        chunk.Clear();
+        if (chunk.Capacity <= MaxSpareBytes && _spare.Count < MaxSpareBuffers)
         {
-            _spare.Enqueue(piece);
+            _spare.Enqueue(chunk);
         }
     }
 }

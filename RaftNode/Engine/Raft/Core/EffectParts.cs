@@ -16,7 +16,7 @@ internal readonly record struct ReadOutcome(long Token, bool IsConfirmed, long I
 /// </param>
 /// <param name="Offset">The byte offset of the chunk in the snapshot.</param>
 /// <param name="MaxBytes">The maximum size of the chunk, in bytes.</param>
-internal readonly record struct SnapshotPartWanted(ulong To, LogPosition Position, long Offset, int MaxBytes);
+internal readonly record struct SnapshotChunkRequest(ulong To, LogPosition Position, long Offset, int MaxBytes);
 
 /// <summary>Represents a chunk of a local snapshot that is ready to be sent to another node.</summary>
 /// <param name="To">The ID of the receiving node.</param>
@@ -24,7 +24,7 @@ internal readonly record struct SnapshotPartWanted(ulong To, LogPosition Positio
 /// <param name="Offset">The byte offset of the chunk in the snapshot.</param>
 /// <param name="Total">The total size of the snapshot, in bytes.</param>
 /// <param name="Data">The contents of the chunk.</param>
-internal readonly record struct SnapshotPart(ulong To, LogPosition Position, long Offset, long Total, ReadOnlyMemory<byte> Data);
+internal readonly record struct SnapshotChunk(ulong To, LogPosition Position, long Offset, long Total, ReadOnlyMemory<byte> Data);
 
 /// <summary>
 /// Represents a snapshot chunk received from the leader. A chunk at offset 0 starts a new snapshot and discards any earlier chunks.
@@ -33,18 +33,18 @@ internal readonly record struct SnapshotPart(ulong To, LogPosition Position, lon
 /// <param name="Offset">The byte offset of the chunk in the snapshot. Each chunk starts where the previous chunk ended.</param>
 /// <param name="Total">The total size of the snapshot, in bytes.</param>
 /// <param name="Data">The contents of the chunk.</param>
-internal readonly record struct SnapshotPartReceived(SnapshotContent Content, long Offset, long Total, ReadOnlyMemory<byte> Data)
+internal readonly record struct ReceivedSnapshotChunk(SnapshotMetadata Content, long Offset, long Total, ReadOnlyMemory<byte> Data)
 {
     /// <summary>Gets a value indicating whether this chunk completes the snapshot.</summary>
     /// <remarks>
-    /// After the last chunk, the host must persist and load the snapshot, and then call <see cref="RaftMember.SnapshotInstalled"/> or
-    /// <see cref="RaftMember.SnapshotFailed"/>. The node accepts no log entries until then.
+    /// After the last chunk, the host must persist and load the snapshot, and then call <see cref="RaftCore.SnapshotInstalled"/> or
+    /// <see cref="RaftCore.SnapshotFailed"/>. The node accepts no log entries until then.
     /// </remarks>
     public bool IsLast => Offset + Data.Length == Total;
 }
 
 /// <summary>Specifies the result of a leadership transfer, as seen by the leader that started the transfer.</summary>
-internal enum TransferEnd
+internal enum TransferResult
 {
     /// <summary>The transfer timed out or the target is no longer a voter. This node remains the leader.</summary>
     Aborted,

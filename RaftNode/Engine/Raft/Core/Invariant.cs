@@ -9,14 +9,14 @@ namespace RaftNode.Raft.Core;
 internal static class Invariant
 {
     /// <summary>Throws an exception if an invariant is violated.</summary>
-    /// <param name="holds">The condition that must be true.</param>
-    /// <param name="which">A description of the invariant.</param>
+    /// <param name="condition">The condition that must be true.</param>
+    /// <param name="description">A description of the invariant.</param>
     /// <exception cref="InvariantException">The condition is false.</exception>
-    public static void Holds([DoesNotReturnIf(false)] bool holds, string which)
+    public static void Assert([DoesNotReturnIf(false)] bool condition, string description)
     {
-        if (!holds)
+        if (!condition)
         {
-            throw new InvariantException(which);
+            throw new InvariantException(description);
         }
     }
 }

@@ -17,7 +17,7 @@ internal class LeaderRules
     /// </summary>
     /// <param name="entryTerm">The term of the entry.</param>
     /// <param name="term">The leader's current term.</param>
-    public virtual bool IsCommittedByCount(long entryTerm, long term) => entryTerm == term;
+    public virtual bool CanCommit(long entryTerm, long term) => entryTerm == term;
 
     /// <summary>
     /// Checks whether a membership change can start. The previous change and an entry from the leader's term must both be committed first.
@@ -25,8 +25,8 @@ internal class LeaderRules
     /// </summary>
     /// <param name="isEstablished">Whether an entry from the leader's term is committed.</param>
     /// <param name="areMembersCommitted">Whether the previous membership change is committed.</param>
-    public virtual ChangeRefusal JudgeChange(bool isEstablished, bool areMembersCommitted) =>
-        !isEstablished ? ChangeRefusal.NotReady
-        : !areMembersCommitted ? ChangeRefusal.InProgress
-        : ChangeRefusal.None;
+    public virtual MembershipError CheckChange(bool isEstablished, bool areMembersCommitted) =>
+        !isEstablished ? MembershipError.NotReady
+        : !areMembersCommitted ? MembershipError.InProgress
+        : MembershipError.None;
 }

@@ -7,8 +7,8 @@ namespace RaftNode.Raft.Core;
 /// The position of the new entry in the log. The proposal takes effect if the entry at this position is committed. It is lost if a
 /// different entry is committed at the same index.
 /// </param>
-/// <param name="Refusal">The reason the proposal was rejected, if any.</param>
-internal readonly record struct Proposal(LogPosition Position, ProposalRefusal Refusal)
+/// <param name="Error">The reason the proposal was rejected, if any.</param>
+internal readonly record struct Proposal(LogPosition Position, ProposalError Error)
 {
-    public bool IsAccepted => Refusal == ProposalRefusal.None;
+    public bool IsAccepted => Error == ProposalError.None;
 }

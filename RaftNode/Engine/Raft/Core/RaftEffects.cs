@@ -7,13 +7,13 @@ namespace RaftNode.Raft.Core;
 /// Contains the work that the host must perform for the Raft core, like the <c>Ready</c> struct in etcd. Only the disk operations described
 /// by <see cref="Write"/> have a required order.
 /// </summary>
-/// <remarks>The instance is reused, so it is valid only until the next call to <see cref="RaftMember.TakeEffects"/>.</remarks>
+/// <remarks>The instance is reused, so it is valid only until the next call to <see cref="RaftCore.TakeEffects"/>.</remarks>
 internal sealed class RaftEffects
 {
     /// <summary>Gets the sequence number of the disk write, or 0 if there is nothing to write.</summary>
     /// <remarks>
     /// The host persists <see cref="Reset"/>, <see cref="TruncateFrom"/>, <see cref="Entries"/> and <see cref="HardState"/> in that order,
-    /// after all earlier writes. It then passes the sequence number to <see cref="RaftMember.Persisted"/>, which releases the messages that
+    /// after all earlier writes. It then passes the sequence number to <see cref="RaftCore.ReportPersisted"/>, which releases the messages that
     /// were waiting for the write.
     /// </remarks>
     public long Write { get; internal set; }
@@ -44,31 +44,31 @@ internal sealed class RaftEffects
     /// <summary>Gets the read requests that have been confirmed or rejected.</summary>
     public List<ReadOutcome> Reads { get; } = [];
 
-    /// <summary>Gets the snapshot chunks that the host must read and pass to <see cref="RaftMember.SendSnapshotPart"/>.</summary>
-    public List<SnapshotPartWanted> SnapshotPartsWanted { get; } = [];
+    /// <summary>Gets the snapshot chunks that the host must read and pass to <see cref="RaftCore.SendSnapshotChunk"/>.</summary>
+    public List<SnapshotChunkRequest> SnapshotChunkRequests { get; } = [];
 
     /// <summary>Gets the snapshot chunks received from the leader, in order and without gaps.</summary>
-    public List<SnapshotPartReceived> SnapshotPartsReceived { get; } = [];
+    public List<ReceivedSnapshotChunk> ReceivedSnapshotChunks { get; } = [];
 
     /// <summary>
     /// Gets a value indicating whether the host should take a new snapshot. This happens when a follower needs entries that can't be read
     /// from disk and aren't covered by the latest snapshot.
     /// </summary>
-    public bool IsSnapshotWanted { get; internal set; }
+    public bool IsSnapshotNeeded { get; internal set; }
 
     /// <summary>Gets a value indicating whether the role, the term or the known leader has changed.</summary>
     public bool HasNewRole { get; internal set; }
 
-    /// <summary>Gets a value indicating whether <see cref="RaftMember.Members"/> has changed.</summary>
+    /// <summary>Gets a value indicating whether <see cref="RaftCore.Members"/> has changed.</summary>
     public bool HasNewMembers { get; internal set; }
 
     /// <summary>Gets the result of a leadership transfer that has just finished, or null if there is none.</summary>
-    public TransferEnd? Transfer { get; internal set; }
+    public TransferResult? Transfer { get; internal set; }
 
     /// <summary>Gets a value indicating whether there is no work to perform.</summary>
     public bool IsEmpty =>
-        Write == 0 && Messages.Count == 0 && Committed.Count == 0 && Reads.Count == 0 && SnapshotPartsWanted.Count == 0
-        && SnapshotPartsReceived.Count == 0 && !IsSnapshotWanted && !HasNewRole && !HasNewMembers && Transfer is null;
+        Write == 0 && Messages.Count == 0 && Committed.Count == 0 && Reads.Count == 0 && SnapshotChunkRequests.Count == 0
+        && ReceivedSnapshotChunks.Count == 0 && !IsSnapshotNeeded && !HasNewRole && !HasNewMembers && Transfer is null;
 
     internal void Clear()
     {
@@ -80,9 +80,9 @@ internal sealed class RaftEffects
         Messages.Clear();
         Committed.Clear();
         Reads.Clear();
-        SnapshotPartsWanted.Clear();
-        SnapshotPartsReceived.Clear();
-        IsSnapshotWanted = false;
+        SnapshotChunkRequests.Clear();
+        ReceivedSnapshotChunks.Clear();
+        IsSnapshotNeeded = false;
         HasNewRole = false;
         HasNewMembers = false;
         Transfer = null;

@@ -12,7 +12,7 @@ internal sealed record RaftSettings
     /// Leases depend on this period. It spans several heartbeats, so that a node that rejoins after a network partition can't disrupt a
     /// healthy leader.
     /// </remarks>
-    public TimeSpan LoyaltyTime { get; init; } = TimeSpan.FromMilliseconds(300);
+    public TimeSpan LeaderStickiness { get; init; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Gets the minimum time that a follower waits without hearing from the leader before it starts an election.</summary>
     /// <remarks>
@@ -47,7 +47,7 @@ internal sealed record RaftSettings
     public TimeSpan CommittedDelay { get; init; } = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
-    /// Gets the safety margin for clock drift. The leader lease is shorter than <see cref="LoyaltyTime"/> by this amount.
+    /// Gets the safety margin for clock drift. The leader lease is shorter than <see cref="LeaderStickiness"/> by this amount.
     /// </summary>
     public TimeSpan LeaseDriftMargin { get; init; } = TimeSpan.FromMilliseconds(60);
 
@@ -81,7 +81,7 @@ internal sealed record RaftSettings
     /// Gets the maximum size of a snapshot chunk, in bytes. It matches the size of an AppendEntries message so that neither kind of message
     /// blocks the other.
     /// </summary>
-    public int SnapshotPartBytes { get; init; } = 256 * 1024;
+    public int SnapshotChunkBytes { get; init; } = 256 * 1024;
 
     /// <summary>Gets the maximum number of reads that can wait for confirmation. Additional reads are rejected.</summary>
     /// <remarks>A server requests one read per event loop iteration, so the limit is reached only when the quorum is lost.</remarks>
@@ -97,44 +97,44 @@ internal sealed record RaftSettings
     public LeaderRules Rules { get; init; } = LeaderRules.Raft;
 
     /// <summary>Gets the safety rules for client leases. They can't be changed through server configuration.</summary>
-    public LeaseRules Leases { get; init; } = LeaseRules.Exact;
+    public LeaseRules Leases { get; init; } = LeaseRules.Default;
 
     /// <summary>
     /// Gets the duration of the leader lease. After a quorum acknowledges a heartbeat round, no other leader can be elected for this long,
     /// measured from when the round was sent.
     /// </summary>
-    public TimeSpan LeaseDuration => LoyaltyTime - LeaseDriftMargin;
+    public TimeSpan LeaseDuration => LeaderStickiness - LeaseDriftMargin;
 
     /// <summary>Validates the settings.</summary>
     /// <exception cref="ArgumentException">A setting is invalid or conflicts with another setting.</exception>
     public void Validate()
     {
         Require(HeartbeatInterval > TimeSpan.Zero, "The heartbeat interval must be positive.");
-        Require(HeartbeatInterval * 2 <= LoyaltyTime, "The leader stickiness period must be at least two heartbeat intervals.");
+        Require(HeartbeatInterval * 2 <= LeaderStickiness, "The leader stickiness period must be at least two heartbeat intervals.");
         Require(
             SpareVoterDelay >= TimeSpan.Zero && SpareVoterDelay < HeartbeatInterval,
             "The batching delay for uncommitted entries must be nonnegative and shorter than the heartbeat interval.");
         Require(
             CommittedDelay >= TimeSpan.Zero && CommittedDelay < HeartbeatInterval,
             "The batching delay for committed entries must be nonnegative and shorter than the heartbeat interval.");
-        Require(LoyaltyTime <= ElectionTimeoutMinimum, "The leader stickiness period must not exceed the minimum election timeout.");
+        Require(LeaderStickiness <= ElectionTimeoutMinimum, "The leader stickiness period must not exceed the minimum election timeout.");
         Require(ElectionTimeoutMaximum > ElectionTimeoutMinimum, "The maximum election timeout must be greater than the minimum.");
         Require(
             LeaseDriftMargin >= TimeSpan.Zero && LeaseDuration > TimeSpan.Zero,
             "The clock drift margin must be nonnegative and shorter than the leader stickiness period.");
         Require(
-            WindowBytes > 0 && WindowMessages > 0 && AppendBytes > 0 && SnapshotPartBytes > 0,
+            WindowBytes > 0 && WindowMessages > 0 && AppendBytes > 0 && SnapshotChunkBytes > 0,
             "The flow control limits and message sizes must be positive.");
         Require(
             UncommittedBytes > 0 && CachedBytes >= 0 && MaxWaitingReads > 0 && MaxReadRounds > 0,
             "The limits on uncommitted data and pending reads must be positive, and the cache size must not be negative.");
     }
 
-    private static void Require(bool holds, string problem)
+    private static void Require(bool condition, string message)
     {
-        if (!holds)
+        if (!condition)
         {
-            throw new ArgumentException(problem);
+            throw new ArgumentException(message);
         }
     }
 }

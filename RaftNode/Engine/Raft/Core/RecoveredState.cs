@@ -15,12 +15,12 @@ namespace RaftNode.Raft.Core;
 /// <param name="Entries">
 /// The consecutive entries that follow <paramref name="Start"/> and <see cref="Outline"/>. The log ends at or after the snapshot position.
 /// </param>
-internal sealed record RecoveredState(HardState HardState, SnapshotContent Snapshot, LogPosition Start, IReadOnlyList<LogEntry> Entries)
+internal sealed record RecoveredState(HardState HardState, SnapshotMetadata Snapshot, LogPosition Start, IReadOnlyList<LogEntry> Entries)
 {
     /// <summary>
     /// The term of the bootstrap entry in a new Raft group. This term has no leader, because the first election starts the next term.
     /// </summary>
-    public const long FoundingTerm = 1;
+    public const long BootstrapTerm = 1;
 
     /// <summary>
     /// Gets a summary of the older entries that weren't loaded into memory. It contains the first entry of each term, every membership
@@ -31,15 +31,15 @@ internal sealed record RecoveredState(HardState HardState, SnapshotContent Snaps
     /// <summary>
     /// Gets the initial state of a node that joins an existing group. The node has no membership and waits to be contacted by the leader.
     /// </summary>
-    public static RecoveredState Empty { get; } = new(default, SnapshotContent.None, LogPosition.Origin, []);
+    public static RecoveredState Empty { get; } = new(default, SnapshotMetadata.None, LogPosition.Origin, []);
 
     /// <summary>
     /// Creates the bootstrap state for a new Raft group. All initial nodes start with the same log entry, which lists the initial
     /// membership. Nodes that join later learn that membership from the log.
     /// </summary>
-    public static RecoveredState Founding(MemberSet members) => new(
-        new HardState(FoundingTerm, Vote: 0, LogPosition.Origin),
-        SnapshotContent.None,
+    public static RecoveredState Bootstrap(MemberSet members) => new(
+        new HardState(BootstrapTerm, Vote: 0, LogPosition.Origin),
+        SnapshotMetadata.None,
         LogPosition.Origin,
-        [new LogEntry(new LogPosition(FoundingTerm, 1), EntryKind.Members, MemberSetCodec.Encode(members))]);
+        [new LogEntry(new LogPosition(BootstrapTerm, 1), EntryKind.Members, MemberSetCodec.Encode(members))]);
 }

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace RaftNode.Raft.Host;
 
 /// <summary>Runs work on background threads and passes each result back to the event loop.</summary>
-internal sealed class BackgroundWork(IGroupEnvironment environment)
+internal sealed class BackgroundWork(IRaftEnvironment environment)
 {
     private readonly ConcurrentQueue<Action> _completions = new();
 
@@ -26,5 +26,5 @@ internal sealed class BackgroundWork(IGroupEnvironment environment)
         }
     }
 
-    private void Post<T>(T outcome, Action<T> done) => _completions.Enqueue(() => done(outcome));
+    private void Post<T>(T result, Action<T> done) => _completions.Enqueue(() => done(result));
 }

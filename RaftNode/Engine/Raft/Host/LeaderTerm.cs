@@ -8,11 +8,11 @@ using RaftNode.Raft.Host.Leases;
 namespace RaftNode.Raft.Host;
 
 /// <summary>Holds the leader's state for one term. It packs the changes made by commands into log entries and proposes them.</summary>
-internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog log, LeaseStatistics statistics, GroupContext context)
+internal sealed class LeaderTerm(RaftCore core, LogApplier execution, IRaftLogWriter log, LeaseStatistics statistics, RaftContext context)
 {
     private readonly long _term = core.Term;
     private readonly EntryWriter _entries = new();
-    private bool _isAwaitedEverywhere;
+    private bool _needsAllFollowers;
     private long _inFlightBytes;
     private long _confirmedRead;
     private long _committedAtEnd;
@@ -31,20 +31,20 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     /// Gets a value indicating whether a write command can run now. Writes wait during a leadership transfer, and while too many bytes are
     /// pending because of a slow disk or a lost quorum.
     /// </summary>
-    public bool MayWrite => !IsTransferring && Math.Max(log.PendingBytes, _inFlightBytes + _entries.Bytes) < context.Settings.InFlightBytes;
+    public bool CanWrite => !IsTransferring && Math.Max(log.PendingBytes, _inFlightBytes + _entries.Bytes) < context.Settings.InFlightBytes;
 
     /// <summary>
     /// Gets a value indicating whether the next chunk of a large request can be proposed. The check includes unpersisted bytes, because the
     /// leader's disk can be slower than those of its followers.
     /// </summary>
-    public bool MayProposeChunk => !IsTransferring && Math.Max(_inFlightBytes, log.PendingBytes / 4) < context.Settings.ChunksInFlightBytes;
+    public bool CanProposeChunk => !IsTransferring && Math.Max(_inFlightBytes, log.PendingBytes / 4) < context.Settings.ChunksInFlightBytes;
 
     public bool HasUnproposed => !_entries.IsEmpty;
 
     /// <summary>
     /// Gets or sets a value indicating whether a membership change was appended during this event loop iteration and hasn't been sent yet.
     /// </summary>
-    public bool HasMemberChange { get; set; }
+    public bool HasMembershipChange { get; set; }
 
     /// <summary>
     /// Gets the index of the last entry that may have changed the data. Replies don't need to wait for later entries, such as chunks.
@@ -55,24 +55,24 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     /// Gets the commit index, confirmed read and completed invalidation reached in this term. Entries that another leader has overwritten
     /// aren't counted.
     /// </summary>
-    public Agreement Reached => new(IsCurrent ? core.Commit : _committedAtEnd, _confirmedRead, Leases.Settled);
+    public CommitBarrier Reached => new(IsCurrent ? core.Commit : _committedAtEnd, _confirmedRead, Leases.Settled);
 
     /// <summary>Buffers the changes made by a command. The changes are proposed at the end of the event loop iteration.</summary>
     public void Add(Effects effects, long now)
     {
         _entries.Add(effects, now);
-        _isAwaitedEverywhere |= effects.AreAwaited;
+        _needsAllFollowers |= effects.IsUrgent;
     }
 
     /// <summary>Proposes the buffered changes.</summary>
     /// <returns>True if the log has a new entry. Committing that entry also proves that this node is still the leader.</returns>
     public bool TryProposeChanges()
     {
-        var isMemberChange = HasMemberChange;
-        HasMemberChange = false;
+        var isMembershipChange = HasMembershipChange;
+        HasMembershipChange = false;
         if (_entries.IsEmpty || IsTransferring)
         {
-            return isMemberChange;
+            return isMembershipChange;
         }
 
         foreach (var payload in _entries.Seal(context.Data.Now))
@@ -82,10 +82,10 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
 
         _entries.Clear();
         ChangedIndex = execution.Position.Index;
-        if (_isAwaitedEverywhere)
+        if (_needsAllFollowers)
         {
-            _isAwaitedEverywhere = false;
-            core.HastenAll();
+            _needsAllFollowers = false;
+            core.ExpediteReplication();
         }
 
         return true;
@@ -94,23 +94,23 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     public void Propose(ReadOnlyMemory<byte> payload)
     {
         var proposal = core.Propose(payload);
-        Invariant.Holds(proposal.IsAccepted, "the core accepts the changes that the leader has already executed");
-        execution.NoteProposed(proposal.Position, payload);
+        Invariant.Assert(proposal.IsAccepted, "the core accepts the changes that the leader has already executed");
+        execution.RecordProposed(proposal.Position, payload);
         _inFlightBytes += payload.Length;
     }
 
-    public ChangeRefusal ChangeMembers(MembersChange change)
+    public MembershipError ChangeMembers(MembershipChange change)
     {
         TryProposeChanges();
-        var refusal = core.ChangeMembers(change, out _);
-        HasMemberChange = refusal == ChangeRefusal.None;
+        var error = core.ChangeMembers(change, out _);
+        HasMembershipChange = error == MembershipError.None;
         execution.Step();
         ChangedIndex = execution.Position.Index;
-        return refusal;
+        return error;
     }
 
     /// <summary>Updates the number of in-flight bytes and the last confirmed read from the output of the Raft core.</summary>
-    public void Note(RaftEffects effects)
+    public void Observe(RaftEffects effects)
     {
         foreach (var entry in effects.Committed)
         {
@@ -134,6 +134,6 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
 
         // The messages of these entries are published now. Mark the entries as applied so that reloading the data doesn't publish them
         // again.
-        core.NoteApplied(Math.Max(core.Applied, _committedAtEnd));
+        core.ReportApplied(Math.Max(core.Applied, _committedAtEnd));
     }
 }

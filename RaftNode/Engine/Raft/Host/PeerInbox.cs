@@ -11,14 +11,14 @@ internal sealed class PeerInbox : IPeerEvents
 {
     private readonly Queue<RaftMessage> _received = new();
     private readonly Queue<ulong> _unreachable = new();
-    private readonly Queue<ulong> _gone = new();
+    private readonly Queue<ulong> _exited = new();
 
     /// <summary>
     /// Gets or sets the IDs of the nodes that RAFT.DEBUG CUTOFF has isolated. Messages to and from these nodes are dropped.
     /// </summary>
     public HashSet<ulong> CutOff { get; set; } = [];
 
-    public void Received(RaftMessage message)
+    public void OnMessage(RaftMessage message)
     {
         if (!CutOff.Contains(message.From))
         {
@@ -26,11 +26,11 @@ internal sealed class PeerInbox : IPeerEvents
         }
     }
 
-    public void Unreachable(ulong id) => _unreachable.Enqueue(id);
+    public void OnUnreachable(ulong id) => _unreachable.Enqueue(id);
 
-    public void Gone(ulong id) => _gone.Enqueue(id);
+    public void OnExited(ulong id) => _exited.Enqueue(id);
 
-    public void Deliver(RaftMember core, TimeSpan now)
+    public void Deliver(RaftCore core, TimeSpan now)
     {
         while (_received.TryDequeue(out var message))
         {
@@ -39,12 +39,12 @@ internal sealed class PeerInbox : IPeerEvents
 
         while (_unreachable.TryDequeue(out var id))
         {
-            core.Unreachable(id);
+            core.ReportUnreachable(id);
         }
 
-        while (_gone.TryDequeue(out var id))
+        while (_exited.TryDequeue(out var id))
         {
-            core.Gone(id);
+            core.ReportExited(id);
         }
     }
 }

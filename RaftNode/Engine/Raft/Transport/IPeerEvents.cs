@@ -8,11 +8,11 @@ namespace RaftNode.Raft.Transport;
 internal interface IPeerEvents
 {
     /// <summary>Called when a message for this node arrives from an authenticated peer.</summary>
-    void Received(RaftMessage message);
+    void OnMessage(RaftMessage message);
 
     /// <summary>Called when log entries or snapshot chunks that were sent to a peer may have been lost.</summary>
-    void Unreachable(ulong id);
+    void OnUnreachable(ulong id);
 
     /// <summary>Called when a peer's host refuses connections, which indicates that the peer's process has exited.</summary>
-    void Gone(ulong id);
+    void OnExited(ulong id);
 }

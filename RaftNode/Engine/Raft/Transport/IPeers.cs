@@ -27,7 +27,7 @@ internal interface IPeers : IDisposable
     /// Gets the permanent handshake error that keeps this node from connecting to its peers, or null if it has a connection or there is no
     /// such error.
     /// </summary>
-    string? Exclusion { get; }
+    string? PermanentError { get; }
 
     /// <summary>Rejects future handshakes that use a protocol version older than the specified version.</summary>
     void RequireVersion(int version);
@@ -35,7 +35,7 @@ internal interface IPeers : IDisposable
     bool IsConnected(ulong id);
 
     /// <summary>Returns the client ports that a peer most recently announced.</summary>
-    ClientPorts PortsOf(ulong id) => default;
+    ClientPorts GetPorts(ulong id) => default;
 
     /// <summary>
     /// Updates the group membership. Connections to removed nodes stay open briefly so that their last messages can be delivered.
@@ -48,7 +48,7 @@ internal interface IPeers : IDisposable
     /// <summary>
     /// Adds an alternate address for a peer that may have moved. Connection attempts alternate between the two addresses.
     /// </summary>
-    void MayBeAt(ulong id, HostAndPort address);
+    void AddAlternateAddress(ulong id, HostAndPort address);
 
     /// <summary>Queues a message for the next <see cref="Flush"/>. Messages to unknown nodes are dropped.</summary>
     void Send(RaftMessage message);

@@ -43,11 +43,11 @@ internal sealed class PeerTransport : IPeers
     {
         get
         {
-            var next = Listeners.RestsUntil;
+            var next = Listeners.PausedUntil;
             foreach (var peer in _peers.All)
             {
-                var isDue = peer.IsUnreachable || peer.IsGone;
-                next = Earlier(next, isDue ? TimeSpan.Zero : Earlier(PeerDialer.DeadlineOf(peer), peer.LeavesAt));
+                var isDue = peer.IsUnreachable || peer.HasExited;
+                next = Earlier(next, isDue ? TimeSpan.Zero : Earlier(PeerDialer.GetDeadline(peer), peer.LeavesAt));
             }
 
             foreach (var connection in _context.Connections.Values)
@@ -59,7 +59,7 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    public IReadOnlyList<PeerStatistics> Statistics => [.. _peers.All.OrderBy(peer => peer.Id).Select(StatisticsOf)];
+    public IReadOnlyList<PeerStatistics> Statistics => [.. _peers.All.OrderBy(peer => peer.Id).Select(GetStatistics)];
 
     public int OldestVersion
     {
@@ -77,9 +77,9 @@ internal sealed class PeerTransport : IPeers
 
     public bool AreAllVersionsKnown => _peers.All.All(static peer => peer.Version is not null || peer.LeavesAt is not null);
 
-    public string? Exclusion => _peers.All.Any(peer => peer.Active is not null)
+    public string? PermanentError => _peers.All.Any(peer => peer.Active is not null)
         ? null
-        : _peers.All.Select(peer => peer.Refusal).FirstOrDefault(refusal => refusal is { IsLasting: true })?.Text;
+        : _peers.All.Select(peer => peer.Rejection).FirstOrDefault(rejection => rejection is { IsPermanent: true })?.Text;
 
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
 
@@ -87,23 +87,23 @@ internal sealed class PeerTransport : IPeers
 
     public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 
-    public ClientPorts PortsOf(ulong id) => _peers.Find(id)?.Ports ?? default;
+    public ClientPorts GetPorts(ulong id) => _peers.Find(id)?.Ports ?? default;
 
     public void SetMembers(MemberSet members, bool areLatest)
     {
         foreach (var moved in _peers.Update(members, areLatest, _now))
         {
             moved.Dialed?.Close(_now);
-            moved.DialsAt = _now;
+            moved.NextDialAt = _now;
         }
     }
 
-    public void MayBeAt(ulong id, HostAndPort address)
+    public void AddAlternateAddress(ulong id, HostAndPort address)
     {
         if (_peers.Find(id) is { } peer)
         {
-            peer.Elsewhere = address;
-            peer.DialsAt = _now;
+            peer.AlternateAddress = address;
+            peer.NextDialAt = _now;
         }
     }
 
@@ -147,18 +147,18 @@ internal sealed class PeerTransport : IPeers
 
         foreach (var peer in _peers.All)
         {
-            EndLeaving(peer, now);
+            CloseIfRemoved(peer, now);
             _dialer.Advance(peer, now);
             if (peer.IsUnreachable)
             {
                 peer.IsUnreachable = false;
-                _context.Events.Unreachable(peer.Id);
+                _context.Events.OnUnreachable(peer.Id);
             }
 
-            if (peer.IsGone)
+            if (peer.HasExited)
             {
-                peer.IsGone = false;
-                _context.Events.Gone(peer.Id);
+                peer.HasExited = false;
+                _context.Events.OnExited(peer.Id);
             }
         }
     }
@@ -187,7 +187,7 @@ internal sealed class PeerTransport : IPeers
 
     private static TimeSpan? Earlier(TimeSpan? one, TimeSpan? other) => one is null || other < one ? other : one;
 
-    private void EndLeaving(Peer peer, TimeSpan now)
+    private void CloseIfRemoved(Peer peer, TimeSpan now)
     {
         // Keep the connection open until the linger time ends. A removed leader may need an acknowledgment that is still waiting for an
         // fsync.
@@ -196,16 +196,16 @@ internal sealed class PeerTransport : IPeers
             return;
         }
 
-        var verdict = _peers.Judge(new PeerIdentity(peer.Id, Guid.Empty));
-        var refusal = verdict is { Reason: RefusalReason.Removed or RefusalReason.Stranger } known
+        var result = _peers.CheckPeer(new PeerIdentity(peer.Id, Guid.Empty));
+        var rejection = result is { Reason: RejectionReason.Removed or RejectionReason.Stranger } known
             ? known
-            : new Refusal(RefusalReason.Stranger, $"node {peer.Id} is no longer in the group");
-        _peers.Forget(peer);
-        peer.Dialed?.Dismiss(refusal, now);
-        peer.Accepted?.Dismiss(refusal, now);
+            : new PeerRejection(RejectionReason.Stranger, $"node {peer.Id} is no longer in the group");
+        _peers.Remove(peer);
+        peer.Dialed?.Reject(rejection, now);
+        peer.Accepted?.Reject(rejection, now);
     }
 
-    private static PeerStatistics StatisticsOf(Peer peer)
+    private static PeerStatistics GetStatistics(Peer peer)
     {
         var state = peer.Active is not null ? PeerState.Connected
             : peer.Dialed is not null ? PeerState.Connecting

@@ -63,13 +63,13 @@ internal sealed record TransportSettings
     /// <summary>
     /// Gets the maximum number of unauthenticated inbound connections. When the limit is reached, the oldest one is closed.
     /// </summary>
-    public int MaxUnproven { get; init; } = 64;
+    public int MaxUnauthenticated { get; init; } = 64;
 
     /// <summary>
     /// Gets the maximum number of bytes sent to or received from one peer per event loop iteration. The limit keeps one peer from starving
     /// other peers and clients.
     /// </summary>
-    public int MaxRoundBytes { get; init; } = 1024 * 1024;
+    public int MaxBytesPerIteration { get; init; } = 1024 * 1024;
 
     /// <summary>
     /// Gets the maximum number of unsent bytes in the kernel's socket buffer. Together with the size of <see cref="SendBuffer"/>, it limits

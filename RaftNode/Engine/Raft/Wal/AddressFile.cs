@@ -17,9 +17,9 @@ internal static class AddressFile
 
     /// <summary>Returns the addresses that were last saved by <see cref="Write"/>, or null if there are none.</summary>
     /// <exception cref="DiskException">The address file can't be read.</exception>
-    public static string? Read(IDisk disk) => NoteFile.Read(disk, Name, MaxBytes);
+    public static string? Read(IDisk disk) => AtomicTextFile.Read(disk, Name, MaxBytes);
 
     /// <summary>Saves the node's addresses and waits until they are durable.</summary>
     /// <exception cref="DiskException">The address file can't be written.</exception>
-    public static void Write(IDisk disk, string addresses) => NoteFile.Write(disk, Name, addresses);
+    public static void Write(IDisk disk, string addresses) => AtomicTextFile.Write(disk, Name, addresses);
 }

@@ -13,7 +13,7 @@ namespace RaftNode.Raft.Wal;
 internal sealed class ConsensusLogWriter : IDisposable
 {
     private readonly DurableLog _log;
-    private readonly Action<LogDurable> _durable;
+    private readonly Action<WriteCompletion> _durable;
     private readonly Action<DiskException> _failed;
     private readonly Thread _thread;
     private readonly AutoResetEvent _posted = new(initialState: false);
@@ -26,9 +26,9 @@ internal sealed class ConsensusLogWriter : IDisposable
 
     /// <summary>Indicates whether a thread is currently using the log.</summary>
     private bool _isBusy;
-    private volatile DiskException? _problem;
+    private volatile DiskException? _error;
 
-    internal ConsensusLogWriter(DurableLog log, Action<LogDurable> durable, Action<DiskException> failed)
+    internal ConsensusLogWriter(DurableLog log, Action<WriteCompletion> durable, Action<DiskException> failed)
     {
         _log = log;
         _durable = durable;
@@ -40,7 +40,7 @@ internal sealed class ConsensusLogWriter : IDisposable
     /// <summary>
     /// Gets the disk error that stopped the writer, or null if there is none. Nothing more is written or acknowledged after an error.
     /// </summary>
-    public DiskException? Problem => _problem;
+    public DiskException? Error => _error;
 
     /// <summary>Gets the number of queued bytes that haven't been persisted yet.</summary>
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
@@ -52,7 +52,7 @@ internal sealed class ConsensusLogWriter : IDisposable
     {
         lock (_lock)
         {
-            if (_problem is not null || _isClosing)
+            if (_error is not null || _isClosing)
             {
                 return;
             }
@@ -68,7 +68,7 @@ internal sealed class ConsensusLogWriter : IDisposable
     /// a write to a fast disk.
     /// </summary>
     /// <returns>
-    /// True if the writes are durable. False if nothing was written or the disk failed, in which case <see cref="Problem"/> is set.
+    /// True if the writes are durable. False if nothing was written or the disk failed, in which case <see cref="Error"/> is set.
     /// </returns>
     public bool TryWrite(IReadOnlyList<LogWrite> writes) => TryUse(() => _log.Write(writes));
 
@@ -117,7 +117,7 @@ internal sealed class ConsensusLogWriter : IDisposable
     {
         lock (_lock)
         {
-            if (_isBusy || _isClosing || _problem is not null || _waiting.Count > 0 || _compaction is not null)
+            if (_isBusy || _isClosing || _error is not null || _waiting.Count > 0 || _compaction is not null)
             {
                 return false;
             }
@@ -129,10 +129,10 @@ internal sealed class ConsensusLogWriter : IDisposable
         {
             use();
         }
-        catch (DiskException problem)
+        catch (DiskException exception)
         {
-            _problem = problem;
-            _failed(problem);
+            _error = exception;
+            _failed(exception);
         }
 
         lock (_lock)
@@ -140,7 +140,7 @@ internal sealed class ConsensusLogWriter : IDisposable
             _isBusy = false;
         }
 
-        return _problem is null;
+        return _error is null;
     }
 
     private void Run()
@@ -157,15 +157,15 @@ internal sealed class ConsensusLogWriter : IDisposable
             }
 
             // Don't write a sync marker after a disk failure, because the last write may not be durable.
-            if (_problem is null)
+            if (_error is null)
             {
                 _log.Mark();
             }
         }
-        catch (DiskException problem)
+        catch (DiskException exception)
         {
-            _problem = problem;
-            _failed(problem);
+            _error = exception;
+            _failed(exception);
         }
         finally
         {
@@ -178,7 +178,7 @@ internal sealed class ConsensusLogWriter : IDisposable
         if (_taken.Count > 0)
         {
             _log.Write(_taken);
-            _durable(new LogDurable(_taken[^1].Number, _log.Places.Last));
+            _durable(new WriteCompletion(_taken[^1].Number, _log.Index.Last));
             Interlocked.Add(ref _pendingBytes, -_taken.Sum(write => write.Size));
             _taken.Clear();
             _log.Mark();

@@ -22,7 +22,7 @@ internal static class IdentityFile
 
     internal const string TemporaryName = "identity.new";
 
-    private const string Form = "raftnode-log";
+    private const string FormatName = "raftnode-log";
 
     /// <summary>The maximum number of bytes to read. A valid identity file has about 100 bytes.</summary>
     private const int MaxBytes = 4096;
@@ -45,23 +45,23 @@ internal static class IdentityFile
     /// <summary>Writes the identity file under a temporary name. The identity takes effect when the file is renamed.</summary>
     internal static void Prepare(IDisk disk, LogIdentity identity)
     {
-        var text = $"{Form} {LogFormat.Version}\ncluster {identity.Cluster}\nmember {identity.MemberId}\n";
+        var text = $"{FormatName} {LogFormat.Version}\ncluster {identity.Cluster}\nmember {identity.MemberId}\n";
         using var file = disk.Create(TemporaryName);
         file.Write(Encoding.ASCII.GetBytes($"{text}checksum {Checksum(text)}\n"), 0);
         file.Sync();
     }
 
-    internal static void PutInPlace(IDisk disk)
+    internal static void Commit(IDisk disk)
     {
         disk.Rename(TemporaryName, Name);
-        disk.SyncFolder();
+        disk.SyncDirectory();
     }
 
     private static LogIdentity Parse(string text)
     {
         var words = text.Split([' ', '\n']);
         var end = text.LastIndexOf("checksum ", StringComparison.Ordinal);
-        if (words is not [Form, var version, "cluster", var cluster, "member", var member, "checksum", var checksum, ""]
+        if (words is not [FormatName, var version, "cluster", var cluster, "member", var member, "checksum", var checksum, ""]
             || checksum != Checksum(text[..end])
             || !UInt128.TryParse(cluster, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var clusterId)
             || !ulong.TryParse(member, NumberStyles.None, CultureInfo.InvariantCulture, out var memberId))

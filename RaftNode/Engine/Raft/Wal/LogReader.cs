@@ -15,15 +15,15 @@ internal sealed class LogReader : ILogReader, IDisposable
 {
     private readonly IDisk _disk;
     private readonly LogIdentity _identity;
-    private readonly EntryPlaces _places;
+    private readonly EntryIndex _index;
     private IDiskFile? _file;
     private ulong _segment;
 
-    internal LogReader(IDisk disk, LogIdentity identity, EntryPlaces places)
+    internal LogReader(IDisk disk, LogIdentity identity, EntryIndex entryIndex)
     {
         _disk = disk;
         _identity = identity;
-        _places = places;
+        _index = entryIndex;
     }
 
     /// <inheritdoc />
@@ -33,9 +33,9 @@ internal sealed class LogReader : ILogReader, IDisposable
         var budget = maxBytes;
         try
         {
-            while (first + entries.Count - start is var next && next <= last && _places.TryFind(next, out var place, out var end))
+            while (first + entries.Count - start is var next && next <= last && _index.TryFind(next, out var location, out var end))
             {
-                if (!TryReadRun(place, next, Math.Min(last, end), ref budget, start, entries))
+                if (!TryReadRun(location, next, Math.Min(last, end), ref budget, start, entries))
                 {
                     break;
                 }
@@ -54,11 +54,11 @@ internal sealed class LogReader : ILogReader, IDisposable
 
     /// <summary>Reads consecutive entries, starting the scan at a location from the sparse index.</summary>
     /// <returns>True if the whole range was read and the caller can continue with the next range.</returns>
-    private bool TryReadRun(EntryPlace place, long first, long last, ref long budget, int start, List<LogEntry> entries)
+    private bool TryReadRun(EntryLocation location, long first, long last, ref long budget, int start, List<LogEntry> entries)
     {
-        var cursor = new SegmentCursor(Open(place.Segment), place.Offset, _places.Spacing);
-        var seed = _identity.Seed(place.Segment);
-        for (var index = place.Position.Index; index <= last;)
+        var cursor = new SegmentCursor(Open(location.Segment), location.Offset, _index.Spacing);
+        var seed = _identity.Seed(location.Segment);
+        for (var index = location.Position.Index; index <= last;)
         {
             if (!cursor.TryPeekRecord(seed, out var header, out var payload))
             {
@@ -67,7 +67,7 @@ internal sealed class LogReader : ILogReader, IDisposable
 
             if (header.Type == RecordType.Entry)
             {
-                if (header.Position.Index != index || header.Position.Term != place.Position.Term)
+                if (header.Position.Index != index || header.Position.Term != location.Position.Term)
                 {
                     return false;
                 }
@@ -97,7 +97,7 @@ internal sealed class LogReader : ILogReader, IDisposable
         if (_file is null || _segment != segment)
         {
             Close();
-            _file = _disk.Open(SegmentName.Of(segment));
+            _file = _disk.Open(SegmentName.Format(segment));
             _segment = segment;
         }
 

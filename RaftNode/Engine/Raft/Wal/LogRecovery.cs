@@ -15,7 +15,7 @@ internal static class LogRecovery
     /// <summary>Opens an existing WAL, or creates a WAL for a new node.</summary>
     /// <remarks>
     /// A torn write at the end of the log is truncated. If synced data was lost, the log is truncated before the loss, and the loss is
-    /// reported in <see cref="RecoveredLog.Damage"/> and <see cref="HardState.MustReach"/>.
+    /// reported in <see cref="RecoveredLog.Damage"/> and <see cref="HardState.RepairTarget"/>.
     /// </remarks>
     /// <param name="disk">The node's data directory.</param>
     /// <param name="identity">
@@ -24,7 +24,7 @@ internal static class LogRecovery
     /// <param name="snapshot">The metadata of the latest valid snapshot on disk.</param>
     /// <param name="limits">The size limits of the WAL.</param>
     /// <param name="time">The time provider used to measure fsync latency.</param>
-    /// <param name="founding">
+    /// <param name="bootstrap">
     /// The bootstrap state for a node in a new group, or null for a node that receives its log from a leader.
     /// </param>
     /// <exception cref="LogException">
@@ -32,7 +32,7 @@ internal static class LogRecovery
     /// </exception>
     /// <exception cref="DiskException">A disk operation failed. A retry may succeed.</exception>
     public static RecoveredLog Open(
-        IDisk disk, LogIdentity identity, SnapshotContent snapshot, LogLimits limits, TimeProvider time, RecoveredState? founding = null)
+        IDisk disk, LogIdentity identity, SnapshotMetadata snapshot, LogLimits limits, TimeProvider time, RecoveredState? bootstrap = null)
     {
         var isNew = IsNew(disk, identity);
         if (isNew)
@@ -43,13 +43,13 @@ internal static class LogRecovery
         {
             // A crash may have left the identity and term files' directory entries unsynced. They must be durable before any new segment
             // is.
-            disk.SyncFolder();
+            disk.SyncDirectory();
         }
 
         var terms = TermFile.Open(disk, identity);
         try
         {
-            return Open(disk, identity, snapshot, limits, time, terms, isNew, founding);
+            return Open(disk, identity, snapshot, limits, time, terms, isNew, bootstrap);
         }
         catch
         {
@@ -91,21 +91,21 @@ internal static class LogRecovery
 
         IdentityFile.Prepare(disk, identity);
         TermFile.Create(disk, identity);
-        disk.SyncFolder();
+        disk.SyncDirectory();
     }
 
     private static RecoveredLog Open(
         IDisk disk,
         LogIdentity identity,
-        SnapshotContent snapshot,
+        SnapshotMetadata snapshot,
         LogLimits limits,
         TimeProvider time,
         TermFile terms,
         bool isNew,
-        RecoveredState? founding)
+        RecoveredState? bootstrap)
     {
         var scanned = LogScan.Run(disk, identity, terms.Mark, limits);
-        var fit = SnapshotFit.Of(scanned, terms.HardState, snapshot.Position);
+        var fit = SnapshotReconciliation.Compute(scanned, terms.HardState, snapshot.Position);
         if (fit.HardState != terms.HardState)
         {
             // Persist the repair target before truncating the log, because truncation destroys the evidence of the data loss.
@@ -113,7 +113,7 @@ internal static class LogRecovery
         }
 
         LogRepair.Run(disk, scanned);
-        terms.Settle(fit.HardState, new DurableMark(scanned.LastBatch, scanned.Places.Last));
+        terms.WriteAllPages(fit.HardState, new SyncMarker(scanned.LastBatch, scanned.Index.Last));
 
         var log = new DurableLog(disk, identity, limits, terms, scanned, time);
         try
@@ -125,17 +125,17 @@ internal static class LogRecovery
 
             if (isNew)
             {
-                if (founding is not null)
+                if (bootstrap is not null)
                 {
-                    log.Write([new LogWrite { Number = 0, Entries = founding.Entries, HardState = founding.HardState }]);
+                    log.Write([new LogWrite { Number = 0, Entries = bootstrap.Entries, HardState = bootstrap.HardState }]);
                     log.Mark();
                 }
 
-                IdentityFile.PutInPlace(disk);
+                IdentityFile.Commit(disk);
             }
 
-            var reader = new LogReader(disk, identity, log.Places);
-            var (outline, tail) = LogTail.Read(reader, snapshot.Position, log.Places.Last.Index, limits.RecoveredBytes);
+            var reader = new LogReader(disk, identity, log.Index);
+            var (outline, tail) = LogTail.Read(reader, snapshot.Position, log.Index.Last.Index, limits.RecoveredBytes);
             var state = new RecoveredState(log.HardState, snapshot, snapshot.Position, tail) { Outline = outline };
             return new RecoveredLog(log) { State = state, Damage = fit.Damage, Reader = reader };
         }

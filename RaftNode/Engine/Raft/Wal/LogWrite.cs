@@ -29,7 +29,7 @@ internal sealed record LogWrite
     /// <summary>
     /// Creates a write from the effects of the Raft core. The entry list is copied because the core reuses the effects object.
     /// </summary>
-    public static LogWrite Of(RaftEffects effects) => new()
+    public static LogWrite FromEffects(RaftEffects effects) => new()
     {
         Number = effects.Write,
         Reset = effects.Reset,

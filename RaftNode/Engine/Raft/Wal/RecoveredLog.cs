@@ -27,7 +27,7 @@ internal sealed class RecoveredLog : IDisposable
     /// <summary>Starts the writer thread and transfers ownership of the files to it.</summary>
     /// <param name="durable">The callback that is invoked on the writer thread when writes become durable.</param>
     /// <param name="failed">The callback that is invoked once if the disk fails. Nothing is written after a failure.</param>
-    public ConsensusLogWriter StartWriter(Action<LogDurable> durable, Action<DiskException> failed)
+    public ConsensusLogWriter StartWriter(Action<WriteCompletion> durable, Action<DiskException> failed)
     {
         _hasWriter = true;
         return new ConsensusLogWriter(_log, durable, failed);

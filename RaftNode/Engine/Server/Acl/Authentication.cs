@@ -15,10 +15,10 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
     /// <summary>
     /// Gets a value indicating whether the default user has no password. In that case, protected mode rejects remote clients.
     /// </summary>
-    public bool LacksPassword => users.Default.Passwords.AreWaived;
+    public bool HasNoPassword => users.Default.Passwords.IsNoPass;
 
     /// <summary>Returns whether the client must authenticate before it can run commands.</summary>
-    public bool IsDue(Session session) => !session.IsAuthenticated && !users.IsOpen;
+    public bool IsRequired(Session session) => !session.IsAuthenticated && !users.IsOpen;
 
     /// <summary>
     /// Assigns the initial user to a new or reset connection: the user that matches the client's TLS certificate, or otherwise the default
@@ -35,7 +35,7 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
 
         var texts = settings.CertificateUser == CertificateUser.Uri ? certificate.Uris : [certificate.CommonName ?? ""];
         var names = texts.Select(Encoding.UTF8.GetBytes).ToArray();
-        if (names.Select(name => users.Find(AclText.Decode(name))).FirstOrDefault(one => one is { IsEnabled: true }) is { } user)
+        if (names.Select(name => users.Find(AclText.Decode(name))).FirstOrDefault(candidate => candidate is { IsEnabled: true }) is { } user)
         {
             Assign(session, user, isAuthenticated: true);
         }
@@ -46,7 +46,7 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
     }
 
     /// <summary>Authenticates a connection as the specified user. A failed attempt is recorded in the ACL log.</summary>
-    public bool TrySignIn(Session session, ReadOnlySpan<byte> name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> command)
+    public bool TryAuthenticate(Session session, ReadOnlySpan<byte> name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> command)
     {
         if (users.Find(AclText.Decode(name)) is { } user && user.Accepts(password))
         {
@@ -66,7 +66,7 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
         (CollectionsMarshal.GetValueRefOrAddDefault(_sessions, user.Name, out _) ??= []).Add(session);
     }
 
-    public Session[] SessionsOf(string name) => _sessions.TryGetValue(name, out var sessions) ? [.. sessions] : [];
+    public Session[] GetSessions(string name) => _sessions.TryGetValue(name, out var sessions) ? [.. sessions] : [];
 
     public void Forget(Session session)
     {

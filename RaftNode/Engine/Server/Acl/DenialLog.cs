@@ -22,7 +22,7 @@ internal sealed class DenialLog(UserSettings settings, StoreState state)
     /// <summary>
     /// The number of recent entries that are searched for a matching denial. The limit keeps rejections fast when the log is long.
     /// </summary>
-    private const int ComparedEntries = 10;
+    private const int MaxComparedEntries = 10;
 
     /// <summary>
     /// The maximum length of a logged name, in bytes. Longer names are truncated so that an unauthorized client can't exhaust memory.
@@ -32,7 +32,7 @@ internal sealed class DenialLog(UserSettings settings, StoreState state)
     private readonly LinkedList<DenialEntry> _entries = [];
 
     /// <summary>Gets or sets the function that formats a client as a CLIENT LIST line.</summary>
-    public Func<Session, string> Describe { get; set; } = ClientText.NameOf;
+    public Func<Session, string> Describe { get; set; } = ClientFormatter.Describe;
 
     /// <summary>Gets the log entries, most recent first.</summary>
     public IEnumerable<DenialEntry> Entries => _entries;
@@ -43,14 +43,14 @@ internal sealed class DenialLog(UserSettings settings, StoreState state)
     /// </summary>
     public void Add(Session session, string reason, ReadOnlySpan<byte> denied, ReadOnlySpan<byte> user, string? context = null)
     {
-        var kind = new DenialKind(reason, context ?? (session.Transaction is null ? "toplevel" : "multi"), Cut(denied), Cut(user));
-        var same = _entries.Take(ComparedEntries).FirstOrDefault(one => one.Kind == kind && state.Now - one.Time <= GroupingMilliseconds);
-        if (same is not null)
+        var kind = new DenialKind(reason, context ?? (session.Transaction is null ? "toplevel" : "multi"), Truncate(denied), Truncate(user));
+        var existing = _entries.Take(MaxComparedEntries).FirstOrDefault(entry => entry.Kind == kind && state.Now - entry.Time <= GroupingMilliseconds);
+        if (existing is not null)
         {
-            _entries.Remove(same);
+            _entries.Remove(existing);
         }
 
-        _entries.AddFirst(new DenialEntry(kind, (same?.Count ?? 0) + 1, state.Now, Describe(session)));
+        _entries.AddFirst(new DenialEntry(kind, (existing?.Count ?? 0) + 1, state.Now, Describe(session)));
         while (_entries.Count > settings.MaxLogEntries)
         {
             _entries.RemoveLast();
@@ -59,5 +59,5 @@ internal sealed class DenialLog(UserSettings settings, StoreState state)
 
     public void Clear() => _entries.Clear();
 
-    private static string Cut(ReadOnlySpan<byte> name) => AclText.Decode(name[..Math.Min(name.Length, MaxNameBytes)]);
+    private static string Truncate(ReadOnlySpan<byte> name) => AclText.Decode(name[..Math.Min(name.Length, MaxNameBytes)]);
 }

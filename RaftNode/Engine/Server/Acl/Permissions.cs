@@ -14,31 +14,31 @@ internal sealed class Permissions(CommandTable commands, DenialLog denials)
     /// Checks a client's request and returns the missing permission, or null if the request is allowed. Inside a transaction, the check
     /// uses the database of the last queued SELECT.
     /// </summary>
-    public Denial? Judge(Session session, Command command, in RespRequest request) =>
-        Judge(session.User, command, request, session.Transaction?.SelectedDatabase ?? session.Database);
+    public Denial? Check(Session session, Command command, in RespRequest request) =>
+        Check(session.User, command, request, session.Transaction?.SelectedDatabase ?? session.Database);
 
     /// <summary>
     /// Checks a request for a user and returns the missing permission, or null if the request is allowed. A wrapper command such as
     /// RAFT.ONCE requires the permissions of its inner command.
     /// </summary>
-    public Denial? Judge(User user, Command command, in RespRequest request, int database)
+    public Denial? Check(User user, Command command, in RespRequest request, int database)
     {
-        if (command.InnerAt == 0 || request.Count <= command.InnerAt)
+        if (command.InnerCommandIndex == 0 || request.Count <= command.InnerCommandIndex)
         {
-            return user.Judge(command, request, _keys, database);
+            return user.Check(command, request, _keys, database);
         }
 
-        var inner = request.From(command.InnerAt);
+        var inner = request.From(command.InnerCommandIndex);
         return commands.Find(inner) is { } wrapped && wrapped.Accepts(inner.Count)
-            && user.Judge(wrapped, inner, _keys, database) is { } denial
-            ? denial with { Position = denial.Position + command.InnerAt }
+            && user.Check(wrapped, inner, _keys, database) is { } denial
+            ? denial with { Position = denial.Position + command.InnerCommandIndex }
             : null;
     }
 
     /// <summary>Checks a client's request and records any denial in the ACL log.</summary>
     public Denial? Enforce(Session session, Command command, in RespRequest request, string? context = null)
     {
-        if (session.MayDoAll || Judge(session, command, request) is not { } denial)
+        if (session.IsUnrestricted || Check(session, command, request) is not { } denial)
         {
             return null;
         }
@@ -49,7 +49,7 @@ internal sealed class Permissions(CommandTable commands, DenialLog denials)
             return null;
         }
 
-        denials.Add(session, denial.Reason, denial.ObjectIn(request), AclText.Encode(session.User.Name), context);
+        denials.Add(session, denial.Reason, denial.GetObject(request), AclText.Encode(session.User.Name), context);
         return denial;
     }
 }

@@ -4,7 +4,7 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Blocking;
 
 /// <summary>Represents a client that is waiting in a blocking command such as BLPOP.</summary>
-internal sealed class BlockedClient(Session session, BlockedRequest request, long number)
+internal sealed class BlockedClient(Session session, BlockedRequest request, long sequence)
 {
     public Session Session { get; } = session;
 
@@ -12,8 +12,8 @@ internal sealed class BlockedClient(Session session, BlockedRequest request, lon
     public BlockedRequest Request { get; } = request;
 
     /// <summary>Gets the client's sequence number. Clients that blocked earlier have lower numbers.</summary>
-    public long Number { get; } = number;
+    public long Sequence { get; } = sequence;
 
     /// <summary>Gets the client's position in the wait queue of each key that it is blocked on.</summary>
-    public List<(WaitingLine Line, LinkedListNode<BlockedClient> Place)> Places { get; } = [];
+    public List<(WaitQueue Line, LinkedListNode<BlockedClient> Place)> QueueNodes { get; } = [];
 }

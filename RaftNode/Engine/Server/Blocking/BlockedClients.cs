@@ -9,12 +9,12 @@ namespace RaftNode.Server.Blocking;
 /// When a key becomes ready, the dispatcher executes the blocked command again, so the command has the same effects as if it had never
 /// blocked.
 /// </remarks>
-internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
+internal sealed class BlockedClients(OutputBuffers outputs, ClientHolds holds)
 {
     private readonly Dictionary<Session, BlockedClient> _clients = [];
-    private readonly WaitingLines _lines = new();
-    private readonly SortedSet<BlockedClient> _deadlines = new(Comparer<BlockedClient>.Create(ByDeadline));
-    private long _lastNumber;
+    private readonly WaitQueues _queues = new();
+    private readonly SortedSet<BlockedClient> _deadlines = new(Comparer<BlockedClient>.Create(CompareDeadlines));
+    private long _lastSequence;
 
     private static ReadOnlySpan<byte> Unblocked => "UNBLOCKED client unblocked via CLIENT UNBLOCK"u8;
 
@@ -31,7 +31,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     public int CountWithDeadline => _deadlines.Count;
 
     /// <summary>Gets a value indicating whether any key with blocked clients is ready.</summary>
-    public bool HasReady => _lines.HasReady;
+    public bool HasReady => _queues.HasReady;
 
     /// <summary>
     /// Gets the earliest deadline of any blocked client as a Unix time in milliseconds, or null if no client has a timeout.
@@ -41,12 +41,12 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     /// <summary>Blocks a client. The client's later requests aren't processed until it is unblocked.</summary>
     public void Block(Session session, Keyspace keyspace, BlockedRequest request)
     {
-        var client = new BlockedClient(session, request, ++_lastNumber);
+        var client = new BlockedClient(session, request, ++_lastSequence);
         session.Blocked = request;
         _clients.Add(session, client);
         for (var i = 0; i < request.KeyCount; i++)
         {
-            _lines.Join(client, keyspace, request.Request[request.FirstKey + i]);
+            _queues.Add(client, keyspace, request.Request[request.FirstKey + i]);
         }
 
         if (request.Deadline != BlockingTimeout.Never)
@@ -59,30 +59,30 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     {
         if (Count > 0)
         {
-            _lines.KeyChanged(keyspace, key);
+            _queues.KeyChanged(keyspace, key);
         }
     }
 
     /// <summary>Handles a key that is about to expire or be evicted.</summary>
-    public void KeyLost(Keyspace keyspace, ReadOnlySpan<byte> key)
+    public void KeyRemoving(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         if (Count > 0)
         {
-            _lines.KeyLost(keyspace, key);
+            _queues.KeyRemoving(keyspace, key);
         }
     }
 
     /// <summary>Handles a database that is about to be swapped with another database or flushed.</summary>
-    public void DatabaseBecomes(Keyspace keyspace, Keyspace? other)
+    public void DatabaseReplacing(Keyspace keyspace, Keyspace? other)
     {
         if (Count > 0)
         {
-            _lines.DatabaseBecomes(keyspace, other);
+            _queues.DatabaseReplacing(keyspace, other);
         }
     }
 
-    /// <inheritdoc cref="WaitingLines.Next"/>
-    public (BlockedClient Client, WaitedKey Key)? Next() => _lines.Next();
+    /// <inheritdoc cref="WaitQueues.Next"/>
+    public (BlockedClient Client, BlockingKey Key)? Next() => _queues.Next();
 
     /// <summary>Unblocks a client after its reply has been written.</summary>
     public void Release(Session session)
@@ -137,21 +137,21 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         if (_clients.Remove(session, out var client))
         {
             session.Blocked = null;
-            _lines.Leave(client);
+            _queues.Remove(client);
             _deadlines.Remove(client);
         }
     }
 
-    private static int ByDeadline(BlockedClient left, BlockedClient right)
+    private static int CompareDeadlines(BlockedClient left, BlockedClient right)
     {
         var order = left.Request.Deadline.CompareTo(right.Request.Deadline);
-        return order != 0 ? order : left.Number.CompareTo(right.Number);
+        return order != 0 ? order : left.Sequence.CompareTo(right.Sequence);
     }
 
     private void TimeOut(BlockedClient client)
     {
-        client.Session.TellsOfData = true;
-        client.Request.AnswerTimeout(outputs.ReplyTo(client.Session));
+        client.Session.RevealsData = true;
+        client.Request.WriteTimeoutReply(outputs.ReplyTo(client.Session));
         Release(client.Session);
     }
 }

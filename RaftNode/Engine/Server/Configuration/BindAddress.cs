@@ -8,15 +8,15 @@ namespace RaftNode.Server.Configuration;
 /// <param name="Text">The address as written in redis.conf, such as <c>127.0.0.1</c>, <c>*</c> or <c>-::1</c>.</param>
 internal sealed record BindAddress(IPAddress Address, string Text)
 {
-    private const char OptionalMark = '-';
+    private const char OptionalPrefix = '-';
 
     public static BindAddress Loopback { get; } = new(IPAddress.Loopback, "127.0.0.1");
 
     /// <summary>Gets a value indicating whether the server starts even if this address isn't available on the machine.</summary>
-    public bool IsOptional => Text[0] == OptionalMark;
+    public bool IsOptional => Text[0] == OptionalPrefix;
 
     /// <summary>Parses an IP address, a wildcard or a host name. Returns null if the text can't be resolved to an address.</summary>
-    public static BindAddress? Parse(string word) => word.TrimStart(OptionalMark) switch
+    public static BindAddress? Parse(string word) => word.TrimStart(OptionalPrefix) switch
     {
         "*" => new BindAddress(IPAddress.Any, word),
         "::*" => new BindAddress(IPAddress.IPv6Any, word),
@@ -37,7 +37,7 @@ internal sealed record BindAddress(IPAddress Address, string Text)
                 ? null
                 : Dns.GetHostAddresses(name).OrderBy(address => address.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
         }
-        catch (Exception problem) when (problem is SocketException or ArgumentException)
+        catch (Exception exception) when (exception is SocketException or ArgumentException)
         {
             return null;
         }

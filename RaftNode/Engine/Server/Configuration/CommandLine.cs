@@ -13,7 +13,7 @@ namespace RaftNode.Server.Configuration;
 /// </param>
 internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, string Origin)> Lines)
 {
-    private const string OptionStart = "--";
+    private const string OptionPrefix = "--";
 
     private const string Include = "include";
 
@@ -45,19 +45,19 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         for (; next < arguments.Count && !IsOption(arguments[next]); next++)
         {
             var argument = arguments[next];
-            if (IsProgram(argument, Shells))
+            if (IsExecutable(argument, Shells))
             {
                 throw new ConfigurationException(
                     $"{argument}: the arguments must be settings, not a shell command. Pass only the options, such as --save 60 1");
             }
 
-            if (IsProgram(argument, Servers))
+            if (IsExecutable(argument, Servers))
             {
                 continue;
             }
 
             // redis-server treats any other arguments after the configuration file as a configuration line.
-            if (next > 0 && !IsProgram(arguments[next - 1], Servers) && !argument.EndsWith(".conf", StringComparison.OrdinalIgnoreCase))
+            if (next > 0 && !IsExecutable(arguments[next - 1], Servers) && !argument.EndsWith(".conf", StringComparison.OrdinalIgnoreCase))
             {
                 break;
             }
@@ -82,7 +82,7 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
     {
         // The argument can be a whole configuration line, such as "--port 6380".
         var option = arguments[next++];
-        var line = IsOption(option) ? option[OptionStart.Length..] : option;
+        var line = IsOption(option) ? option[OptionPrefix.Length..] : option;
         var name = ConfigurationLine.FirstWord(line);
         var values = new List<string>();
 
@@ -90,7 +90,7 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         var isFirst = line == name && !name.Equals(Save, StringComparison.OrdinalIgnoreCase);
         for (; next < arguments.Count && (isFirst || !IsOption(arguments[next])); isFirst = false)
         {
-            values.Add(ConfigurationLine.Quoted(arguments[next++]));
+            values.Add(ConfigurationLine.Quote(arguments[next++]));
         }
 
         if (line.Equals(Save, StringComparison.OrdinalIgnoreCase) && values.Count == 0)
@@ -98,21 +98,21 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
             values.Add("\"\"");
         }
 
-        return (string.Join(' ', values.Prepend(line)), $"option {OptionStart}{ConfigurationLine.ShownName(line)}");
+        return (string.Join(' ', values.Prepend(line)), $"option {OptionPrefix}{ConfigurationLine.GetDisplayName(line)}");
     }
 
     /// <summary>
     /// Returns whether an argument refers to one of the specified executables. A path matches only in a <c>bin</c> or <c>sbin</c>
     /// directory, because a configuration file such as <c>/etc/raftnode</c> can have the same name.
     /// </summary>
-    private static bool IsProgram(string argument, string[] names) => argument.Split('/') switch
+    private static bool IsExecutable(string argument, string[] names) => argument.Split('/') switch
     {
         [var name] => names.Contains(name) && !File.Exists(name),
         [.., "bin" or "sbin", var name] => names.Contains(name),
         _ => false,
     };
 
-    private static bool IsOption(string argument) => argument.StartsWith(OptionStart, StringComparison.Ordinal);
+    private static bool IsOption(string argument) => argument.StartsWith(OptionPrefix, StringComparison.Ordinal);
 
     private static void AddFile(List<(string, string)> lines, string path, int depth)
     {
@@ -127,7 +127,7 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
             number++;
             if (ConfigurationLine.FirstWord(line).Equals(Include, StringComparison.OrdinalIgnoreCase))
             {
-                foreach (var included in Try(() => ConfigurationLine.Split(line).Skip(1).SelectMany(IncludedFiles.Of).ToArray()))
+                foreach (var included in Try(() => ConfigurationLine.Split(line).Skip(1).SelectMany(IncludedFiles.Resolve).ToArray()))
                 {
                     AddFile(lines, included, depth + 1);
                 }
@@ -145,10 +145,10 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         {
             return read();
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or SettingException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or SettingException)
         {
             throw new ConfigurationException(
-                $"Failed to read the configuration: {problem.Message} The first argument is a file name unless it starts with --.");
+                $"Failed to read the configuration: {exception.Message} The first argument is a file name unless it starts with --.");
         }
     }
 }

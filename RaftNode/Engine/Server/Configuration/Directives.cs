@@ -11,7 +11,7 @@ internal sealed class Directives(ServerSettings server, UserSettings users)
     /// <summary>Applies a line if it is a directive.</summary>
     /// <returns><see langword="true"/> if the line is a directive.</returns>
     /// <exception cref="SettingException">The directive can't be applied.</exception>
-    public bool TryApply(string name, IReadOnlyList<string> words, bool isOfFile)
+    public bool TryApply(string name, IReadOnlyList<string> words, bool isFromFile)
     {
         if (name.Equals("rename-command", StringComparison.OrdinalIgnoreCase))
         {
@@ -21,7 +21,7 @@ internal sealed class Directives(ServerSettings server, UserSettings users)
 
         if (IsUser(name))
         {
-            users.Add(words, isOfFile, server);
+            users.Add(words, isFromFile, server);
             return true;
         }
 

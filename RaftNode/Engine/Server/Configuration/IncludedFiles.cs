@@ -14,7 +14,7 @@ internal static class IncludedFiles
     /// <summary>Returns the files that match a file name or glob pattern, sorted by path.</summary>
     /// <exception cref="IOException">A directory can't be read.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to read a directory is denied.</exception>
-    public static IEnumerable<string> Of(string pattern)
+    public static IEnumerable<string> Resolve(string pattern)
     {
         if (!IsPattern(pattern))
         {
@@ -22,18 +22,18 @@ internal static class IncludedFiles
         }
 
         IEnumerable<string> found = [Path.GetPathRoot(pattern) is { Length: > 0 } root ? root : "."];
-        foreach (var part in pattern[Path.GetPathRoot(pattern)!.Length..]
+        foreach (var segment in pattern[Path.GetPathRoot(pattern)!.Length..]
             .Split([Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
         {
-            found = found.Where(Directory.Exists).SelectMany(folder => In(folder, part)).ToArray();
+            found = found.Where(Directory.Exists).SelectMany(directory => Expand(directory, segment)).ToArray();
         }
 
         return found.Where(File.Exists).Order(StringComparer.Ordinal);
     }
 
-    private static IEnumerable<string> In(string folder, string part) => IsPattern(part)
-        ? Directory.EnumerateFileSystemEntries(folder).Where(path => Matches(part, Path.GetFileName(path)))
-        : [Path.Combine(folder, part)];
+    private static IEnumerable<string> Expand(string directory, string segment) => IsPattern(segment)
+        ? Directory.EnumerateFileSystemEntries(directory).Where(path => Matches(segment, Path.GetFileName(path)))
+        : [Path.Combine(directory, segment)];
 
     private static bool IsPattern(string name) => name.AsSpan().ContainsAny(Wildcards);
 

@@ -24,7 +24,7 @@ internal sealed class LatencySettings
     public long ThresholdTicks { get; private set; } = long.MaxValue;
 
     /// <summary>Gets or sets a value indicating whether a latency histogram is recorded for each command.</summary>
-    public bool Tracks { get; set; } = true;
+    public bool IsTrackingEnabled { get; set; } = true;
 
     /// <summary>Gets or sets the percentiles that INFO latencystats reports.</summary>
     public IReadOnlyList<double> Percentiles { get; set; } = [50, 99, 99.9];

@@ -34,7 +34,7 @@ internal sealed class OutputLimits
     /// <summary>
     /// Returns the client class with the specified name, or null if the name is unknown. <c>replica</c> is an alias of <c>slave</c>.
     /// </summary>
-    public static ClientClass? ClassOf(string name)
+    public static ClientClass? ParseClass(string name)
     {
         var index = Array.FindIndex(Names, known => known.Equals(name, StringComparison.OrdinalIgnoreCase));
         return index >= 0 ? (ClientClass)index : name.Equals("replica", StringComparison.OrdinalIgnoreCase) ? ClientClass.Replica : null;

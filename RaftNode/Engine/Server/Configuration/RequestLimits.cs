@@ -6,6 +6,6 @@ namespace RaftNode.Server.Configuration;
 internal static class RequestLimits
 {
     /// <summary>Gets the limits for unauthenticated clients, which are just large enough for AUTH and HELLO.</summary>
-    public static RespLimits BeforePassword { get; } =
+    public static RespLimits Unauthenticated { get; } =
         new() { MaxAggregateItems = 10, MaxBulkBytes = 16384, ExcessName = "unauthenticated" };
 }

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Configuration;
 internal sealed class SaveRules
 {
     private List<SaveRule> _rules = [new(3600, 1), new(300, 100), new(60, 10_000)];
-    private bool _isOwn;
+    private bool _isConfigured;
 
     public IReadOnlyList<SaveRule> All => _rules;
 
@@ -39,8 +39,8 @@ internal sealed class SaveRules
             rules.Add(new SaveRule(seconds, changes));
         }
 
-        _rules = IsStarting && _isOwn && rules.Count > 0 ? [.. _rules, .. rules] : rules;
-        _isOwn = true;
+        _rules = IsStarting && _isConfigured && rules.Count > 0 ? [.. _rules, .. rules] : rules;
+        _isConfigured = true;
         return true;
     }
 

@@ -27,7 +27,7 @@ internal sealed record ServerConfiguration(
 
     public UserSettings Users { get; } = new();
 
-    public GroupSettings Group { get; } = new();
+    public RaftHostSettings Raft { get; } = new();
 
     /// <summary>Gets the path of the redis.conf file that the server was started with, or null if there is none.</summary>
     public string? Path { get; init; }

@@ -16,10 +16,10 @@ internal sealed class ServerSettings
     /// <summary>
     /// Gets or sets the callback that rebinds the listeners to new addresses or a new port. It does nothing until the server has started.
     /// </summary>
-    public Action<IReadOnlyList<BindAddress>, int> Moving { get; set; } = static (_, _) => { };
+    public Action<IReadOnlyList<BindAddress>, int> Rebind { get; set; } = static (_, _) => { };
 
     /// <summary>Gets or sets the callback that rebinds the TLS listeners to a new port.</summary>
-    public Action<int> MovingTls { get; set; } = static _ => { };
+    public Action<int> RebindTls { get; set; } = static _ => { };
 
     public TlsSettings Tls { get; set; } = new();
 
@@ -44,7 +44,7 @@ internal sealed class ServerSettings
     /// Gets a value indicating whether this node advertises its <c>tls-port</c> to the Raft group and connects to the TLS ports of other
     /// nodes.
     /// </summary>
-    public bool PrefersTls => Tls.BetweenMembers || (Port == 0 && Tls.Port != 0);
+    public bool PrefersTls => Tls.IsPeerTlsEnabled || (Port == 0 && Tls.Port != 0);
 
     /// <summary>Gets or sets the maximum length of the queue of connections waiting to be accepted (<c>tcp-backlog</c>).</summary>
     public int Backlog { get; set; } = 511;
@@ -102,15 +102,15 @@ internal sealed class ServerSettings
     public string Password { get; set; } = "";
 
     /// <summary>Gets or sets the user name that Raft nodes use to authenticate on each other's client ports (<c>raft.user</c>).</summary>
-    public string MemberUser { get; set; } = Credentials.DefaultUser;
+    public string NodeUser { get; set; } = Credentials.DefaultUser;
 
     /// <summary>
     /// Gets or sets the password that Raft nodes use to authenticate with each other (<c>raft.password</c>). If it is empty,
     /// <c>requirepass</c> is used.
     /// </summary>
-    public string MemberPassword { get; set; } = "";
+    public string NodePassword { get; set; } = "";
 
-    public Credentials MemberCredentials => new(MemberUser, MemberPassword.Length > 0 ? MemberPassword : Password);
+    public Credentials NodeCredentials => new(NodeUser, NodePassword.Length > 0 ? NodePassword : Password);
 
     /// <summary>Gets the case-insensitive names of the commands that are disabled with <c>rename-command NAME ""</c>.</summary>
     public HashSet<string> RemovedCommands { get; } = new(StringComparer.OrdinalIgnoreCase);

@@ -11,7 +11,7 @@ namespace RaftNode.Server.Configuration;
 internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyList<string>, Action> ParseWords)
 {
     /// <summary>Gets a value indicating whether the setting can only be set at startup.</summary>
-    public bool IsFixed { get; init; }
+    public bool IsImmutable { get; init; }
 
     /// <summary>
     /// Gets a value indicating whether earlier releases ignored this setting. If so, an invalid value causes a warning at startup instead
@@ -26,18 +26,18 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     public bool IsProtected { get; init; }
 
     /// <summary>Gets the phase in which CONFIG SET applies this setting when it changes several settings at once.</summary>
-    public SettingStep Step { get; init; }
+    public SettingPhase Phase { get; init; }
 
     /// <summary>
     /// Gets the action that activates a set of related settings, such as a certificate and its key. CONFIG SET calls it once for all
-    /// settings that share it, during <see cref="SettingStep.Deed"/>.
+    /// settings that share it, during <see cref="SettingPhase.SideEffect"/>.
     /// </summary>
     public Action? Activate { get; init; }
 
     /// <summary>
     /// Gets a value indicating whether the value consists of multiple words, which CONFIG SET receives as a single string.
     /// </summary>
-    public bool HasManyWords { get; init; }
+    public bool IsMultiWord { get; init; }
 
     /// <summary>
     /// Gets the text that CONFIG REWRITE writes for an empty value if Redis doesn't accept an empty string for this setting.
@@ -55,11 +55,11 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <param name="read">Returns the current value, formatted for CONFIG GET.</param>
     /// <param name="parse">Parses the word, and throws <see cref="SettingException"/> if it is invalid.</param>
     /// <param name="write">Applies the value.</param>
-    public static Setting Of<TValue>(string name, Func<string> read, Func<string, TValue> parse, Action<TValue> write) =>
-        OfWords(name, read, words => parse(One(words)), write) with { HasManyWords = false };
+    public static Setting Create<TValue>(string name, Func<string> read, Func<string, TValue> parse, Action<TValue> write) =>
+        CreateMultiWord(name, read, words => parse(SingleWord(words)), write) with { IsMultiWord = false };
 
     /// <summary>Creates a setting whose value consists of multiple words.</summary>
-    public static Setting OfWords<TValue>(
+    public static Setting CreateMultiWord<TValue>(
         string name, Func<string> read, Func<IReadOnlyList<string>, TValue> parse, Action<TValue> write) => new(
         name,
         read,
@@ -69,31 +69,31 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
             return () => write(value);
         })
     {
-        HasManyWords = true,
+        IsMultiWord = true,
     };
 
     /// <summary>Creates an integer setting with an inclusive range.</summary>
-    public static Setting Number(string name, Func<long> read, Action<long> write, long least, long most) => Of(
+    public static Setting Number(string name, Func<long> read, Action<long> write, long min, long max) => Create(
         name,
         () => read().ToString(CultureInfo.InvariantCulture),
         word => long.TryParse(word, CultureInfo.InvariantCulture, out var number)
-            ? Within(number, least, most)
+            ? CheckRange(number, min, max)
             : throw new SettingException("argument couldn't be parsed into an integer"),
         write);
 
     /// <summary>
     /// Creates a memory size setting. The value is in bytes or has a unit such as <c>kb</c> (1,024 bytes) or <c>k</c> (1,000 bytes).
     /// </summary>
-    public static Setting Memory(string name, Func<long> read, Action<long> write, long least = 0, long most = long.MaxValue) => Of(
+    public static Setting Memory(string name, Func<long> read, Action<long> write, long min = 0, long max = long.MaxValue) => Create(
         name,
         () => read().ToString(CultureInfo.InvariantCulture),
         word => MemorySize.TryParse(word, out var bytes)
-            ? Within(bytes, least, most)
+            ? CheckRange(bytes, min, max)
             : throw new SettingException("argument must be a memory value"),
         write);
 
     /// <summary>Creates a Boolean setting whose value is <c>yes</c> or <c>no</c>.</summary>
-    public static Setting Flag(string name, Func<bool> read, Action<bool> write) => Of(
+    public static Setting Flag(string name, Func<bool> read, Action<bool> write) => Create(
         name,
         () => read() ? "yes" : "no",
         word => word.ToLowerInvariant() switch
@@ -107,7 +107,7 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>Creates a setting whose value is one of a fixed set of keywords.</summary>
     public static Setting Choice<TValue>(
         string name, IReadOnlyList<(string Word, TValue Value)> choices, Func<TValue> read, Action<TValue> write)
-        where TValue : struct, Enum => Of(
+        where TValue : struct, Enum => Create(
         name,
         () => choices.First(choice => choice.Value.Equals(read())).Word,
         word => choices.ToList().FindIndex(choice => choice.Word.Equals(word, StringComparison.OrdinalIgnoreCase)) is >= 0 and var index
@@ -117,37 +117,37 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
         write);
 
     /// <summary>Creates a setting that accepts any string.</summary>
-    public static Setting Text(string name, Func<string> read, Action<string> write) => Of(name, read, static word => word, write);
+    public static Setting Text(string name, Func<string> read, Action<string> write) => Create(name, read, static word => word, write);
 
     /// <summary>Parses a value passed to CONFIG SET and returns an action that applies it.</summary>
     /// <exception cref="SettingException">The value is invalid.</exception>
     public Action Parse(string value)
     {
-        IReadOnlyList<string> words = HasManyWords ? ConfigurationLine.WordsOf(value) : [value];
+        IReadOnlyList<string> words = IsMultiWord ? ConfigurationLine.SplitWords(value) : [value];
         return ParseWords(words.Count == 0 ? [""] : words);
     }
 
-    private static long Within(long number, long least, long most) => number >= least && number <= most
+    private static long CheckRange(long number, long min, long max) => number >= min && number <= max
         ? number
-        : throw new SettingException($"argument must be between {least} and {most} inclusive");
+        : throw new SettingException($"argument must be between {min} and {max} inclusive");
 
-    private static string One(IReadOnlyList<string> words) =>
+    private static string SingleWord(IReadOnlyList<string> words) =>
         words.Count == 1 ? words[0] : throw new SettingException("wrong number of arguments");
 }
 
 /// <summary>The phases in which CONFIG SET applies settings. The order allows a failed command to leave all settings unchanged.</summary>
-internal enum SettingStep
+internal enum SettingPhase
 {
     /// <summary>The first phase, for settings that only store a value and can't fail.</summary>
     Value,
 
     /// <summary>The second phase, for settings with a side effect that can fail and can be rolled back.</summary>
-    Deed,
+    SideEffect,
 
     /// <summary>
     /// The last phase, for settings that can't be rolled back. For example, re-enabling the append-only file requires a full rewrite.
     /// </summary>
-    Last,
+    Irreversible,
 }
 
 /// <summary>Thrown when a setting has an invalid value. The message matches the Redis error text if Redis has one.</summary>

@@ -20,21 +20,21 @@ internal sealed class SettingsTable
 
     private readonly Dictionary<string, Setting> _settings;
 
-    public SettingsTable(ServerConfiguration configuration, IEnumerable<Setting> ofFeatures)
+    public SettingsTable(ServerConfiguration configuration, IEnumerable<Setting> featureSettings)
     {
         Directives = new Directives(configuration.Server, configuration.Users);
         var (server, store) = (configuration.Server, configuration.Store);
-        Setting[] rows =
+        Setting[] definitions =
         [
-            .. ofFeatures,
-            .. LogSettingRows.Of(configuration.Logs),
-            Setting.OfWords(
+            .. featureSettings,
+            .. LogSettingDefinitions.Create(configuration.Logs),
+            Setting.CreateMultiWord(
                 "bind",
                 () => string.Join(' ', server.Bind),
-                words => words is [""] ? [] : Addresses(words),
-                value => Move(server, value, server.Port, "Failed to bind to specified addresses.")) with
+                words => words is [""] ? [] : ParseAddresses(words),
+                value => Rebind(server, value, server.Port, "Failed to bind to specified addresses.")) with
             {
-                Step = SettingStep.Deed,
+                Phase = SettingPhase.SideEffect,
             },
             Setting.Number(
                 "busy-wait-microseconds",
@@ -42,27 +42,27 @@ internal sealed class SettingsTable
                 value => server.BusyWaitMicroseconds = (int)value,
                 0,
                 MaxBusyWaitMicroseconds),
-            Setting.OfWords("client-output-buffer-limit", server.OutputLimits.ToString, OutputLimitsOf, server.OutputLimits.Set),
+            Setting.CreateMultiWord("client-output-buffer-limit", server.OutputLimits.ToString, ParseOutputLimits, server.OutputLimits.Set),
             Setting.Memory("client-query-buffer-limit", () => server.MaxQueryBytes, value => server.MaxQueryBytes = value, Megabyte),
             Setting.Number("databases", () => server.Databases, value => server.Databases = (int)value, 1, int.MaxValue) with
             {
-                IsFixed = true,
+                IsImmutable = true,
             },
             Access("enable-debug-command", () => server.DebugAccess, value => server.DebugAccess = value),
             Access("enable-protected-configs", () => server.ProtectedSettings, value => server.ProtectedSettings = value),
             Limit("hash-max-listpack-entries", () => store.HashMaxListpackEntries, value => store.HashMaxListpackEntries = value),
             Limit("hash-max-listpack-value", () => store.HashMaxListpackValue, value => store.HashMaxListpackValue = value),
-            Setting.OfWords(
-                "http-bind", () => string.Join(' ', configuration.Http.Bind), Addresses, value => configuration.Http.Bind = value) with
+            Setting.CreateMultiWord(
+                "http-bind", () => string.Join(' ', configuration.Http.Bind), ParseAddresses, value => configuration.Http.Bind = value) with
             {
-                IsFixed = true,
+                IsImmutable = true,
             },
             Setting.Number(
                 "http-port", () => configuration.Http.Port, value => configuration.Http.Port = (int)value, 0, ushort.MaxValue) with
             {
-                IsFixed = true,
+                IsImmutable = true,
             },
-            Setting.Memory("hll-sparse-max-bytes", () => store.HllSparseMaxBytes, value => store.HllSparseMaxBytes = Capped(value)),
+            Setting.Memory("hll-sparse-max-bytes", () => store.HllSparseMaxBytes, value => store.HllSparseMaxBytes = ClampToInt(value)),
             Setting.Number(
                 "list-max-listpack-size",
                 () => store.ListMaxListpackSize,
@@ -73,18 +73,18 @@ internal sealed class SettingsTable
             Setting.Number(
                 "port",
                 () => server.Port,
-                value => Move(server, server.Bind, (int)value, "Unable to listen on this port. Check server logs."),
+                value => Rebind(server, server.Bind, (int)value, "Unable to listen on this port. Check server logs."),
                 0,
                 ushort.MaxValue) with
             {
-                Step = SettingStep.Deed,
+                Phase = SettingPhase.SideEffect,
             },
             Setting.Memory(
                 "proto-max-bulk-len",
                 () => store.MaxStringBytes,
                 value => SetMaxStringBytes(server, store, (int)value),
                 Megabyte,
-                StoreSettings.MostStringBytes),
+                StoreSettings.StringBytesLimit),
             Setting.Flag("protected-mode", () => server.IsProtected, value => server.IsProtected = value),
             Setting.Number(
                 "stream-idmp-duration", () => store.Producers.Seconds, value => store.Producers = store.Producers with { Seconds = value },
@@ -98,39 +98,39 @@ internal sealed class SettingsTable
             Limit("set-max-intset-entries", () => store.SetMaxIntsetEntries, value => store.SetMaxIntsetEntries = value),
             Setting.Number("tcp-backlog", () => server.Backlog, value => server.Backlog = (int)value, 0, int.MaxValue) with
             {
-                IsFixed = true,
+                IsImmutable = true,
             },
             Setting.Number("tcp-keepalive", () => server.KeepAliveSeconds, value => server.KeepAliveSeconds = (int)value, 0, int.MaxValue),
             Setting.Number("timeout", () => server.IdleSeconds, value => server.IdleSeconds = (int)value, 0, int.MaxValue),
-            Setting.Text("unixsocket", () => server.UnixSocket, value => server.UnixSocket = value) with { IsFixed = true },
-            Setting.Of("unixsocketperm", () => Octal(server.UnixSocketMode), Mode, value => server.UnixSocketMode = value) with
+            Setting.Text("unixsocket", () => server.UnixSocket, value => server.UnixSocket = value) with { IsImmutable = true },
+            Setting.Create("unixsocketperm", () => FormatOctal(server.UnixSocketMode), ParseMode, value => server.UnixSocketMode = value) with
             {
-                IsFixed = true,
+                IsImmutable = true,
             },
             Limit("zset-max-listpack-entries", () => store.ZsetMaxListpackEntries, value => store.ZsetMaxListpackEntries = value),
             Limit("zset-max-listpack-value", () => store.ZsetMaxListpackValue, value => store.ZsetMaxListpackValue = value),
         ];
         var aliases =
-            from row in rows
-            let former = FormerNames.Listed(row.Name)
+            from definition in definitions
+            let former = SettingAliases.GetListedAlias(definition.Name)
             where former is not null
-            select row with { Name = former, AliasOf = row.Name };
-        _settings = rows.Concat(aliases).ToDictionary(setting => setting.Name, StringComparer.OrdinalIgnoreCase);
+            select definition with { Name = former, AliasOf = definition.Name };
+        _settings = definitions.Concat(aliases).ToDictionary(setting => setting.Name, StringComparer.OrdinalIgnoreCase);
     }
 
     public IReadOnlyCollection<Setting> All => _settings.Values;
 
-    public Setting? Find(string name) => _settings.GetValueOrDefault(FormerNames.Today(name));
+    public Setting? Find(string name) => _settings.GetValueOrDefault(SettingAliases.Resolve(name));
 
     /// <summary>Gets the handler for the redis.conf directives that aren't settings.</summary>
     public Directives Directives { get; }
 
     /// <summary>Applies a line of redis.conf.</summary>
     /// <param name="line">The line to apply.</param>
-    /// <param name="isOfFile">Whether the line comes from a file, which might have been written for a newer Redis version.</param>
+    /// <param name="isFromFile">Whether the line comes from a file, which might have been written for a newer Redis version.</param>
     /// <returns>The name of the ignored setting or value and the reason, or null if the line was applied as written.</returns>
     /// <exception cref="SettingException">The setting is unknown, or the value is invalid.</exception>
-    public (string Name, string Reason)? Apply(string line, bool isOfFile = false)
+    public (string Name, string Reason)? Apply(string line, bool isFromFile = false)
     {
         var words = ConfigurationLine.Split(line);
         if (words.Count == 0)
@@ -141,13 +141,13 @@ internal sealed class SettingsTable
         IReadOnlyList<string> values = [.. words.Skip(1)];
         if (Find(words[0]) is not { } setting)
         {
-            var strictNames = All.Where(static row => !row.WasIgnored).Select(static row => row.Name);
-            return Directives.TryApply(words[0], values, isOfFile)
+            var strictNames = All.Where(static definition => !definition.WasIgnored).Select(static definition => definition.Name);
+            return Directives.TryApply(words[0], values, isFromFile)
                 ? null
-                : (ConfigurationLine.ShownName(line), UnknownSettings.ReasonToIgnore(words[0], values, strictNames, isOfFile));
+                : (ConfigurationLine.GetDisplayName(line), UnknownSettings.GetIgnoreReason(words[0], values, strictNames, isFromFile));
         }
 
-        if (values is [var newer] && NewerValues.NearestTo(setting.Name, newer) is var (nearest, reason))
+        if (values is [var newer] && FallbackValues.FindClosest(setting.Name, newer) is var (nearest, reason))
         {
             setting.Parse(nearest)();
             return ($"{setting.Name} {newer}", $"{reason}, so '{nearest}' is used instead");
@@ -159,9 +159,9 @@ internal sealed class SettingsTable
             set();
             return null;
         }
-        catch (SettingException problem) when (setting.WasIgnored)
+        catch (SettingException error) when (setting.WasIgnored)
         {
-            return (setting.Name, problem.Message);
+            return (setting.Name, error.Message);
         }
     }
 
@@ -170,13 +170,13 @@ internal sealed class SettingsTable
         name,
         [("no", ProtectedAccess.No), ("yes", ProtectedAccess.Yes), ("local", ProtectedAccess.Local)],
         read,
-        write) with { IsFixed = true };
+        write) with { IsImmutable = true };
 
     /// <summary>Clamps a limit to <see cref="int.MaxValue"/>. A larger limit has no effect, because no array can be that long.</summary>
-    private static int Capped(long value) => (int)Math.Min(value, int.MaxValue);
+    private static int ClampToInt(long value) => (int)Math.Min(value, int.MaxValue);
 
     private static Setting Limit(string name, Func<long> read, Action<int> write) =>
-        Setting.Number(name, read, value => write(Capped(value)), 0, long.MaxValue);
+        Setting.Number(name, read, value => write(ClampToInt(value)), 0, long.MaxValue);
 
     private static void SetMaxStringBytes(ServerSettings server, StoreSettings store, int bytes)
     {
@@ -184,15 +184,15 @@ internal sealed class SettingsTable
         server.RequestLimits = server.RequestLimits with { MaxBulkBytes = bytes };
     }
 
-    private static void Move(ServerSettings server, IReadOnlyList<BindAddress> addresses, int port, string problem)
+    private static void Rebind(ServerSettings server, IReadOnlyList<BindAddress> addresses, int port, string error)
     {
         try
         {
-            server.Moving(addresses, port);
+            server.Rebind(addresses, port);
         }
         catch (SocketException)
         {
-            throw new SettingException(problem);
+            throw new SettingException(error);
         }
 
         (server.Bind, server.Port) = (addresses, port);
@@ -201,27 +201,27 @@ internal sealed class SettingsTable
     /// <summary>
     /// Parses output buffer limits such as <c>normal 0 0 0 replica 256mb 64mb 60</c>. Client classes that aren't listed keep their limits.
     /// </summary>
-    private static IReadOnlyList<(ClientClass Class, OutputLimit Limit)> OutputLimitsOf(IReadOnlyList<string> words)
+    private static IReadOnlyList<(ClientClass Class, OutputLimit Limit)> ParseOutputLimits(IReadOnlyList<string> words)
     {
         if (words.Count == 0 || words.Count % 4 != 0)
         {
             throw new SettingException("Wrong number of arguments in buffer limit configuration.");
         }
 
-        var read = words.Chunk(4).Select(limit => (Class: OutputLimits.ClassOf(limit[0]), Limit: OutputLimitOf(limit))).ToArray();
+        var read = words.Chunk(4).Select(limit => (Class: OutputLimits.ParseClass(limit[0]), Limit: ParseOutputLimit(limit))).ToArray();
         return [.. read.Select(limit =>
             (limit.Class ?? throw new SettingException("Invalid client class specified in buffer limit configuration."), limit.Limit))];
     }
 
-    private static OutputLimit OutputLimitOf(string[] words) =>
+    private static OutputLimit ParseOutputLimit(string[] words) =>
         MemorySize.TryParse(words[1], out var hard) && MemorySize.TryParse(words[2], out var soft)
             && int.TryParse(words[3], out var seconds) && seconds >= 0
             ? new OutputLimit(hard, soft, seconds)
             : throw new SettingException("Error in hard, soft or soft_seconds setting in buffer limit configuration.");
 
-    private static string Octal(UnixFileMode? mode) => mode is { } value ? Convert.ToString((int)value, 8) : "0";
+    private static string FormatOctal(UnixFileMode? mode) => mode is { } value ? Convert.ToString((int)value, 8) : "0";
 
-    private static UnixFileMode? Mode(string text)
+    private static UnixFileMode? ParseMode(string text)
     {
         try
         {
@@ -230,13 +230,13 @@ internal sealed class SettingsTable
                 ? (UnixFileMode)mode
                 : throw new SettingException("argument must be between 0 and 777 inclusive");
         }
-        catch (Exception problem) when (problem is FormatException or OverflowException or ArgumentException)
+        catch (Exception error) when (error is FormatException or OverflowException or ArgumentException)
         {
             throw new SettingException("argument couldn't be parsed as an octal number");
         }
     }
 
-    private static IReadOnlyList<BindAddress> Addresses(IReadOnlyList<string> words) =>
+    private static IReadOnlyList<BindAddress> ParseAddresses(IReadOnlyList<string> words) =>
         [.. words.Select(word => BindAddress.Parse(word)
             ?? throw new SettingException($"'{word}' is not an IP address or a resolvable host name"))];
 }

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Configuration;
 internal sealed class SnapshotSettings
 {
     /// <summary>Gets or sets the data directory (<c>dir</c>).</summary>
-    public string Folder { get; set; } = Environment.CurrentDirectory;
+    public string DirectoryPath { get; set; } = Environment.CurrentDirectory;
 
     /// <summary>Gets or sets the name of the RDB file (<c>dbfilename</c>).</summary>
     public string FileName { get; set; } = "dump.rdb";
@@ -18,5 +18,5 @@ internal sealed class SnapshotSettings
     /// </summary>
     public bool StopsWritesOnError { get; set; } = true;
 
-    public string Path => System.IO.Path.Combine(Folder, FileName);
+    public string Path => System.IO.Path.Combine(DirectoryPath, FileName);
 }

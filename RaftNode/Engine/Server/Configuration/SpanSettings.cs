@@ -6,7 +6,7 @@ internal sealed class SpanSettings
     /// <summary>
     /// The maximum value of <c>trace-spans-per-second</c>. A span takes a few microseconds, so this rate costs a few percent of a CPU.
     /// </summary>
-    public const int MostPerSecond = 10_000;
+    public const int MaxPerSecondLimit = 10_000;
 
     /// <summary>
     /// Gets or sets the number of commands per second that get a span, not counting slow commands (<c>trace-spans-per-second</c>). The

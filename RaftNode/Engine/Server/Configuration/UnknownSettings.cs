@@ -13,12 +13,12 @@ internal static class UnknownSettings
     /// <summary>
     /// The minimum name length at which typo detection allows two edits. Two edits can turn a shorter name into an unrelated word.
     /// </summary>
-    private const int LeastLengthForTwoEdits = 7;
+    private const int MinLengthForTwoEdits = 7;
 
     /// <summary>
     /// Name fragments that indicate a security setting or a RaftNode setting. An unknown setting that contains one prevents startup.
     /// </summary>
-    private static readonly string[] Guarding =
+    private static readonly string[] SecurityFragments =
     [
         "auth", "pass", "secret", "token", "acl", "user", "role", "tls", "ssl", "cert", "crypt", "secur", "protect", "require", "allow",
         "deny", "restrict", "perm", "audit", "bind", "listen", "readonly", "read-only", "sentinel", "raft", "http",
@@ -28,52 +28,52 @@ internal static class UnknownSettings
     /// Name fragments that indicate a setting for data location, durability or memory limits. An unknown setting that contains one prevents
     /// startup unless its value disables it.
     /// </summary>
-    private static readonly string[] Keeping =
+    private static readonly string[] DataFragments =
     [
         "aof", "append", "rdb", "save", "snapshot", "backup", "sync", "persist", "durab", "storage", "load", "restore", "file", "dir",
         "path", "replica", "maxmem", "max-mem", "evict", "port",
     ];
 
-    private static readonly string[] Off = ["", "0", "no", "off", "none", "disabled"];
+    private static readonly string[] DisabledValues = ["", "0", "no", "off", "none", "disabled"];
 
     /// <summary>Returns the reason for ignoring a line with an unknown setting.</summary>
     /// <param name="name">The setting name.</param>
     /// <param name="values">The setting's arguments.</param>
-    /// <param name="ownNames">The names of the settings that this server supports.</param>
-    /// <param name="isOfFile">Whether the line comes from a configuration file.</param>
+    /// <param name="supportedNames">The names of the settings that this server supports.</param>
+    /// <param name="isFromFile">Whether the line comes from a configuration file.</param>
     /// <exception cref="SettingException">The line can't be ignored safely.</exception>
-    public static string ReasonToIgnore(string name, IReadOnlyList<string> values, IEnumerable<string> ownNames, bool isOfFile)
+    public static string GetIgnoreReason(string name, IReadOnlyList<string> values, IEnumerable<string> supportedNames, bool isFromFile)
     {
         // Check for typos first. Otherwise "maxmemory-polcy" would match the ignored prefix "maxmemory-".
-        if (!UnsupportedSettings.IsListed(name) && Resembled(name, ownNames) is { } meant)
+        if (!UnsupportedSettings.IsListed(name) && FindSimilar(name, supportedNames) is { } suggestion)
         {
-            throw new SettingException($"{BadDirective}. Did you mean {meant}? Correct or remove the setting");
+            throw new SettingException($"{BadDirective}. Did you mean {suggestion}? Correct or remove the setting");
         }
 
-        if (UnsupportedSettings.ReasonToIgnore(name, values) is { } reason)
+        if (UnsupportedSettings.GetIgnoreReason(name, values) is { } reason)
         {
             return reason;
         }
 
-        if (!isOfFile || values.Count == 0 || name is not [not '-', ..] || name != ConfigurationLine.ShownName(name))
+        if (!isFromFile || values.Count == 0 || name is not [not '-', ..] || name != ConfigurationLine.GetDisplayName(name))
         {
             throw new SettingException($"{BadDirective}. Correct or remove the setting");
         }
 
-        var isOff = values is [var value] && Off.Contains(value, StringComparer.OrdinalIgnoreCase);
-        return Guarding.Concat(isOff ? [] : Keeping).Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase))
+        var isOff = values is [var value] && DisabledValues.Contains(value, StringComparer.OrdinalIgnoreCase);
+        return SecurityFragments.Concat(isOff ? [] : DataFragments).Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase))
             ? throw new SettingException(
                 "this unknown setting might affect security or data safety. Remove the setting to start the server")
             : "this setting is unknown. It might be misspelled or belong to another version or product";
     }
 
-    private static string? Resembled(string name, IEnumerable<string> ownNames)
+    private static string? FindSimilar(string name, IEnumerable<string> supportedNames)
     {
         var typed = name.ToLowerInvariant().Replace('_', '-');
-        var mostEdits = typed.Length < LeastLengthForTwoEdits ? 1 : 2;
-        string[] names = [.. ownNames, .. FormerNames.All, .. UnsupportedSettings.RefusedNames, "include", "rename-command"];
-        return Enumerable.Range(0, mostEdits + 1)
-            .SelectMany(edits => names.Where(known => known != name && IsWithin(typed, known, edits)))
+        var maxEdits = typed.Length < MinLengthForTwoEdits ? 1 : 2;
+        string[] names = [.. supportedNames, .. SettingAliases.All, .. UnsupportedSettings.RejectedNames, "include", "rename-command"];
+        return Enumerable.Range(0, maxEdits + 1)
+            .SelectMany(edits => names.Where(known => known != name && IsWithinEditDistance(typed, known, edits)))
             .FirstOrDefault();
     }
 
@@ -81,7 +81,7 @@ internal static class UnknownSettings
     /// Returns whether two strings are within the specified edit distance. An edit inserts, deletes or replaces a character, or swaps two
     /// adjacent characters.
     /// </summary>
-    private static bool IsWithin(ReadOnlySpan<char> one, ReadOnlySpan<char> other, int edits)
+    private static bool IsWithinEditDistance(ReadOnlySpan<char> one, ReadOnlySpan<char> other, int edits)
     {
         var same = one.CommonPrefixLength(other);
         one = one[same..];
@@ -91,7 +91,7 @@ internal static class UnknownSettings
             return one.Length + other.Length <= edits;
         }
 
-        return IsWithin(one[1..], other, edits - 1) || IsWithin(one, other[1..], edits - 1) || IsWithin(one[1..], other[1..], edits - 1)
-            || (one is [var first, var second, ..] && other.StartsWith([second, first]) && IsWithin(one[2..], other[2..], edits - 1));
+        return IsWithinEditDistance(one[1..], other, edits - 1) || IsWithinEditDistance(one, other[1..], edits - 1) || IsWithinEditDistance(one[1..], other[1..], edits - 1)
+            || (one is [var first, var second, ..] && other.StartsWith([second, first]) && IsWithinEditDistance(one[2..], other[2..], edits - 1));
     }
 }

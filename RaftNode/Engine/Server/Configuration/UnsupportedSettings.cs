@@ -7,12 +7,12 @@ namespace RaftNode.Server.Configuration;
 internal static class UnsupportedSettings
 {
     private const string BackupReason = "the BACKUP command is not supported";
-    private const string DamageReason = "a corrupt append-only file prevents startup, and only an incomplete tail is truncated";
+    private const string CorruptionReason = "a corrupt append-only file prevents startup, and only an incomplete tail is truncated";
     private const string ForkReason = "snapshots are always taken without forking";
     private const string SetsReason = "small sets use the intset or hashtable encoding";
     private const string MemoryReason = "all data is kept in memory";
     private const string ModulesReason = "modules and their commands are not supported";
-    private const string ProcessorsReason = "CPU affinity is not supported";
+    private const string AffinityReason = "CPU affinity is not supported";
     private const string ReplicationReason = "this replication option is not supported";
 
     /// <summary>The name prefixes of the ignored settings, each with the reason why it is ignored.</summary>
@@ -24,22 +24,22 @@ internal static class UnsupportedSettings
         ("activerehashing", "hash tables are resized incrementally, one bucket at a time"),
         ("always-show-logo", "the server does not print a logo"),
         ("aof-disable-auto-gc", "obsolete AOF files are always deleted"),
-        ("aof-load-broken", DamageReason),
-        ("aof-load-corrupt-tail-max-size", DamageReason),
-        ("aof-rewrite-cpulist", ProcessorsReason),
+        ("aof-load-broken", CorruptionReason),
+        ("aof-load-corrupt-tail-max-size", CorruptionReason),
+        ("aof-rewrite-cpulist", AffinityReason),
         ("aof-rewrite-incremental-fsync", "files are always fsynced incrementally"),
-        ("aof_rewrite_cpulist", ProcessorsReason),
+        ("aof_rewrite_cpulist", AffinityReason),
         ("array-", "the array data type is not supported"),
         ("availability-zone", "the server does not report an availability zone"),
         ("backup-sealed-ttl", BackupReason),
         ("backupdirname", BackupReason),
         ("bf-", ModulesReason),
-        ("bgsave-cpulist", ProcessorsReason),
+        ("bgsave-cpulist", AffinityReason),
         ("bgsave-default-method", ForkReason),
-        ("bgsave_cpulist", ProcessorsReason),
+        ("bgsave_cpulist", AffinityReason),
         ("bind-source-addr", "the operating system chooses the source address of outgoing connections"),
-        ("bio-cpulist", ProcessorsReason),
-        ("bio_cpulist", ProcessorsReason),
+        ("bio-cpulist", AffinityReason),
+        ("bio_cpulist", AffinityReason),
         ("cf-", ModulesReason),
         ("cluster-", "Redis Cluster mode is not supported"),
         ("commandlog-", "SLOWLOG records slow commands, but large requests and replies are not logged"),
@@ -104,8 +104,8 @@ internal static class UnsupportedSettings
         ("replica-", ReplicationReason),
         ("sanitize-dump-payload", "RESTORE payloads are always validated"),
         ("search-", ModulesReason),
-        ("server-cpulist", ProcessorsReason),
-        ("server_cpulist", ProcessorsReason),
+        ("server-cpulist", AffinityReason),
+        ("server_cpulist", AffinityReason),
         ("set-max-listpack-entries", SetsReason),
         ("set-max-listpack-value", SetsReason),
         ("set-proc-title", "the server does not change its process title"),
@@ -126,46 +126,46 @@ internal static class UnsupportedSettings
     ];
 
     /// <summary>The settings that prevent startup, each with the values that disable it and the reason why it can't be ignored.</summary>
-    private static readonly (string Name, string[] Harmless, string Reason)[] Refused =
+    private static readonly (string Name, string[] Harmless, string Reason)[] Rejected =
     [
         ("cluster-enabled", ["no"], "Redis Cluster mode is not supported, so cluster clients would fail"),
         ("preload-file", [""], "data is loaded only from 'dir'. Copy the RDB file there as dump.rdb, or the AOF as appendonlydir"),
         ("rdma-port", ["0"], "RDMA is not supported, so clients could not connect"),
     ];
 
-    public static IEnumerable<string> RefusedNames => Refused.Select(setting => setting.Name);
+    public static IEnumerable<string> RejectedNames => Rejected.Select(setting => setting.Name);
 
     /// <summary>Returns whether a setting is listed by its exact name rather than matched by a prefix.</summary>
     public static bool IsListed(string name) =>
-        RefusedNames.Concat(Ignored.Select(setting => setting.Prefix)).Contains(name, StringComparer.OrdinalIgnoreCase);
+        RejectedNames.Concat(Ignored.Select(setting => setting.Prefix)).Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
     /// Returns a key that identifies what a redis.conf line configures. A later line with the same key overrides an earlier one.
     /// </summary>
-    public static string SubjectOf(string line)
+    public static string GetOverrideKey(string line)
     {
         // Lines for different users or different commands don't override each other.
         var name = ConfigurationLine.FirstWord(line);
         return name.Equals("user", StringComparison.OrdinalIgnoreCase) || name.Equals("rename-command", StringComparison.OrdinalIgnoreCase)
             ? $"{name} {ConfigurationLine.FirstWord(line.Trim()[name.Length..])}"
-            : FormerNames.Today(name);
+            : SettingAliases.Resolve(name);
     }
 
     /// <summary>Returns the reason for ignoring an unsupported Redis setting, or null if the setting isn't a known one.</summary>
     /// <exception cref="SettingException">The setting can't be ignored safely with this value.</exception>
-    public static string? ReasonToIgnore(string name, IReadOnlyList<string> words)
+    public static string? GetIgnoreReason(string name, IReadOnlyList<string> words)
     {
         var value = string.Join(' ', words);
-        return RefusedAs(name) is { Name: not null } refused && !refused.Harmless.Contains(value, StringComparer.OrdinalIgnoreCase)
-            ? throw new SettingException($"{refused.Reason}. Remove the setting to start the server")
-            : ReasonWithout(name);
+        return FindRejected(name) is { Name: not null } rejected && !rejected.Harmless.Contains(value, StringComparer.OrdinalIgnoreCase)
+            ? throw new SettingException($"{rejected.Reason}. Remove the setting to start the server")
+            : GetUnsupportedReason(name);
     }
 
     /// <summary>Returns the reason why a Redis setting isn't supported, or null if the setting isn't a known one.</summary>
-    public static string? ReasonWithout(string name) =>
-        RefusedAs(name).Reason
+    public static string? GetUnsupportedReason(string name) =>
+        FindRejected(name).Reason
             ?? Array.Find(Ignored, setting => name.StartsWith(setting.Prefix, StringComparison.OrdinalIgnoreCase)).Reason;
 
-    private static (string Name, string[] Harmless, string Reason) RefusedAs(string name) =>
-        Array.Find(Refused, setting => setting.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+    private static (string Name, string[] Harmless, string Reason) FindRejected(string name) =>
+        Array.Find(Rejected, setting => setting.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

@@ -41,11 +41,11 @@ internal sealed class UserSettings
 
     /// <summary>Adds a <c>user</c> line, given its arguments. A later line replaces an earlier line for the same user.</summary>
     /// <exception cref="SettingException">The line is malformed, or two command-line options define the same user.</exception>
-    public void Add(IReadOnlyList<string> words, bool isOfFile, ServerSettings server)
+    public void Add(IReadOnlyList<string> words, bool isFromFile, ServerSettings server)
     {
         string[] line = [.. words.Select(word => AclText.Decode(ByteText.Encode(word)))];
         var user = Parse(line);
-        if (!isOfFile && !_namedByOptions.Add(user.Name) && user is not { Name: User.DefaultName, IsEnabled: true })
+        if (!isFromFile && !_namedByOptions.Add(user.Name) && user is not { Name: User.DefaultName, IsEnabled: true })
         {
             throw new SettingException("Duplicate user found. Specify all rules for a user in a single option");
         }
@@ -55,7 +55,7 @@ internal sealed class UserSettings
         {
             // Keep the plaintext password, because Raft nodes need it to authenticate with each other.
             var password = words.FirstOrDefault(word => word is ['>', .. var text]
-                && (PlainUserLine.Matches(line) || user.Passwords.Hashes.Contains(Passwords.HashOf(ByteText.Encode(text)))));
+                && (UnrestrictedUserLine.Matches(line) || user.Passwords.Hashes.Contains(Passwords.ComputeHash(ByteText.Encode(text)))));
             HasSetPassword = password is not null;
             server.Password = password?[1..] ?? server.Password;
         }
@@ -68,11 +68,11 @@ internal sealed class UserSettings
     {
         try
         {
-            return RuleReader.Lenient.Read(line);
+            return RuleParser.Lenient.Read(line);
         }
-        catch (RuleException problem)
+        catch (RuleException exception)
         {
-            throw new SettingException(problem.SafeMessage);
+            throw new SettingException(exception.SafeMessage);
         }
     }
 }

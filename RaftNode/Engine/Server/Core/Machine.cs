@@ -34,7 +34,7 @@ internal interface IMachine
     Random CreateRandom();
 
     /// <summary>Creates the environment that a Raft node runs in.</summary>
-    IGroupEnvironment EnvironmentOf(IPoller poller, ILogger log);
+    IRaftEnvironment CreateRaftEnvironment(IPoller poller, ILogger log);
 }
 
 /// <summary>The default <see cref="IMachine"/> implementation, which uses the real operating system.</summary>
@@ -42,7 +42,7 @@ internal sealed class Machine(TimeProvider time) : IMachine
 {
     public TimeProvider Time => time;
 
-    public INetwork Network { get; } = INetwork.OfThisSystem;
+    public INetwork Network { get; } = INetwork.Default;
 
     public long? MemoryBytes => MemoryBudget.ReadSystemBytes();
 
@@ -50,5 +50,5 @@ internal sealed class Machine(TimeProvider time) : IMachine
 
     public Random CreateRandom() => new();
 
-    public IGroupEnvironment EnvironmentOf(IPoller poller, ILogger log) => new GroupEnvironment(Network, poller, time, log);
+    public IRaftEnvironment CreateRaftEnvironment(IPoller poller, ILogger log) => new RaftEnvironment(Network, poller, time, log);
 }

@@ -33,18 +33,18 @@ internal class ServerCore
         Pipelines = new PipelinePermits(Budget);
         Poller = new TlsPoller(machine.Network.CreatePoller());
         Identity = ServerIdentity.Create(DataTime, Configuration.Path);
-        Outputs = new Outputs(Settings, Statistics, Errors, log);
+        Outputs = new OutputBuffers(Settings, Statistics, Errors, log);
         Held = new HeldReplies(Outputs, Time);
         Blocked = new BlockedClients(Outputs, Holds);
-        News = new KeyspaceEvents(Settings);
-        Tracking = new KeyTracking(News, Sessions, Outputs);
+        KeyspaceEvents = new KeyspaceEvents(Settings);
+        Tracking = new KeyTracking(KeyspaceEvents, Sessions, Outputs);
         State = new StoreState(
-            new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = DataTime.GetUtcNow().ToUnixTimeMilliseconds() };
+            new StoreEvents(KeyspaceEvents, Blocked, Propagation, Statistics, Reclaimer)) { Now = DataTime.GetUtcNow().ToUnixTimeMilliseconds() };
         ReadTestClock();
         Databases = [.. Enumerable.Range(0, Settings.Databases).Select(number => new Keyspace(State, number))];
         Expiry = new ExpiryCycle(Databases);
-        Snapshots = new SnapshotTaker(State, Databases, Configuration.Rdb, Time, Poller.Wake, machine.SnapshotThread);
-        Context = new CommandContext(State, Databases, Configuration.Store, Propagation, new CommandHost(News, Blocked, Outputs, State))
+        Snapshots = new SnapshotRunner(State, Databases, Configuration.Rdb, Time, Poller.Wake, machine.SnapshotThread);
+        Context = new CommandContext(State, Databases, Configuration.Store, Propagation, new CommandHost(KeyspaceEvents, Blocked, Outputs, State))
         {
             Random = machine.CreateRandom(),
             ErrorCounts = Errors,
@@ -81,7 +81,7 @@ internal class ServerCore
     public SessionTable Sessions { get; } = new();
 
     /// <summary>Gets the replies and push messages that are waiting to be sent to clients.</summary>
-    public Outputs Outputs { get; }
+    public OutputBuffers Outputs { get; }
 
     /// <summary>Gets the replies that are held back until the Raft group commits the data that they depend on.</summary>
     public HeldReplies Held { get; }
@@ -103,7 +103,7 @@ internal class ServerCore
     public IReadOnlyList<Keyspace> Databases { get; }
 
     /// <summary>Gets the dispatcher for keyspace events.</summary>
-    public KeyspaceEvents News { get; }
+    public KeyspaceEvents KeyspaceEvents { get; }
 
     /// <summary>Gets the key tracking state for client-side caching.</summary>
     public KeyTracking Tracking { get; }
@@ -113,7 +113,7 @@ internal class ServerCore
 
     public ExpiryCycle Expiry { get; }
 
-    public SnapshotTaker Snapshots { get; }
+    public SnapshotRunner Snapshots { get; }
 
     public UsedMemory Memory { get; }
 
@@ -136,7 +136,7 @@ internal class ServerCore
     public bool AreTicksPaused { get; set; }
 
     /// <summary>Gets or sets a value indicating whether the server has shut down. No commands are executed after shutdown.</summary>
-    public bool IsOver { get; set; }
+    public bool IsStopped { get; set; }
 
     /// <summary>
     /// Updates the current time from the test clock, if there is one. A test can advance the clock in the middle of an event loop

@@ -8,14 +8,14 @@ namespace RaftNode.Server.Data;
 /// <summary>
 /// Computes a digest of keys and values that doesn't depend on their encoding. Expired keys that haven't been removed yet are included.
 /// </summary>
-internal sealed class DataDigest(ObjectStore objects, Action<ReadOnlySpan<byte>, Span<byte>>? hashOf = null)
+internal sealed class DataDigest(ObjectStore objects, Action<ReadOnlySpan<byte>, Span<byte>>? hash = null)
 {
-    private readonly ValueDigest _value = new(hashOf);
+    private readonly ValueDigest _value = new(hash);
 
     /// <summary>Computes the digest of all databases.</summary>
-    public ValueDigest Of(IReadOnlyList<Keyspace> databases)
+    public ValueDigest Compute(IReadOnlyList<Keyspace> databases)
     {
-        var all = new ValueDigest(hashOf);
+        var all = new ValueDigest(hash);
         foreach (var database in databases.Where(database => database.Count > 0))
         {
             AppendNumber(all, database.Number);
@@ -33,7 +33,7 @@ internal sealed class DataDigest(ObjectStore objects, Action<ReadOnlySpan<byte>,
     }
 
     /// <summary>Computes the digest of a single value, excluding its key.</summary>
-    public ValueDigest Of(Entry entry)
+    public ValueDigest Compute(Entry entry)
     {
         _value.Clear();
         Append(entry);
@@ -43,7 +43,7 @@ internal sealed class DataDigest(ObjectStore objects, Action<ReadOnlySpan<byte>,
     private void Append(Entry entry)
     {
         AppendNumber(_value, (int)entry.Type);
-        TypeTable.Of(entry).AddTo(_value, entry, objects);
+        TypeTable.Get(entry).AddToDigest(_value, entry, objects);
         if (entry.ExpiresAt != 0)
         {
             _value.Add("!!expire!!"u8);

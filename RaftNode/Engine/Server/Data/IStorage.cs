@@ -7,7 +7,7 @@ namespace RaftNode.Server.Data;
 internal interface IStorage : IDisposable
 {
     /// <summary>Gets the error that writes are rejected with because they can't be persisted, or null if persistence is working.</summary>
-    string? WriteProblem { get; }
+    string? WriteError { get; }
 
     SaveMetrics Saves { get; }
 
@@ -27,7 +27,7 @@ internal interface IStorage : IDisposable
     /// Saves the data and shuts down the server after its replicas have caught up. A second call doesn't wait for the replicas.
     /// </summary>
     /// <returns><see langword="false"/> if the server keeps running because shutting down would lose data.</returns>
-    bool TryEnd();
+    bool TryShutDown();
 
     /// <summary>Flushes all pending data to disk and stops.</summary>
     /// <exception cref="AofException">The write or the fsync failed.</exception>

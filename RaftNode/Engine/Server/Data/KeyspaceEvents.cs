@@ -22,7 +22,7 @@ internal interface IKeyObserver
     }
 
     /// <summary>Called before a database is flushed or swapped with another database.</summary>
-    void Changed(Keyspace keyspace, Keyspace? becomes);
+    void Changed(Keyspace keyspace, Keyspace? replacement);
 }
 
 /// <summary>Publishes a keyspace notification with the specified event name.</summary>
@@ -40,9 +40,9 @@ internal sealed class KeyspaceEvents(ServerSettings settings)
     public Action<long>? Cleared { get; set; }
 
     /// <summary>Registers an observer for all keys.</summary>
-    public void Follow(IKeyObserver observer) => _observers = [.. _observers, observer];
+    public void Subscribe(IKeyObserver observer) => _observers = [.. _observers, observer];
 
-    public void Unfollow(IKeyObserver observer) => _observers = [.. _observers.Where(other => other != observer)];
+    public void Unsubscribe(IKeyObserver observer) => _observers = [.. _observers.Where(other => other != observer)];
 
     /// <summary>Publishes a keyspace notification if its event class is enabled.</summary>
     public void Notify(KeyEvents kind, ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key)
@@ -81,11 +81,11 @@ internal sealed class KeyspaceEvents(ServerSettings settings)
     }
 
     /// <inheritdoc cref="IKeyObserver.Changed(Keyspace, Keyspace?)"/>
-    public void Changed(Keyspace keyspace, Keyspace? becomes)
+    public void Changed(Keyspace keyspace, Keyspace? replacement)
     {
         foreach (var observer in _observers)
         {
-            observer.Changed(keyspace, becomes);
+            observer.Changed(keyspace, replacement);
         }
     }
 }

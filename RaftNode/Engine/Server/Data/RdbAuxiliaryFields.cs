@@ -7,7 +7,7 @@ namespace RaftNode.Server.Data;
 /// <summary>Provides the auxiliary fields of an RDB file, using the same field names as Redis.</summary>
 internal static class RdbAuxiliaryFields
 {
-    public static IReadOnlyList<(string Name, string Value)> Of(StoreState state, bool isAofBase) =>
+    public static IReadOnlyList<(string Name, string Value)> Create(StoreState state, bool isAofBase) =>
     [
         ("redis-ver", ServerVersion.Redis),
         ("redis-bits", (nint.Size * 8).ToString(CultureInfo.InvariantCulture)),

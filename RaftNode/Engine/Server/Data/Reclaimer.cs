@@ -11,7 +11,7 @@ internal sealed class Reclaimer
     /// The maximum number of allocations in a value that is freed immediately. Freeing such a value is faster than passing it to another
     /// thread.
     /// </summary>
-    private const int FewPieces = 64;
+    private const int LazyFreeThreshold = 64;
 
     private long _pending;
     private long _pendingBytes;
@@ -28,15 +28,15 @@ internal sealed class Reclaimer
     /// <summary>Gets the number of values freed in the background since startup or the last CONFIG RESETSTAT.</summary>
     public long Reclaimed => Interlocked.Read(ref _reclaimed);
 
-    public void Take(IStoredObject value)
+    public void Reclaim(IStoredObject value)
     {
-        if (value.Pieces <= FewPieces)
+        if (value.AllocationCount <= LazyFreeThreshold)
         {
             value.Free();
             return;
         }
 
-        var bytes = value.BytesTaken(IStoredObject.FewSamples);
+        var bytes = value.GetMemoryUsage(IStoredObject.QuickSampleCount);
         Interlocked.Increment(ref _pending);
         Interlocked.Add(ref _pendingBytes, bytes);
         ThreadPool.QueueUserWorkItem(Free, (value, bytes), preferLocal: false);

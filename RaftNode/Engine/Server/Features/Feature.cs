@@ -16,5 +16,5 @@ internal abstract class Feature
     /// Attaches the feature to a server that is being created. The commands, the dispatcher and the services of other features aren't
     /// available until all features are attached.
     /// </summary>
-    public abstract FeatureParts Join(ServerContext server);
+    public abstract FeatureParts Attach(ServerContext server);
 }

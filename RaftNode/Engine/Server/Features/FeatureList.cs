@@ -32,11 +32,11 @@ internal static class FeatureList
     /// </summary>
     public static IReadOnlyList<Feature> Create(CloudStoreFactory? cloudStores) =>
     [
-        new UsersFeature(),
+        new AclFeature(),
         new ClientsFeature(),
         new PersistenceFeature(),
         new BackupFeature(cloudStores),
-        new GroupFeature(),
+        new RaftFeature(),
         new MemoryFeature(),
         new ReplicationFeature(),
         new KeyTransferFeature(),
@@ -50,7 +50,7 @@ internal static class FeatureList
         new InfoFeature(),
         new ClientCachingFeature(),
         new TlsFeature(),
-        new SettingsFeature(),
+        new ConfigFeature(),
         new DebuggingFeature(),
         new StreamClaimsFeature(),
         new LolwutFeature(),

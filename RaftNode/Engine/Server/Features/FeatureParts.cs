@@ -36,16 +36,16 @@ internal sealed record FeatureParts
     public Action? Tick { get; init; }
 
     /// <summary>Gets the callback that runs in each event loop iteration, after changes are logged and before replies are sent.</summary>
-    public Action? EndRound { get; init; }
+    public Action? EndIteration { get; init; }
 
     /// <summary>Gets additional sets of parts, for a feature that needs more than one guard or alarm.</summary>
-    public IEnumerable<FeatureParts> Sides { get; init; } = [];
+    public IEnumerable<FeatureParts> AdditionalParts { get; init; } = [];
 
     /// <summary>Gets the callback that discards the feature's state for a client that has disconnected or sent RESET.</summary>
     public Action<Session>? Forget { get; init; }
 
     /// <summary>Gets the feature's state that is stored in Raft snapshots.</summary>
-    public IEnumerable<IGroupField> GroupFields { get; init; } = [];
+    public IEnumerable<IRaftField> RaftFields { get; init; } = [];
 
     /// <inheritdoc cref="ServerServices.Publisher"/>
     public IPublisher? Publisher { get; init; }
@@ -53,8 +53,8 @@ internal sealed record FeatureParts
     /// <inheritdoc cref="ServerServices.Storage"/>
     public IStorage? Storage { get; init; }
 
-    /// <inheritdoc cref="ServerServices.Group"/>
-    public IGroup? Group { get; init; }
+    /// <inheritdoc cref="ServerServices.Raft"/>
+    public IRaftService? Raft { get; init; }
 
     /// <inheritdoc cref="ServerServices.Observer"/>
     public CommandObserver? Observer { get; init; }

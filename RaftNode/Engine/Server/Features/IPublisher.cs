@@ -12,13 +12,13 @@ internal interface IPublisher
     (int Channels, int Patterns) Counts { get; }
 
     /// <summary>Returns the number of channels, patterns and shard channels that a client is subscribed to.</summary>
-    (int Channels, int Patterns, int ShardChannels) CountsOf(Session session);
+    (int Channels, int Patterns, int ShardChannels) GetCounts(Session session);
 
     /// <summary>Returns the number of subscribers that would receive a message published to the channel.</summary>
-    int CountSubscribers(ReadOnlySpan<byte> channel, bool isOfShard);
+    int CountSubscribers(ReadOnlySpan<byte> channel, bool isSharded);
 
     /// <summary>Delivers a message to all subscribers, or to those that match a filter, and returns the number of recipients.</summary>
-    int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? only);
+    int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? filter);
 
-    IEnumerable<(byte[] Name, bool IsPattern)> SubscriptionsOf(Session session);
+    IEnumerable<(byte[] Name, bool IsPattern)> GetSubscriptions(Session session);
 }

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Features;
 internal interface IReplicaDrain
 {
     /// <summary>Gets a value indicating whether the replicas have caught up or <c>shutdown-timeout</c> has elapsed.</summary>
-    bool IsOver { get; }
+    bool IsComplete { get; }
 
     /// <summary>Starts pausing writes. Returns false if there is no need to wait for replicas.</summary>
     bool TryBegin();

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Features;
 internal sealed record InfoSection(string Title, Func<IEnumerable<(string Name, object Value)>> Read)
 {
     /// <summary>Gets a value indicating whether the section is included when INFO is called without arguments.</summary>
-    public bool IsUsual { get; init; } = true;
+    public bool IsDefault { get; init; } = true;
 
     public string Name { get; } = Title.ToLowerInvariant();
 }

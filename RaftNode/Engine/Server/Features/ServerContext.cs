@@ -16,7 +16,7 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
     /// <summary>Gets or sets a value indicating whether the server is loading a snapshot from its master.</summary>
     public bool IsLoading { get; set; }
 
-    /// <summary>Gets the services that features provide. They aren't available during <see cref="Feature.Join"/>.</summary>
+    /// <summary>Gets the services that features provide. They aren't available during <see cref="Feature.Attach"/>.</summary>
     public ServerServices Services =>
         _services ?? throw new InvalidOperationException("Services are not available until all features are attached.");
 

@@ -17,24 +17,24 @@ internal sealed class ServerServices
     {
         Publisher = All(parts => parts.Publisher).Single();
         Storage = All(parts => parts.Storage).Single();
-        Group = All(parts => parts.Group).Single();
+        Raft = All(parts => parts.Raft).Single();
         Observer = All(parts => parts.Observer).Single();
         ReplicaDrain = All(parts => parts.ReplicaDrain).SingleOrDefault();
         UserLog = All(parts => parts.UserLog).SingleOrDefault();
         BackupMetrics = All(parts => parts.BackupMetrics).SingleOrDefault();
 
-        GroupFields = [.. features.SelectMany(parts => parts.GroupFields)];
-        Commands = new CommandTable([.. CommandFamilies.Rows(core.Configuration.Rdb), .. features.SelectMany(parts => parts.Commands)])
+        RaftFields = [.. features.SelectMany(parts => parts.RaftFields)];
+        Commands = new CommandTable([.. DataCommands.Definitions(core.Configuration.Rdb), .. features.SelectMany(parts => parts.Commands)])
             .Without(core.Settings.RemovedCommands);
         Debugging = [.. features.SelectMany(parts => parts.Debugging)];
         Info = [.. features.SelectMany(parts => parts.Info)];
         _forget = [.. All(parts => parts.Forget)];
-        EndRound = (Action?)Delegate.Combine([.. All(parts => parts.EndRound)]);
+        EndIteration = (Action?)Delegate.Combine([.. All(parts => parts.EndIteration)]);
         Guards = new Guards(All(parts => parts.Guard));
 
         Permissions = new Permissions(Commands, core.Denials);
-        Dispatcher = new Dispatcher(core, Commands, Permissions, Guards, Group.Gate, Storage, Observer);
-        Inputs = new Inputs(core, Dispatcher, Group.Gate);
+        Dispatcher = new Dispatcher(core, Commands, Permissions, Guards, Raft.Gate, Storage, Observer);
+        Inputs = new RequestProcessor(core, Dispatcher, Raft.Gate);
         Sockets = new ClientSockets(core, Forget);
 
         IEnumerable<T> All<T>(Func<FeatureParts, T?> select)
@@ -48,7 +48,7 @@ internal sealed class ServerServices
     public IStorage Storage { get; }
 
     /// <summary>Gets the service that connects the server to its Raft group. It does nothing on a standalone server.</summary>
-    public IGroup Group { get; }
+    public IRaftService Raft { get; }
 
     /// <summary>Gets the observer that receives executed commands for MONITOR.</summary>
     public CommandObserver Observer { get; }
@@ -63,7 +63,7 @@ internal sealed class ServerServices
     public Func<BackupMetrics?>? BackupMetrics { get; }
 
     /// <summary>Gets the state that features store in Raft snapshots.</summary>
-    public IReadOnlyList<IGroupField> GroupFields { get; }
+    public IReadOnlyList<IRaftField> RaftFields { get; }
 
     public CommandTable Commands { get; }
 
@@ -72,8 +72,8 @@ internal sealed class ServerServices
 
     public IReadOnlyList<InfoSection> Info { get; }
 
-    /// <inheritdoc cref="FeatureParts.EndRound"/>
-    public Action? EndRound { get; }
+    /// <inheritdoc cref="FeatureParts.EndIteration"/>
+    public Action? EndIteration { get; }
 
     public Guards Guards { get; }
 
@@ -82,7 +82,7 @@ internal sealed class ServerServices
     public Dispatcher Dispatcher { get; }
 
     /// <summary>Gets the component that reads client requests and dispatches them.</summary>
-    public Inputs Inputs { get; }
+    public RequestProcessor Inputs { get; }
 
     /// <summary>Gets the component that writes replies to client sockets and closes connections.</summary>
     public ClientSockets Sockets { get; }

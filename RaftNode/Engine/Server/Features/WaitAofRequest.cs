@@ -14,7 +14,7 @@ internal readonly record struct WaitAofRequest(bool NeedsLocal, long Replicas, l
 
     /// <summary>Creates the definition of the WAITAOF command.</summary>
     /// <param name="wait">Executes a request after its arguments have been validated.</param>
-    public static Command Row(Action<CommandContext, WaitAofRequest> wait) =>
+    public static Command Define(Action<CommandContext, WaitAofRequest> wait) =>
         new(Name, 4, CommandFlags.Blocking, KeySpecification.None, context =>
         {
             if (Read(context) is { } request)

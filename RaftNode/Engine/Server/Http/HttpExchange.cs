@@ -12,11 +12,11 @@ internal sealed class HttpExchange(INetworkSocket socket, int token, long deadli
     /// The maximum size of the request line and headers, in bytes. Scrapers send a few hundred bytes, and a browser with cookies can send a
     /// few thousand.
     /// </summary>
-    private const int MaxHeadBytes = 8192;
+    private const int MaxHeaderBytes = 8192;
 
-    private readonly byte[] _head = new byte[MaxHeadBytes];
+    private readonly byte[] _head = new byte[MaxHeaderBytes];
     private int _received;
-    private byte[]? _answer;
+    private byte[]? _response;
     private int _sent;
 
     public INetworkSocket Socket { get; } = socket;
@@ -29,13 +29,13 @@ internal sealed class HttpExchange(INetworkSocket socket, int token, long deadli
     public HttpRequest? Request { get; private set; }
 
     /// <summary>Gets or sets the timestamp at which the request was fully received.</summary>
-    public long AskedAt { get; set; }
+    public long RequestedAt { get; set; }
 
     /// <summary>Gets a value indicating whether the response has been created.</summary>
-    public bool IsAnswered => _answer is not null;
+    public bool HasResponse => _response is not null;
 
     /// <summary>Gets a value indicating whether the exchange has finished and the connection can be closed.</summary>
-    public bool IsOver { get; private set; }
+    public bool IsComplete { get; private set; }
 
     /// <summary>Reads the available bytes from the socket and parses the request if it is complete.</summary>
     public void Receive()
@@ -43,7 +43,7 @@ internal sealed class HttpExchange(INetworkSocket socket, int token, long deadli
         var count = Socket.Receive(_head.AsSpan(_received));
         if (count == 0)
         {
-            IsOver = true;
+            IsComplete = true;
             return;
         }
 
@@ -51,29 +51,29 @@ internal sealed class HttpExchange(INetworkSocket socket, int token, long deadli
         switch (HttpRequest.Read(_head.AsSpan(0, _received), out var request))
         {
             case HttpRequestState.Malformed:
-                Answer(HttpAnswer.BadRequest);
+                Respond(HttpResponse.BadRequest);
                 break;
             case HttpRequestState.Complete:
                 Request = request;
                 break;
-            case HttpRequestState.Incomplete when _received == MaxHeadBytes:
-                Answer(HttpAnswer.HeadTooLarge);
+            case HttpRequestState.Incomplete when _received == MaxHeaderBytes:
+                Respond(HttpResponse.HeadersTooLarge);
                 break;
         }
     }
 
     /// <summary>Sets the response and sends as much of it as the socket accepts.</summary>
-    public void Answer(HttpAnswer answer)
+    public void Respond(HttpResponse response)
     {
-        _answer = answer.ToBytes(isHead: Request is { Method: "HEAD" });
+        _response = response.ToBytes(isHead: Request is { Method: "HEAD" });
         Send();
     }
 
     /// <summary>Sends as much of the remaining response as the socket accepts.</summary>
     public void Send()
     {
-        var count = Socket.Send(_answer.AsSpan(_sent));
+        var count = Socket.Send(_response.AsSpan(_sent));
         _sent += Math.Max(count, 0);
-        IsOver = count < 0 || _sent == _answer!.Length;
+        IsComplete = count < 0 || _sent == _response!.Length;
     }
 }

@@ -25,10 +25,10 @@ internal sealed class HttpMonitor : IDisposable
     private const int FirstListenerToken = MaxExchanges + 1;
 
     /// <summary>The time allowed for receiving a request and sending its response. Slower connections are closed.</summary>
-    private static readonly TimeSpan ExchangeTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ExchangeTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The maximum time to wait for metrics from the event loop. After this time, the server is reported as busy.</summary>
-    private static readonly TimeSpan MetricsPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MetricsTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The poll timeout while connections are open, in milliseconds. A deadline can be detected up to this much too late.
@@ -37,7 +37,7 @@ internal sealed class HttpMonitor : IDisposable
     private const int IdleTickMilliseconds = 60_000;
 
     private readonly ServerConfiguration _configuration;
-    private readonly RefusedHandshakes _refused;
+    private readonly HandshakeFailureLogger _handshakeFailures;
     private readonly MetricsCache _cache;
     private readonly MetricsPage _metrics;
     private readonly TimeProvider _time;
@@ -48,7 +48,7 @@ internal sealed class HttpMonitor : IDisposable
     private int _count;
     private bool _isListening;
     private bool _isExhausted;
-    private volatile bool _isEnding;
+    private volatile bool _isStopping;
 
     /// <summary>Starts listening for HTTP requests.</summary>
     /// <exception cref="ConfigurationException">The port is in use, or the address isn't available on this machine.</exception>
@@ -56,11 +56,11 @@ internal sealed class HttpMonitor : IDisposable
     {
         var settings = configuration.Http;
         _configuration = configuration;
-        _refused = new RefusedHandshakes(log, "http-port");
+        _handshakeFailures = new HandshakeFailureLogger(log, "http-port");
         _cache = cache;
         _metrics = metrics;
         _time = time;
-        var network = INetwork.OfThisSystem;
+        var network = INetwork.Default;
         _poller = new TlsPoller(network.CreatePoller());
         foreach (var address in settings.Bind)
         {
@@ -68,7 +68,7 @@ internal sealed class HttpMonitor : IDisposable
         }
 
         _isListening = true;
-        cache.Follow(_poller.Wake);
+        cache.Subscribe(_poller.Wake);
         _thread = new Thread(Run) { IsBackground = true, Name = "http" };
         _thread.UnsafeStart();
     }
@@ -76,8 +76,8 @@ internal sealed class HttpMonitor : IDisposable
     /// <summary>Closes all connections and stops the HTTP thread.</summary>
     public void Dispose()
     {
-        _cache.Unfollow(_poller.Wake);
-        _isEnding = true;
+        _cache.Unsubscribe(_poller.Wake);
+        _isStopping = true;
         _poller.Wake();
         _thread.Join();
         _listeners.ForEach(listener => listener.Dispose());
@@ -88,7 +88,7 @@ internal sealed class HttpMonitor : IDisposable
     {
         try
         {
-            var listener = network.Accepting(ListeningSocket.OfTcp(new IPEndPoint(address.Address, port), Backlog), path: null);
+            var listener = network.CreateListener(ListeningSocket.CreateTcp(new IPEndPoint(address.Address, port), Backlog), path: null);
             _poller.Add(listener, FirstListenerToken + _listeners.Count);
             _listeners.Add(listener);
         }
@@ -96,16 +96,16 @@ internal sealed class HttpMonitor : IDisposable
         {
             // The address is optional, so continue without it.
         }
-        catch (SocketException problem)
+        catch (SocketException error)
         {
-            throw new ConfigurationException($"http-port {port} on {address}: {problem.Message}");
+            throw new ConfigurationException($"http-port {port} on {address}: {error.Message}");
         }
     }
 
     private void Run()
     {
         var ready = new (int Token, Readiness Readiness)[MaxExchanges];
-        while (!_isEnding)
+        while (!_isStopping)
         {
             var count = _poller.Wait(ready, _count == 0 && !_isExhausted ? IdleTickMilliseconds : TickMilliseconds);
             _isExhausted = false;
@@ -114,8 +114,8 @@ internal sealed class HttpMonitor : IDisposable
                 Serve(ready[i].Token);
             }
 
-            AnswerWaiting();
-            GiveUpLate();
+            RespondToWaiting();
+            CloseTimedOut();
             WatchListeners();
         }
 
@@ -141,16 +141,16 @@ internal sealed class HttpMonitor : IDisposable
     {
         while (_count < MaxExchanges)
         {
-            var outcome = listener.TryAccept(out var socket);
-            if (outcome != AcceptOutcome.Accepted)
+            var result = listener.TryAccept(out var socket);
+            if (result != AcceptResult.Accepted)
             {
-                _isExhausted |= outcome == AcceptOutcome.Exhausted;
+                _isExhausted |= result == AcceptResult.Exhausted;
                 return;
             }
 
             socket = _configuration.Http.UsesTls ? new TlsSocket(socket!, _configuration.Server.TlsContext!, TlsRole.AcceptsHttp) : socket;
             var token = Array.FindIndex(_exchanges, 1, static exchange => exchange is null);
-            var deadline = _time.GetTimestamp() + (long)(ExchangeTime.TotalSeconds * _time.TimestampFrequency);
+            var deadline = _time.GetTimestamp() + (long)(ExchangeTimeout.TotalSeconds * _time.TimestampFrequency);
             _exchanges[token] = new HttpExchange(socket!, token, deadline);
             _count++;
             _poller.Add(socket!, token);
@@ -159,7 +159,7 @@ internal sealed class HttpMonitor : IDisposable
 
     private void Serve(HttpExchange exchange)
     {
-        if (exchange.IsAnswered)
+        if (exchange.HasResponse)
         {
             exchange.Send();
         }
@@ -186,69 +186,69 @@ internal sealed class HttpMonitor : IDisposable
     /// </summary>
     private void Begin(HttpExchange exchange, HttpRequest request)
     {
-        exchange.AskedAt = _time.GetTimestamp();
+        exchange.RequestedAt = _time.GetTimestamp();
         if (request.Method is not ("GET" or "HEAD"))
         {
-            exchange.Answer(HttpAnswer.MethodNotAllowed);
+            exchange.Respond(HttpResponse.MethodNotAllowed);
         }
         else if (request.Path is not ("/metrics" or "/health"))
         {
-            exchange.Answer(HttpAnswer.NotFound);
+            exchange.Respond(HttpResponse.NotFound);
         }
-        else if (!TryAnswer(exchange, request))
+        else if (!TryRespond(exchange, request))
         {
             _poller.Watch(exchange.Socket, exchange.Token, Readiness.None);
-            _cache.Want();
+            _cache.Request();
         }
     }
 
-    private void AnswerWaiting()
+    private void RespondToWaiting()
     {
         foreach (var exchange in _exchanges)
         {
-            if (exchange is { IsAnswered: false, IsOver: false, Request: { } request } && TryAnswer(exchange, request))
+            if (exchange is { HasResponse: false, IsComplete: false, Request: { } request } && TryRespond(exchange, request))
             {
                 Continue(exchange);
             }
         }
     }
 
-    private bool TryAnswer(HttpExchange exchange, HttpRequest request)
+    private bool TryRespond(HttpExchange exchange, HttpRequest request)
     {
-        var metrics = _cache.Since(exchange.AskedAt);
-        var isLate = _time.GetElapsedTime(exchange.AskedAt) > MetricsPatience;
+        var metrics = _cache.GetIfFresh(exchange.RequestedAt);
+        var isLate = _time.GetElapsedTime(exchange.RequestedAt) > MetricsTimeout;
         if (metrics is null && _cache.Phase == ServerPhase.Serving && !isLate)
         {
             return false;
         }
 
-        exchange.Answer(request.Path == "/health" ? Health(metrics) : Metrics(metrics));
+        exchange.Respond(request.Path == "/health" ? Health(metrics) : Metrics(metrics));
         return true;
     }
 
-    private HttpAnswer Health(ServerMetrics? metrics)
+    private HttpResponse Health(ServerMetrics? metrics)
     {
-        var report = HealthReport.Of(_cache.Phase, metrics);
-        return new HttpAnswer(report.IsHealthy ? "200 OK" : "503 Service Unavailable", HttpAnswer.Json, report.ToJson() + "\n");
+        var report = HealthReport.Create(_cache.Phase, metrics);
+        return new HttpResponse(report.IsHealthy ? "200 OK" : "503 Service Unavailable", HttpResponse.Json, report.ToJson() + "\n");
     }
 
-    private HttpAnswer Metrics(ServerMetrics? metrics) =>
-        new("200 OK", PrometheusText.ContentType, _metrics.Of(metrics ?? _cache.Latest));
+    private HttpResponse Metrics(ServerMetrics? metrics) =>
+        new("200 OK", PrometheusText.ContentType, _metrics.Render(metrics ?? _cache.Latest));
 
     /// <summary>Closes a finished connection, or waits for the socket to become writable if the response was only partly sent.</summary>
     private void Continue(HttpExchange exchange)
     {
-        if (exchange.IsOver)
+        if (exchange.IsComplete)
         {
             Close(exchange);
         }
-        else if (exchange.IsAnswered)
+        else if (exchange.HasResponse)
         {
             _poller.Watch(exchange.Socket, exchange.Token, Readiness.Write);
         }
     }
 
-    private void GiveUpLate()
+    private void CloseTimedOut()
     {
         var now = _time.GetTimestamp();
         foreach (var exchange in _exchanges)
@@ -281,9 +281,9 @@ internal sealed class HttpMonitor : IDisposable
 
     private void Close(HttpExchange exchange)
     {
-        if (exchange.Socket is TlsSocket { HasHeard: true, TlsProblem: { } problem })
+        if (exchange.Socket is TlsSocket { HasReceivedData: true, TlsError: { } error })
         {
-            _refused.Add(exchange.Socket.RemoteAddress, problem, _time.GetUtcNow().ToUnixTimeMilliseconds());
+            _handshakeFailures.Add(exchange.Socket.RemoteAddress, error, _time.GetUtcNow().ToUnixTimeMilliseconds());
         }
 
         _poller.Remove(exchange.Socket, exchange.Token);

@@ -20,17 +20,17 @@ internal enum HttpRequestState
 /// <param name="Path">The request path, without the query string.</param>
 internal readonly record struct HttpRequest(string Method, string Path)
 {
-    private static ReadOnlySpan<byte> EndOfHead => "\r\n\r\n"u8;
+    private static ReadOnlySpan<byte> EndOfHeaders => "\r\n\r\n"u8;
 
-    private static ReadOnlySpan<byte> EndOfBareHead => "\n\n"u8;
+    private static ReadOnlySpan<byte> EndOfHeadersLf => "\n\n"u8;
 
     /// <summary>Parses the bytes received so far. The request body is ignored.</summary>
     public static HttpRequestState Read(ReadOnlySpan<byte> bytes, out HttpRequest request)
     {
         request = default;
-        if (bytes.IndexOf(EndOfHead) < 0 && bytes.IndexOf(EndOfBareHead) < 0)
+        if (bytes.IndexOf(EndOfHeaders) < 0 && bytes.IndexOf(EndOfHeadersLf) < 0)
         {
-            return TlsSocket.IsGreeting(bytes) ? HttpRequestState.Malformed : HttpRequestState.Incomplete;
+            return TlsSocket.IsHandshakeStart(bytes) ? HttpRequestState.Malformed : HttpRequestState.Incomplete;
         }
 
         var line = Encoding.Latin1.GetString(bytes[..bytes.IndexOf((byte)'\n')]).TrimEnd('\r');

@@ -12,13 +12,13 @@ namespace RaftNode.Server.Instrumentation;
 internal sealed class CommandMeter(
     SlowThreshold slow, LatencySettings latency, LatencyMonitor monitor, ServerStatistics statistics, CommandSpans spans)
 {
-    private static readonly double NanosecondsInTick = 1e9 / Stopwatch.Frequency;
+    private static readonly double NanosecondsPerTick = 1e9 / Stopwatch.Frequency;
 
     /// <summary>Gets the stopwatch timestamp at which the previous command finished or the batch started.</summary>
     public long Now { get; private set; }
 
     /// <summary>Gets or sets the callback that is invoked for each slow command with its context and its duration in nanoseconds.</summary>
-    public Action<CommandContext, long>? TookLong { get; set; }
+    public Action<CommandContext, long>? OnSlowCommand { get; set; }
 
     /// <summary>Records the start time of a batch of commands.</summary>
     public void BeginBatch() => Now = Stopwatch.GetTimestamp();
@@ -31,8 +31,8 @@ internal sealed class CommandMeter(
     {
         Now = Stopwatch.GetTimestamp();
         var ticks = Now - start;
-        var nanoseconds = (long)(ticks * NanosecondsInTick);
-        command.Statistics.Add(nanoseconds, latency.Tracks);
+        var nanoseconds = (long)(ticks * NanosecondsPerTick);
+        command.Statistics.Add(nanoseconds, latency.IsTrackingEnabled);
         statistics.Commands++;
         if (ticks >= latency.ThresholdTicks)
         {
@@ -42,10 +42,10 @@ internal sealed class CommandMeter(
         var isSlow = ticks >= slow.Ticks;
         if (isSlow && !command.Flags.Has(CommandFlags.SkipSlowlog))
         {
-            TookLong?.Invoke(context, nanoseconds);
+            OnSlowCommand?.Invoke(context, nanoseconds);
         }
 
-        if (spans.IsWanted || isSlow)
+        if (spans.ShouldSample || isSlow)
         {
             spans.Add(command, context, nanoseconds, isSlow);
         }

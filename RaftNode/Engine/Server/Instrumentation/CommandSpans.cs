@@ -30,7 +30,7 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
     private long _refilledAt;
 
     /// <summary>Gets a value indicating whether the next command should get a span even if it isn't slow.</summary>
-    public bool IsWanted => _left > 0;
+    public bool ShouldSample => _left > 0;
 
     /// <summary>Refills the span quotas once per second. Call this method on every tick.</summary>
     public void Tick()
@@ -39,7 +39,7 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         if (time.GetElapsedTime(_refilledAt, now) >= TimeSpan.FromSeconds(1))
         {
             _refilledAt = now;
-            (_left, _slowLeft, _tracedLeft) = Spans.AreWanted ? (settings.MaxPerSecond, MaxSlowPerSecond, MaxTracedPerSecond) : (0, 0, 0);
+            (_left, _slowLeft, _tracedLeft) = Spans.IsEnabled ? (settings.MaxPerSecond, MaxSlowPerSecond, MaxTracedPerSecond) : (0, 0, 0);
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         }
 
         ref var left = ref isSlow ? ref _slowLeft : ref _left;
-        if (left == 0 || !(isSlow || (IsOfData(command) && !session.IsOfLog)))
+        if (left == 0 || !(isSlow || (IsDataCommand(command) && !session.IsReplay)))
         {
             return;
         }
@@ -81,7 +81,7 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         left--;
         var end = time.GetUtcNow();
         using var span =
-            Spans.Begin(SpanAttributes.NameOf(command.Name), ActivityKind.Server, parent: default, start: end - Span(nanoseconds));
+            Spans.Begin(SpanAttributes.GetSpanName(command.Name), ActivityKind.Server, parent: default, start: end - Span(nanoseconds));
         if (span is { IsAllDataRequested: true })
         {
             SpanAttributes.Describe(span, command.Name, session);
@@ -95,7 +95,7 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         span?.SetEndTime(end.UtcDateTime);
     }
 
-    private static bool IsOfData(Command command) => (command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
+    private static bool IsDataCommand(Command command) => (command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
 
     private static TimeSpan Span(long nanoseconds) => TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
 }

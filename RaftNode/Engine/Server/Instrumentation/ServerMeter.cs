@@ -11,12 +11,12 @@ namespace RaftNode.Server.Instrumentation;
 internal sealed class ServerMeter : IDisposable
 {
     /// <summary>The maximum time to wait for the event loop to collect fresh metrics. Normally, this takes one iteration.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MetricsTimeout = TimeSpan.FromSeconds(1);
 
-    private static readonly double[] Shares = [0.5, 0.99, 0.999];
+    private static readonly double[] Quantiles = [0.5, 0.99, 0.999];
 
     private readonly Meter _meter = new(RaftNodeTelemetry.MeterName);
-    private readonly ManualResetEventSlim _isTaken = new();
+    private readonly ManualResetEventSlim _collected = new();
     private readonly MetricsCache _cache;
     private readonly TimeProvider _time;
 
@@ -24,7 +24,7 @@ internal sealed class ServerMeter : IDisposable
     {
         _cache = cache;
         _time = time;
-        cache.Follow(_isTaken.Set);
+        cache.Subscribe(_collected.Set);
         foreach (var metric in MetricTable.All)
         {
             Add(metric);
@@ -33,9 +33,9 @@ internal sealed class ServerMeter : IDisposable
 
     public void Dispose()
     {
-        _cache.Unfollow(_isTaken.Set);
+        _cache.Unsubscribe(_collected.Set);
         _meter.Dispose();
-        _isTaken.Dispose();
+        _collected.Dispose();
     }
 
     private void Add(Metric metric)
@@ -72,8 +72,8 @@ internal sealed class ServerMeter : IDisposable
     private IEnumerable<Measurement<double>> ReadQuantiles(DurationMetric metric) =>
         Metrics() is { } metrics
             ? from value in metric.Read(metrics)
-              from share in Shares
-              select new Measurement<double>(value.Durations.Quantile(share), [.. Tags(metric, value.Label), new("quantile", share)])
+              from quantile in Quantiles
+              select new Measurement<double>(value.Durations.Quantile(quantile), [.. Tags(metric, value.Label), new("quantile", quantile)])
             : [];
 
     private static KeyValuePair<string, object?>[] Tags(Metric metric, string? label) =>
@@ -85,11 +85,11 @@ internal sealed class ServerMeter : IDisposable
     private ServerMetrics? Metrics()
     {
         var now = _time.GetTimestamp();
-        if (_cache.Phase == ServerPhase.Serving && _cache.Since(now) is null)
+        if (_cache.Phase == ServerPhase.Serving && _cache.GetIfFresh(now) is null)
         {
-            _isTaken.Reset();
-            _cache.Want();
-            _isTaken.Wait(Patience);
+            _collected.Reset();
+            _cache.Request();
+            _collected.Wait(MetricsTimeout);
         }
 
         return _cache.Latest;

@@ -19,7 +19,7 @@ internal static class SpanAttributes
     /// <param name="session">The client that sent the command.</param>
     public static void Describe(Activity span, string command, Session session)
     {
-        span.DisplayName = NameOf(command);
+        span.DisplayName = GetSpanName(command);
         span.SetTag("db.system.name", "redis");
         span.SetTag("db.operation.name", span.DisplayName);
         span.SetTag("db.namespace", $"{session.Database}");
@@ -28,5 +28,5 @@ internal static class SpanAttributes
     }
 
     /// <summary>Returns the span name for a command, such as <c>GET</c> or <c>CONFIG SET</c>.</summary>
-    public static string NameOf(string command) => command.ToUpperInvariant().Replace('|', ' ');
+    public static string GetSpanName(string command) => command.ToUpperInvariant().Replace('|', ' ');
 }

@@ -24,7 +24,7 @@ internal sealed class Acceptor(
 
     /// <summary>The listeners, indexed by token offset. Closed listeners are null.</summary>
     private readonly List<IListener?> _listeners = [];
-    private readonly List<int> _resting = [];
+    private readonly List<int> _paused = [];
     private readonly TlsHandshakes _handshakes = new(poller, settings, log);
 
     /// <summary>The poller tokens of the non-TLS TCP listeners.</summary>
@@ -54,14 +54,14 @@ internal sealed class Acceptor(
         if (settings.UnixSocket.Length > 0)
         {
             Add(
-                network.Accepting(
-                    ListeningSocket.OfUnix(settings.UnixSocket, settings.UnixSocketMode, settings.Backlog), settings.UnixSocket));
+                network.CreateListener(
+                    ListeningSocket.CreateUnix(settings.UnixSocket, settings.UnixSocketMode, settings.Backlog), settings.UnixSocket));
         }
     }
 
     /// <summary>Rebinds the listeners to different addresses or a different port. Existing connections stay open.</summary>
     /// <exception cref="SocketException">Rebinding failed. The previous listeners remain in effect.</exception>
-    public void Move(IReadOnlyList<BindAddress> addresses, int port)
+    public void Rebind(IReadOnlyList<BindAddress> addresses, int port)
     {
         if (port != settings.Port)
         {
@@ -86,7 +86,7 @@ internal sealed class Acceptor(
 
     /// <summary>Rebinds the TLS listeners to a different port, or closes them if the port is 0.</summary>
     /// <exception cref="SocketException">Rebinding failed. The previous listeners remain in effect.</exception>
-    public void MoveTls(int port)
+    public void RebindTls(int port)
     {
         if (port != _tlsPort)
         {
@@ -101,7 +101,7 @@ internal sealed class Acceptor(
     {
         if (token >= TlsHandshakes.FirstToken)
         {
-            if (_handshakes.End(token, state.RealNow) is { } encrypted)
+            if (_handshakes.Complete(token, state.RealNow) is { } encrypted)
             {
                 Admit(encrypted);
             }
@@ -118,14 +118,14 @@ internal sealed class Acceptor(
         {
             switch (listener.TryAccept(out var socket))
             {
-                case AcceptOutcome.Accepted when _tls.Contains(token):
+                case AcceptResult.Accepted when _tls.Contains(token):
                     _handshakes.Begin(socket!, state.RealNow);
                     break;
-                case AcceptOutcome.Accepted:
+                case AcceptResult.Accepted:
                     Admit(socket!);
                     break;
-                case AcceptOutcome.Exhausted:
-                    Rest(listener, token);
+                case AcceptResult.Exhausted:
+                    Pause(listener, token);
                     return;
                 default:
                     return;
@@ -136,8 +136,8 @@ internal sealed class Acceptor(
     /// <summary>Closes timed-out TLS handshakes and resumes the paused listeners.</summary>
     public void Tick()
     {
-        _handshakes.CloseLate(state.RealNow);
-        foreach (var token in _resting)
+        _handshakes.CloseTimedOut(state.RealNow);
+        foreach (var token in _paused)
         {
             if (_listeners[token - SessionTable.FirstListenerToken] is { } listener)
             {
@@ -145,7 +145,7 @@ internal sealed class Acceptor(
             }
         }
 
-        _resting.Clear();
+        _paused.Clear();
     }
 
     public void Dispose()
@@ -164,13 +164,13 @@ internal sealed class Acceptor(
         {
             return Open(settings.Bind, port);
         }
-        catch (SocketException problem)
+        catch (SocketException exception)
         {
             throw new IOException(
                 $"The server cannot listen on port {port} at "
-                + $"{string.Join(", ", settings.Bind.Select(address => address.Address))}: {problem.Message}. "
+                + $"{string.Join(", ", settings.Bind.Select(address => address.Address))}: {exception.Message}. "
                 + $"Choose a different port (--{setting}) or address (--bind), or stop the process that is using the port.",
-                problem);
+                exception);
         }
     }
 
@@ -191,10 +191,10 @@ internal sealed class Acceptor(
             try
             {
                 opened.Add(
-                    Add(network.Accepting(ListeningSocket.OfTcp(new IPEndPoint(address.Address, port), settings.Backlog), path: null)));
+                    Add(network.CreateListener(ListeningSocket.CreateTcp(new IPEndPoint(address.Address, port), settings.Backlog), path: null)));
             }
-            catch (SocketException problem) when (address.IsOptional
-                && problem.SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported
+            catch (SocketException exception) when (address.IsOptional
+                && exception.SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported
                     or SocketError.ProtocolNotSupported)
             {
                 log.AddressNotAvailable(address.Address);
@@ -219,28 +219,28 @@ internal sealed class Acceptor(
 
     private void Close(int token)
     {
-        var place = token - SessionTable.FirstListenerToken;
-        poller.Remove(_listeners[place]!, token);
-        _listeners[place]!.Dispose();
-        _listeners[place] = null;
+        var index = token - SessionTable.FirstListenerToken;
+        poller.Remove(_listeners[index]!, token);
+        _listeners[index]!.Dispose();
+        _listeners[index] = null;
     }
 
     /// <summary>
     /// Pauses a listener until the next tick after an accept fails. Otherwise the poller would keep reporting the pending connection.
     /// </summary>
-    private void Rest(IListener listener, int token)
+    private void Pause(IListener listener, int token)
     {
         log.AcceptFailed();
         poller.Watch(listener, token, Readiness.None);
-        _resting.Add(token);
+        _paused.Add(token);
     }
 
     /// <summary>Creates a session for a new connection, unless <c>maxclients</c> or protected mode rejects it.</summary>
     public void Admit(INetworkSocket socket)
     {
         statistics.Connections++;
-        var isRefused = settings.IsProtected && authentication.LacksPassword && !socket.IsLoopback;
-        if (isRefused && socket.RemoteAddress == INetworkSocket.Gone)
+        var isRejected = settings.IsProtected && authentication.HasNoPassword && !socket.IsLoopback;
+        if (isRejected && socket.RemoteAddress == INetworkSocket.UnknownAddress)
         {
             // The peer has already disconnected, so its address is unknown. Drop its requests, but don't count the connection as rejected.
             socket.Dispose();
@@ -249,13 +249,13 @@ internal sealed class Acceptor(
         {
             log.TooManyClients(socket.RemoteAddress);
             statistics.RejectedConnections++;
-            TurnAway(socket, TooMany);
+            Reject(socket, TooMany);
         }
-        else if (isRefused)
+        else if (isRejected)
         {
             log.RefusedByProtectedMode(socket.RemoteAddress);
             statistics.RejectedConnections++;
-            TurnAway(socket, Protected);
+            Reject(socket, Protected);
         }
         else
         {
@@ -270,7 +270,7 @@ internal sealed class Acceptor(
         }
     }
 
-    private static void TurnAway(INetworkSocket socket, ReadOnlySpan<byte> error)
+    private static void Reject(INetworkSocket socket, ReadOnlySpan<byte> error)
     {
         socket.Send(error);
         socket.Dispose();

@@ -8,26 +8,26 @@ namespace RaftNode.Server.Loop;
 internal sealed class ClientsCron(ServerContext server)
 {
     /// <summary>The number of ticks in which all clients are checked once, which is about one second.</summary>
-    private const int TicksInRound = 10;
+    private const int TicksPerCycle = 10;
 
     /// <summary>The minimum number of clients to check per tick.</summary>
-    private const int FewSessions = 16;
+    private const int MinSessionsPerTick = 16;
 
     private readonly List<Session> _visited = [];
-    private int _place;
+    private int _cursor;
 
     /// <summary>Checks the next batch of clients. Call this method on every tick.</summary>
     public void Step()
     {
         _visited.Clear();
-        server.Sessions.Visit(ref _place, Math.Max(FewSessions, server.Sessions.Count / TicksInRound), _visited);
+        server.Sessions.Visit(ref _cursor, Math.Max(MinSessionsPerTick, server.Sessions.Count / TicksPerCycle), _visited);
         foreach (var session in _visited)
         {
-            LookAfter(session);
+            Check(session);
         }
     }
 
-    private void LookAfter(Session session)
+    private void Check(Session session)
     {
         if (session.Output is not null)
         {
@@ -40,9 +40,9 @@ internal sealed class ClientsCron(ServerContext server)
             return;
         }
 
-        if (server.Settings.IdleSeconds > 0 && idle > server.Settings.IdleSeconds * 1000L && MayAsk(session))
+        if (server.Settings.IdleSeconds > 0 && idle > server.Settings.IdleSeconds * 1000L && CanTimeOut(session))
         {
-            server.Log.IdleClientClosed(ClientText.NameOf(session));
+            server.Log.IdleClientClosed(ClientFormatter.Describe(session));
             server.Services.Sockets.Close(session);
         }
     }
@@ -51,7 +51,7 @@ internal sealed class ClientsCron(ServerContext server)
     /// Returns whether the idle timeout applies to a client. It doesn't apply to subscribers, monitors, replication links or clients that
     /// are waiting for a reply.
     /// </summary>
-    private bool MayAsk(Session session) =>
+    private bool CanTimeOut(Session session) =>
         session is { SubscriptionCount: 0, IsMonitor: false, IsReplica: false, IsMaster: false, IsWaiting: false, IsPending: false }
-        && server.Services.Group.Gate?.OwesReplies(session) != true;
+        && server.Services.Raft.Gate?.HasPendingReplies(session) != true;
 }

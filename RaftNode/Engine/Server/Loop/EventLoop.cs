@@ -22,45 +22,45 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
     private readonly StoreState _state = server.State;
     private readonly TimeProvider _time = server.Time;
-    private readonly IGroup _group = server.Services.Group;
-    private readonly SocketWait _wait = new(server.Poller, server.Settings, server.Time);
+    private readonly IRaftService _raft = server.Services.Raft;
+    private readonly SocketWaiter _wait = new(server.Poller, server.Settings, server.Time);
     private readonly ReplySender _replySender = new(server);
     private readonly SocketService _sockets = new(server, acceptor);
-    private readonly ExpiryWork _expiry = new(server);
-    private readonly SnapshotWork _snapshots = new(server);
+    private readonly ActiveExpiration _expiry = new(server);
+    private readonly SnapshotStepper _snapshots = new(server);
     private readonly LoopMonitor _monitor = new(server, metrics);
     private readonly (int Token, Readiness Readiness)[] _ready = new (int, Readiness)[256];
-    private readonly GroupClock _clock = new();
+    private readonly RaftClock _clock = new();
     private long _tickedAt;
     private volatile bool _isStopping;
 
     /// <summary>
     /// Gets a value indicating whether the last iteration reached its work limit and left some clients to be served in the next one.
     /// </summary>
-    public bool IsCutShort => _replySender.HasMore;
+    public bool HasPendingWork => _replySender.HasMore;
 
     /// <summary>Runs the event loop until the server shuts down.</summary>
     public void Run()
     {
-        while (!server.IsOver)
+        while (!server.IsStopped)
         {
-            Round();
+            RunOnce();
         }
     }
 
     /// <summary>Runs one iteration of the event loop: waits for events and handles them.</summary>
-    public void Round()
+    public void RunOnce()
     {
         var count = _wait.Wait(_ready, MillisecondsToWait());
-        _monitor.BeginRound();
-        _state.Now = _clock.Next(Now(), _state.LeastNow);
+        _monitor.BeginIteration();
+        _state.Now = _clock.Next(Now(), _state.MinNow);
         server.ReadTestClock();
         if (_isStopping)
         {
             _isStopping = false;
-            if (!_group.TryBeginEnding())
+            if (!_raft.TryBeginShutdown())
             {
-                End();
+                ShutDown();
             }
         }
 
@@ -74,17 +74,17 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         if (isTick)
         {
             _tickedAt = start;
-            DoByTheClock();
+            RunPeriodicTasks();
         }
 
-        timeouts.End(_state.Now);
+        timeouts.Process(_state.Now);
 
         // Serve the clients that are blocked on a key that expired outside of a command.
         server.Services.Dispatcher.ServeReady();
         _replySender.Send();
-        if (_group.MayEnd && !server.IsOver)
+        if (_raft.CanShutDown && !server.IsStopped)
         {
-            End();
+            ShutDown();
         }
 
         _snapshots.Step();
@@ -93,7 +93,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
             _expiry.Step(start);
         }
 
-        _monitor.EndRound();
+        _monitor.EndIteration();
     }
 
     /// <summary>Requests a shutdown. The server keeps running if the data can't be saved. This method is thread-safe.</summary>
@@ -105,13 +105,13 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
     /// <summary>Returns how long the loop can wait for socket events before other work is due, in milliseconds.</summary>
     public int MillisecondsToWait() =>
-        IsCutShort || _expiry.HasMore || _snapshots.HasMore || _group.HasMore || server.Blocked.HasReady || server.Tracking.HasMore
+        HasPendingWork || _expiry.HasMore || _snapshots.HasMore || _raft.HasMore || server.Blocked.HasReady || server.Tracking.HasMore
             ? 0
-            : (int)Math.Clamp(Math.Min(MillisecondsToTimeout, MillisecondsToGroup), 0, Tick.TotalMilliseconds);
+            : (int)Math.Clamp(Math.Min(MillisecondsToTimeout, MillisecondsToRaft), 0, Tick.TotalMilliseconds);
 
-    private void End()
+    private void ShutDown()
     {
-        if (!server.Services.Storage.TryEnd())
+        if (!server.Services.Storage.TryShutDown())
         {
             server.Log.SignalRefused();
         }
@@ -121,13 +121,13 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
     private double MillisecondsToTimeout => timeouts.Next is { } next ? next - Now() : Tick.TotalMilliseconds;
 
-    private double MillisecondsToGroup => _group.NextDeadline is { } next ? Math.Ceiling(next.TotalMilliseconds) : Tick.TotalMilliseconds;
+    private double MillisecondsToRaft => _raft.NextDeadline is { } next ? Math.Ceiling(next.TotalMilliseconds) : Tick.TotalMilliseconds;
 
-    private void DoByTheClock()
+    private void RunPeriodicTasks()
     {
-        foreach (var duty in periodic)
+        foreach (var task in periodic)
         {
-            duty();
+            task();
         }
     }
 }

@@ -7,21 +7,21 @@ namespace RaftNode.Server.Loop;
 internal sealed class LoopMonitor(ServerContext server, MetricsCache cache)
 {
     private readonly TimeProvider _time = server.Time;
-    private readonly LatencyHistogram _rounds = new();
+    private readonly LatencyHistogram _iterations = new();
     private readonly ServerMetricsCollector _collector = new(server);
-    private readonly double _nanosecondsInTick = 1e9 / server.Time.TimestampFrequency;
-    private long _begunAt;
+    private readonly double _nanosecondsPerTick = 1e9 / server.Time.TimestampFrequency;
+    private long _startedAt;
 
     /// <summary>Records the start of an iteration, after the wait for socket events.</summary>
-    public void BeginRound() => _begunAt = _time.GetTimestamp();
+    public void BeginIteration() => _startedAt = _time.GetTimestamp();
 
     /// <summary>Records the duration of the iteration and publishes the metrics if they were requested.</summary>
-    public void EndRound()
+    public void EndIteration()
     {
-        _rounds.Add((long)((_time.GetTimestamp() - _begunAt) * _nanosecondsInTick));
-        if (cache.IsWanted)
+        _iterations.Add((long)((_time.GetTimestamp() - _startedAt) * _nanosecondsPerTick));
+        if (cache.IsRequested)
         {
-            cache.Publish(_collector.Collect(_rounds));
+            cache.Publish(_collector.Collect(_iterations));
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ReplySender(ServerContext server)
     /// The maximum number of passes over resumed clients in one event loop iteration. Without a limit, a client that is repeatedly
     /// suspended and resumed could starve all other clients.
     /// </summary>
-    private const int MaxTurns = 100;
+    private const int MaxPasses = 100;
 
     private readonly LatencyMonitor _latency = server.Latency;
 
@@ -27,26 +27,26 @@ internal sealed class ReplySender(ServerContext server)
     {
         // The Raft leader writes its own log last, so that followers write theirs in parallel. Replies that are committed by then go out in
         // the next pass.
-        var turns = 0;
+        var passes = 0;
         do
         {
             server.Services.Inputs.ServeReleased();
             server.Tracking.Flush();
             WriteLog();
-            server.Services.Group.EndRound();
-            server.Services.EndRound?.Invoke();
+            server.Services.Raft.EndIteration();
+            server.Services.EndIteration?.Invoke();
             server.Services.Sockets.SendPending();
-            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Services.Group.WriteLast() || server.Tracking.HasMore;
+            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Services.Raft.FlushDeferred() || server.Tracking.HasMore;
         }
-        while (HasMore && ++turns < MaxTurns);
-        server.Sessions.Forget();
+        while (HasMore && ++passes < MaxPasses);
+        server.Sessions.ReleaseClosed();
     }
 
     /// <summary>Sends a client's remaining output after its socket becomes writable.</summary>
     public void SendTo(Session session)
     {
         WriteLog();
-        server.Held.Take(session);
+        server.Held.Hold(session);
         server.Services.Sockets.Send(session);
     }
 

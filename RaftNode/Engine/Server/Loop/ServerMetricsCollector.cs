@@ -14,21 +14,21 @@ namespace RaftNode.Server.Loop;
 internal sealed class ServerMetricsCollector(ServerContext server)
 {
     /// <summary>Collects the server's metrics.</summary>
-    /// <param name="rounds">The histogram of event loop iteration durations.</param>
-    public ServerMetrics Collect(LatencyHistogram rounds) => new()
+    /// <param name="iterations">The histogram of event loop iteration durations.</param>
+    public ServerMetrics Collect(LatencyHistogram iterations) => new()
     {
-        WriteProblem = server.Services.Storage.WriteProblem ?? server.Services.Group.DiskProblem,
+        WriteError = server.Services.Storage.WriteError ?? server.Services.Raft.DiskError,
         Clients = Clients(),
         Memory = new MemoryMetrics(UsedMemory.DataBytes, server.Memory.ManagedBytes, server.Memory.PeakBytes, server.Settings.MaxMemory),
         Traffic = Traffic(server.Statistics, server.State.Reads),
         Saves = server.Services.Storage.Saves,
-        Log = server.Services.Storage.Log,
-        Databases = [.. server.Databases.Where(database => database.Count > 0 || database.Number == 0).Select(Of)],
-        Commands = [.. server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(Of)],
+        Aof = server.Services.Storage.Log,
+        Databases = [.. server.Databases.Where(database => database.Count > 0 || database.Number == 0).Select(ToMetrics)],
+        Commands = [.. server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(ToMetrics)],
         Errors = [.. server.Errors.ByCode.Select(error => (Encoding.UTF8.GetString(error.Key), error.Value))],
-        Rounds = DurationMetrics.Of(rounds),
+        LoopIterations = DurationMetrics.From(iterations),
         Backup = server.Services.BackupMetrics?.Invoke(),
-        Group = server.Services.Group.Metrics,
+        Group = server.Services.Raft.Metrics,
     };
 
     private ClientMetrics Clients()
@@ -37,12 +37,12 @@ internal sealed class ServerMetricsCollector(ServerContext server)
         return new ClientMetrics(server.Sessions.Count, server.Blocked.Count, server.Settings.MaxClients, channels, patterns);
     }
 
-    private static DatabaseMetrics Of(Keyspace database) => new(database.Number, database.Count, database.ExpiringCount);
+    private static DatabaseMetrics ToMetrics(Keyspace database) => new(database.Number, database.Count, database.ExpiringCount);
 
     private static bool IsUsed(Command command) =>
         command.Statistics is { Calls: > 0 } or { Rejected: > 0 } or { Failed: > 0 };
 
-    private static CommandMetrics Of(Command command)
+    private static CommandMetrics ToMetrics(Command command)
     {
         var counted = command.Statistics;
         return new CommandMetrics(
@@ -51,10 +51,10 @@ internal sealed class ServerMetricsCollector(ServerContext server)
             counted.Nanoseconds / 1e9,
             counted.Rejected,
             counted.Failed,
-            counted.Latencies is { } latencies ? DurationMetrics.Of(latencies) : null);
+            counted.Latencies is { } latencies ? DurationMetrics.From(latencies) : null);
     }
 
-    private static TrafficMetrics Traffic(ServerStatistics statistics, KeyReads reads) => new()
+    private static TrafficMetrics Traffic(ServerStatistics statistics, KeyspaceHitCounter reads) => new()
     {
         Connections = statistics.Connections,
         RejectedConnections = statistics.RejectedConnections,

@@ -20,9 +20,9 @@ internal sealed class SocketService(ServerContext server, Acceptor acceptor)
             return;
         }
 
-        if (token >= IGroup.FirstToken)
+        if (token >= IRaftService.FirstToken)
         {
-            server.Services.Group.Serve(token, readiness);
+            server.Services.Raft.Serve(token, readiness);
             return;
         }
 

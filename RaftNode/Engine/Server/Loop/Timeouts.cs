@@ -14,7 +14,7 @@ internal sealed class Timeouts(BlockedClients blocked, Alarm[] alarms)
             var next = blocked.NextDeadline;
             foreach (var alarm in alarms)
             {
-                next = next is null || alarm.At < next ? alarm.At : next;
+                next = next is null || alarm.DueAt < next ? alarm.DueAt : next;
             }
 
             return next;
@@ -23,12 +23,12 @@ internal sealed class Timeouts(BlockedClients blocked, Alarm[] alarms)
 
     /// <summary>Handles the timeouts and alarms that are due.</summary>
     /// <param name="now">The current Unix time, in milliseconds.</param>
-    public void End(long now)
+    public void Process(long now)
     {
         blocked.TimeOut(now);
         foreach (var alarm in alarms)
         {
-            alarm.Ring(now);
+            alarm.FireIfDue(now);
         }
     }
 }

@@ -24,19 +24,19 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
     /// The lower bound for the limit on concurrent handshakes, which is otherwise <c>maxclients</c>. It lets excess clients complete the
     /// handshake and receive an error when <c>maxclients</c> is low.
     /// </summary>
-    private const int LeastLimit = 128;
+    private const int MinLimit = 128;
 
     private readonly Dictionary<int, (TlsSocket Socket, string Address)> _pending = [];
     private readonly Queue<(int Token, long Deadline)> _byAge = [];
-    private readonly RefusedHandshakes _refused = new(log, "tls-port");
+    private readonly HandshakeFailureLogger _failures = new(log, "tls-port");
     private int _next;
 
     public void Begin(INetworkSocket accepted, long now)
     {
         // Drop the oldest pending handshake, so that unresponsive connections can't lock out new clients.
-        while (_pending.Count >= Math.Max(LeastLimit, settings.MaxClients))
+        while (_pending.Count >= Math.Max(MinLimit, settings.MaxClients))
         {
-            Refuse(_byAge.Dequeue().Token, "the number of pending handshakes exceeds maxclients", now);
+            Reject(_byAge.Dequeue().Token, "the number of pending handshakes exceeds maxclients", now);
         }
 
         _next = (_next + 1) % TokenCount;
@@ -49,21 +49,21 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
     /// <summary>
     /// Completes a handshake that the poller has reported. Returns the socket if the handshake succeeded, or null otherwise.
     /// </summary>
-    public TlsSocket? End(int token, long now)
+    public TlsSocket? Complete(int token, long now)
     {
-        if (_pending.GetValueOrDefault(token).Socket is { TlsProblem: { } problem } failed)
+        if (_pending.GetValueOrDefault(token).Socket is { TlsError: { } error } failed)
         {
-            Refuse(token, failed.HasHeard ? problem : null, now);
+            Reject(token, failed.HasReceivedData ? error : null, now);
         }
 
         return Take(token)?.Socket;
     }
 
-    public void CloseLate(long now)
+    public void CloseTimedOut(long now)
     {
         while (_byAge.TryPeek(out var oldest) && (oldest.Deadline <= now || !_pending.ContainsKey(oldest.Token)))
         {
-            Refuse(_byAge.Dequeue().Token, $"the handshake timed out after {TimeoutMilliseconds / 1000} seconds", now);
+            Reject(_byAge.Dequeue().Token, $"the handshake timed out after {TimeoutMilliseconds / 1000} seconds", now);
         }
     }
 
@@ -86,14 +86,14 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
         return pending;
     }
 
-    private void Refuse(int token, string? problem, long now)
+    private void Reject(int token, string? error, long now)
     {
         if (Take(token) is var (socket, address))
         {
             socket.Dispose();
-            if (problem is not null)
+            if (error is not null)
             {
-                _refused.Add(address, problem, now);
+                _failures.Add(address, error, now);
             }
         }
     }

@@ -62,8 +62,8 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
     }
 
     /// <summary>Returns whether writes must wait because a running snapshot retains too much memory for old values.</summary>
-    public bool IsExceededBy(SnapshotTaker snapshots) => snapshots.IsRunning
-        && (snapshots.IsOverloaded(BufferBytes) || (snapshots.KeptBytes > 0 && Fragmentation is { IsNearLimit: true }));
+    public bool IsExceededBy(SnapshotRunner snapshots) => snapshots.IsRunning
+        && (snapshots.IsOverloaded(BufferBytes) || (snapshots.RetainedBytes > 0 && Fragmentation is { IsNearLimit: true }));
 
     /// <summary>
     /// Returns one client's share of <see cref="BufferBytes"/>, which applies to both unsent replies and unprocessed requests.

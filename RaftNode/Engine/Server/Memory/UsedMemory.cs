@@ -21,7 +21,7 @@ internal sealed class UsedMemory
     /// A collection is forced only if it could free more than the memory limit divided by this value, because a collection stalls all
     /// clients.
     /// </summary>
-    private const long LeastPart = 64;
+    private const long MinGainDivisor = 64;
 
     /// <summary>
     /// The managed memory that is reported for a server that shares its process. The garbage collector can't attribute objects to one
@@ -56,7 +56,7 @@ internal sealed class UsedMemory
     public long ManagedBytes { get; private set; }
 
     /// <summary>Gets the transient memory that was excluded from <see cref="ManagedBytes"/> at the last measurement, in bytes.</summary>
-    public long PassingBytes { get; private set; }
+    public long TransientBytes { get; private set; }
 
     /// <summary>
     /// Gets or sets the size of the replication backlog, in bytes. It is excluded from used memory, because every eviction adds to the
@@ -73,7 +73,7 @@ internal sealed class UsedMemory
     /// <summary>
     /// Gets or sets a value indicating whether used memory still exceeded the limit after eviction when the current command started.
     /// </summary>
-    public bool IsShort { get; set; }
+    public bool IsOverLimit { get; set; }
 
     /// <summary>
     /// Gets or sets a value indicating whether commands can exceed the memory limit because a script with the <c>allow-oom</c> flag is
@@ -84,7 +84,7 @@ internal sealed class UsedMemory
     /// <summary>
     /// Gets or sets the function that returns the size of transient managed memory in bytes, or null if the size is currently unknown.
     /// </summary>
-    public Func<long?> Passing { get; set; } = static () => 0;
+    public Func<long?> GetTransientBytes { get; set; } = static () => 0;
 
     /// <summary>Records the baseline memory usage. Call this method after the server is created and before data is loaded.</summary>
     public void Start()
@@ -103,7 +103,7 @@ internal sealed class UsedMemory
     {
         Measure();
         PeakBytes = Math.Max(PeakBytes, Bytes);
-        if (isReached && ManagedBytes - StartupBytes > limit / LeastPart && now - _collectedAt >= MillisecondsBetweenCollections)
+        if (isReached && ManagedBytes - StartupBytes > limit / MinGainDivisor && now - _collectedAt >= MillisecondsBetweenCollections)
         {
             _collectedAt = now;
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
@@ -151,11 +151,11 @@ internal sealed class UsedMemory
 
         var isFull = full.Index != _lastFullCollection;
         (_lastCollection, _lastFullCollection) = (last.Index, full.Index);
-        var passing = Passing();
-        var left = Math.Max(0, LeftBy(isFull ? full : last) - (passing ?? 0));
-        if ((isFull && passing is not null) || left < ManagedBytes || ManagedBytes == 0)
+        var transient = GetTransientBytes();
+        var live = Math.Max(0, GetLiveBytes(isFull ? full : last) - (transient ?? 0));
+        if ((isFull && transient is not null) || live < ManagedBytes || ManagedBytes == 0)
         {
-            (ManagedBytes, PassingBytes) = (left, passing ?? 0);
+            (ManagedBytes, TransientBytes) = (live, transient ?? 0);
         }
     }
 
@@ -165,5 +165,5 @@ internal sealed class UsedMemory
         return blocking.Index > background.Index ? blocking : background;
     }
 
-    private static long LeftBy(in GCMemoryInfo collection) => collection.HeapSizeBytes - collection.FragmentedBytes;
+    private static long GetLiveBytes(in GCMemoryInfo collection) => collection.HeapSizeBytes - collection.FragmentedBytes;
 }

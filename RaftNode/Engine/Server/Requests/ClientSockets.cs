@@ -14,15 +14,15 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
     /// The maximum number of request bytes to buffer for a suspended client. Without a limit, a fast client could exhaust the server's
     /// memory.
     /// </summary>
-    private const int MostWaitingBytes = 1 << 20;
+    private const int MaxWaitingBytes = 1 << 20;
 
     /// <summary>
     /// The maximum number of bytes to send to one client at a time. Without a limit, a client that reads a large reply quickly would stall
     /// all other clients.
     /// </summary>
-    private const int MostSentBytes = 1 << 20;
+    private const int MaxSendBytes = 1 << 20;
 
-    private readonly Outputs _outputs = server.Outputs;
+    private readonly OutputBuffers _outputs = server.Outputs;
     private readonly ServerStatistics _statistics = server.Statistics;
     private readonly StoreState _state = server.State;
 
@@ -52,7 +52,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
 
         if (server.Pipelines.IsInUse)
         {
-            PassOnPermits();
+            GrantPermits();
         }
     }
 
@@ -81,11 +81,11 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
 
         if (!session.IsHeld)
         {
-            session.LongReply?.TakePiece();
+            session.StreamedReply?.WriteChunk();
         }
 
         var end = session.SentBytes + session.SendableBytes;
-        var stop = end - session.SentBytes > MostSentBytes ? session.SentBytes + MostSentBytes : end;
+        var stop = end - session.SentBytes > MaxSendBytes ? session.SentBytes + MaxSendBytes : end;
         while (session.SentBytes < end)
         {
             var sent = session.SentBytes < stop ? session.Socket.Send(output.Written.Span[session.SentBytes..stop]) : 0;
@@ -96,7 +96,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
             }
 
             session.SentBytes += sent;
-            session.SentBytesInAll += sent;
+            session.TotalSentBytes += sent;
             session.ActiveAt = _state.Now;
             _statistics.OutputBytes += sent;
             _statistics.Writes++;
@@ -118,7 +118,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
             return;
         }
 
-        if (session.LongReply is not null)
+        if (session.StreamedReply is not null)
         {
             // Send the next chunk when the socket is reported as writable, so that other clients are served in between.
             session.IsWriteBlocked = true;
@@ -141,7 +141,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
     /// <summary>Updates the events that the poller watches for on a client's socket, if they have changed.</summary>
     public void Watch(Session session)
     {
-        var reads = session.ClosesAfterReply || session.EndsWhenServed || (session.Holds != Hold.None && IsFull(session))
+        var reads = session.ClosesAfterReply || session.IsHalfClosed || (session.Holds != Hold.None && IsFull(session))
             ? Readiness.None
             : Readiness.Read;
         var wanted = session.IsWriteBlocked ? reads | Readiness.Write : reads;
@@ -183,13 +183,13 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
     /// <summary>Returns whether the server should stop reading from a suspended client because its buffers are full.</summary>
     private bool IsFull(Session session)
     {
-        var isOverShare = session.Reader.UnreadBytes > Math.Min(MostWaitingBytes, server.Budget.ClientBytes(server.Sessions.Count));
+        var isOverShare = session.Reader.UnreadBytes > Math.Min(MaxWaitingBytes, server.Budget.ClientBytes(server.Sessions.Count));
         if (session.Holds != Hold.Output)
         {
             return isOverShare;
         }
 
-        if (session.LongReply is not null || session.OutputBytes > server.Budget.PipelineBytes)
+        if (session.StreamedReply is not null || session.OutputBytes > server.Budget.PipelineBytes)
         {
             return true;
         }
@@ -198,7 +198,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         return isOverShare && !(session.IsWriteBlocked && server.Pipelines.TryAcquire(session));
     }
 
-    private void PassOnPermits()
+    private void GrantPermits()
     {
         while (server.Pipelines.GrantNext() is { } session)
         {
@@ -215,7 +215,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
 
     private void CloseForOutput(Session session)
     {
-        server.Log.OutputBufferExceeded(ClientText.NameOf(session), session.OutputBytes);
+        server.Log.OutputBufferExceeded(ClientFormatter.Describe(session), session.OutputBytes);
         _statistics.OutputBufferDisconnections++;
         Close(session);
     }
@@ -225,7 +225,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
     /// </summary>
     private static void DropSent(Session session)
     {
-        if (session.SentBytes > session.OutputBytes && session.LongReply is null)
+        if (session.SentBytes > session.OutputBytes && session.StreamedReply is null)
         {
             session.Output!.Drop(session.SentBytes);
             session.SentBytes = 0;

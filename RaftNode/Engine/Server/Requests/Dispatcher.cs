@@ -25,7 +25,7 @@ namespace RaftNode.Server.Requests;
 /// </code>
 /// </remarks>
 internal sealed class Dispatcher(
-    ServerCore server, CommandTable commands, Permissions permissions, Guards guards, IGroupGate? group, IStorage storage,
+    ServerCore server, CommandTable commands, Permissions permissions, Guards guards, IRaftGate? raft, IStorage storage,
     CommandObserver observer)
 {
     /// <summary>The error for a client that <see cref="ServerSettings.DebugAccess"/> doesn't allow to run DEBUG.</summary>
@@ -42,8 +42,8 @@ internal sealed class Dispatcher(
     private readonly HttpGuard _http = new(server.Outputs, server.State, server.Log);
 
     /// <summary>The Raft gate, or null on a standalone server, where the only overhead is a null check.</summary>
-    private readonly IGroupGate? _group = group;
-    private Decision _decision;
+    private readonly IRaftGate? _raft = raft;
+    private RoutingDecision _decision;
 
     /// <summary>Gets the Raft route of the command that the guards are currently checking.</summary>
     public Route Route => _decision.Route;
@@ -52,7 +52,7 @@ internal sealed class Dispatcher(
     public void Execute(Session session, in RespRequest request, RespWriter reply)
     {
         // Steps 1 and 2: look up the command and check whether it is allowed.
-        if (server.IsOver || Admit(session, request, reply) is not { } command)
+        if (server.IsStopped || Admit(session, request, reply) is not { } command)
         {
             return;
         }
@@ -61,28 +61,28 @@ internal sealed class Dispatcher(
         _tracking.Deliver();
 
         // Step 3: let the guards delay the command.
-        if (guards.AreOn && guards.TryHold(session, command, request))
+        if (guards.AnyEnabled && guards.TryHold(session, command, request))
         {
             session.Reader.Unread();
             return;
         }
 
         // Step 4: delay or forward the command according to the Raft routing decision.
-        if (_group is not null)
+        if (_raft is not null)
         {
-            switch (_group.Carry(_decision, session, command, request, reply))
+            switch (_raft.Apply(_decision, session, command, request, reply))
             {
-                case GateOutcome.Handled:
+                case GateResult.Handled:
                     observer.Executed?.Invoke(session, request, []);
                     return;
-                case GateOutcome.Held:
+                case GateResult.Held:
                     session.Reader.Unread();
                     return;
             }
         }
 
         // Step 5: queue the command if a transaction is open.
-        if (Transaction.Queues(session, command))
+        if (Transaction.ShouldQueue(session, command))
         {
             session.Transaction!.Queue(request, command.Flags);
             reply.WriteSimpleString("QUEUED"u8);
@@ -110,7 +110,7 @@ internal sealed class Dispatcher(
     /// <returns>An error if the command is unknown or has the wrong number of arguments; otherwise, null.</returns>
     public string? Replay(Session session, in RespRequest request, RespWriter reply)
     {
-        if (_table.Whole.Find(request) is not { } command)
+        if (_table.Full.Find(request) is not { } command)
         {
             return Errors.UnknownCommand(request, _table);
         }
@@ -120,7 +120,7 @@ internal sealed class Dispatcher(
             return Errors.WrongArity(command.Name);
         }
 
-        if (Transaction.Queues(session, command))
+        if (Transaction.ShouldQueue(session, command))
         {
             session.Transaction!.Queue(request, command.Flags);
             return null;
@@ -140,16 +140,16 @@ internal sealed class Dispatcher(
             return;
         }
 
-        var (exec, own) = (_context.Command, _context.Request);
+        var (exec, outerRequest) = (_context.Command, _context.Request);
 
         reply.WriteArrayHeader(transaction.Requests.Count);
         foreach (var request in transaction.Requests)
         {
             // The user's permissions might have changed since the command was queued.
-            var command = _table.Whole.Find(request)!;
+            var command = _table.Full.Find(request)!;
             if (permissions.Enforce(session, command, request, "multi") is { } denial)
             {
-                Answer(reply, Errors.BytesOf(denial.ErrorAtExec));
+                WriteError(reply, Errors.GetBytes(denial.ErrorAtExec));
             }
             else
             {
@@ -158,20 +158,20 @@ internal sealed class Dispatcher(
         }
 
         // Restore the EXEC context, so that errors from the queued commands don't count as failures of EXEC.
-        _context.Begin(exec, own, session, reply);
+        _context.Begin(exec, outerRequest, session, reply);
     }
 
     /// <summary>Checks and executes a request that is nested in the currently executing command.</summary>
     /// <returns><see langword="true"/> if a write or publish command was executed, even if it changed nothing.</returns>
-    public bool ExecuteWithin(Session session, in RespRequest request, RespWriter reply)
+    public bool ExecuteNested(Session session, in RespRequest request, RespWriter reply)
     {
-        var (outer, own, ownReply) = (_context.Command, _context.Request, _context.Reply);
+        var (outer, outerRequest, outerReply) = (_context.Command, _context.Request, _context.Reply);
         var mayHaveChanged = false;
         if (Admit(session, request, reply) is { } command)
         {
             if ((command.Flags & (CommandFlags.NoMulti | CommandFlags.NoQueue)) != CommandFlags.None)
             {
-                Answer(reply, Errors.BytesOf($"ERR '{command.Name}' cannot be executed within '{outer.Name}'"));
+                WriteError(reply, Errors.GetBytes($"ERR '{command.Name}' cannot be executed within '{outer.Name}'"));
             }
             else
             {
@@ -183,24 +183,24 @@ internal sealed class Dispatcher(
         }
 
         // Restore the outer command's context, so that an error from the inner command doesn't count as its failure.
-        _context.Begin(outer, own, session, ownReply);
+        _context.Begin(outer, outerRequest, session, outerReply);
         return mayHaveChanged;
     }
 
     private void Call(Command command, in RespRequest request, Session session, RespWriter reply, bool mayBlock)
     {
-        session.TellsOfData |= (command.Flags & CommandUse.OfData) != CommandFlags.None;
+        session.RevealsData |= (command.Flags & CommandUse.DataFlags) != CommandFlags.None;
         _context.Begin(command, request, session, reply, mayBlock);
         Run();
         command.Statistics.Calls++;
-        if (_tracking.IsOn)
+        if (_tracking.IsEnabled)
         {
-            _tracking.NoteExecuted(session, command, request, _context.IsInScript);
+            _tracking.TrackExecuted(session, command, request, _context.IsInScript);
         }
 
         if (observer.Executed is { } executed && (command.Flags & (CommandFlags.Admin | CommandFlags.SkipMonitor)) == CommandFlags.None)
         {
-            executed(session, request, _context.Hidden);
+            executed(session, request, _context.RedactedArguments);
         }
     }
 
@@ -210,7 +210,7 @@ internal sealed class Dispatcher(
         while (_blocked.Next() is var (client, key))
         {
             var session = client.Session;
-            session.TellsOfData = true;
+            session.RevealsData = true;
             _context.Begin(client.Request.Command, client.Request.Request, session, server.Outputs.ReplyTo(session), readyKey: key.Name);
             Run();
             _context.Propagation.Complete();
@@ -231,18 +231,18 @@ internal sealed class Dispatcher(
             return null;
         }
 
-        command = command?.For(request, isQueued: session.Transaction is not null);
-        var problem = command is null
+        command = command?.ForRequest(request, isQueued: session.Transaction is not null);
+        var error = command is null
             ? Errors.UnknownCommand(request, _table)
-            : ProblemOf(session, command, request) ?? Judge(session, command, request);
-        if (problem is null)
+            : Validate(session, command, request) ?? CheckGuards(session, command, request);
+        if (error is null)
         {
             return command;
         }
 
-        if (_group is not null && _group.OwesReplies(session))
+        if (_raft is not null && _raft.HasPendingReplies(session))
         {
-            _group.AwaitReplies(session);
+            _raft.AwaitReplies(session);
             session.Reader.Unread();
             return null;
         }
@@ -252,12 +252,12 @@ internal sealed class Dispatcher(
             command.Statistics.Rejected++;
         }
 
-        Refuse(session, command, request, reply, problem);
+        Reject(session, command, request, reply, error);
         return null;
     }
 
     /// <summary>Returns an error if the request isn't valid for this connection, or null if it is allowed.</summary>
-    private string? ProblemOf(Session session, Command command, in RespRequest request)
+    private string? Validate(Session session, Command command, in RespRequest request)
     {
         if (!command.Accepts(request.Count))
         {
@@ -274,35 +274,35 @@ internal sealed class Dispatcher(
             return Errors.NotInTransaction;
         }
 
-        return session.MayDoAll ? null : ProblemOfUser(session, command, request);
+        return session.IsUnrestricted ? null : Authorize(session, command, request);
     }
 
-    private string? ProblemOfUser(Session session, Command command, in RespRequest request)
+    private string? Authorize(Session session, Command command, in RespRequest request)
     {
-        var isUnknown = server.Authentication.IsDue(session) && !command.Flags.Has(CommandFlags.NoAuthentication);
-        var problem = isUnknown ? Errors.NotAuthenticated : permissions.Judge(session, command, request)?.Error;
+        var needsAuthentication = server.Authentication.IsRequired(session) && !command.Flags.Has(CommandFlags.NoAuthentication);
+        var error = needsAuthentication ? Errors.NotAuthenticated : permissions.Check(session, command, request)?.Error;
 
         // A request that is already replicated was accepted before the permissions changed. If it were rejected now, the next request would
         // be mistaken for it.
-        if (problem is null || _group?.Decide(session, command, request).IsSentAhead == true)
+        if (error is null || _raft?.Decide(session, command, request).IsSentAhead == true)
         {
             return null;
         }
 
         // Don't log the denial while forwarded requests are outstanding. This request is checked again after their replies arrive.
-        return isUnknown || _group?.OwesReplies(session) == true ? problem : permissions.Enforce(session, command, request)?.Error;
+        return needsAuthentication || _raft?.HasPendingReplies(session) == true ? error : permissions.Enforce(session, command, request)?.Error;
     }
 
     /// <summary>Gets the Raft routing decision and then runs the guards' checks. A command is rejected before it is ever delayed.</summary>
     /// <returns>The first error, or null if the command is allowed.</returns>
-    private string? Judge(Session session, Command command, in RespRequest request)
+    private string? CheckGuards(Session session, Command command, in RespRequest request)
     {
-        if (_group is not null)
+        if (_raft is not null)
         {
-            _decision = _group.Decide(session, command, request);
-            if (_decision.Route == Route.Refused)
+            _decision = _raft.Decide(session, command, request);
+            if (_decision.Route == Route.Rejected)
             {
-                _group.NoteRefused(_decision, session);
+                _raft.RecordRejection(_decision, session);
                 return _decision.Error;
             }
 
@@ -312,21 +312,21 @@ internal sealed class Dispatcher(
             }
         }
 
-        if (guards.AreOn && guards.Judge(session, command, request) is { } problem)
+        if (guards.AnyEnabled && guards.Check(session, command, request) is { } error)
         {
-            return problem;
+            return error;
         }
 
-        return TellsWriteProblem(session, command) ? storage.WriteProblem : null;
+        return FailsOnWriteError(session, command) ? storage.WriteError : null;
     }
 
-    private static bool TellsWriteProblem(Session session, Command command) =>
-        command.TellsWriteProblem || (session.Transaction is not null && Transaction.FlagsOf(session, command).Has(CommandFlags.Write));
+    private static bool FailsOnWriteError(Session session, Command command) =>
+        command.FailsOnWriteError || (session.Transaction is not null && Transaction.GetFlags(session, command).Has(CommandFlags.Write));
 
     /// <summary>
     /// Replies with an error and marks any open transaction as failed. If the rejected command is EXEC, the transaction is discarded.
     /// </summary>
-    private void Refuse(Session session, Command? command, in RespRequest request, RespWriter reply, string error)
+    private void Reject(Session session, Command? command, in RespRequest request, RespWriter reply, string error)
     {
         if (command?.Name == Transaction.ExecName)
         {
@@ -339,10 +339,10 @@ internal sealed class Dispatcher(
             transaction.HasFailed = true;
         }
 
-        Answer(reply, Errors.BytesOf(error));
+        WriteError(reply, Errors.GetBytes(error));
     }
 
-    private void Answer(RespWriter reply, ReadOnlySpan<byte> error)
+    private void WriteError(RespWriter reply, ReadOnlySpan<byte> error)
     {
         _context.ErrorCounts.Add(error);
         reply.WriteError(error);

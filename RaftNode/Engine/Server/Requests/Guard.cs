@@ -8,18 +8,18 @@ namespace RaftNode.Server.Requests;
 internal abstract class Guard
 {
     /// <summary>Gets or sets a value indicating whether the guard is enabled.</summary>
-    public bool IsOn
+    public bool IsEnabled
     {
         get;
         set
         {
             field = value;
-            Switched();
+            EnabledChanged();
         }
     }
 
-    /// <summary>Gets or sets the callback that is invoked whenever <see cref="IsOn"/> is set.</summary>
-    public Action Switched { get; set; } = static () => { };
+    /// <summary>Gets or sets the callback that is invoked whenever <see cref="IsEnabled"/> is set.</summary>
+    public Action EnabledChanged { get; set; } = static () => { };
 
     /// <summary>Performs work that might keep the next command from being rejected, such as evicting keys.</summary>
     public virtual void Prepare()
@@ -27,16 +27,16 @@ internal abstract class Guard
     }
 
     /// <summary>Returns the error to reject a command with, or null to allow the command.</summary>
-    public virtual string? ProblemOf(Session session, Command command, in RespRequest request) => null;
+    public virtual string? Check(Session session, Command command, in RespRequest request) => null;
 
     /// <summary>
     /// Returns the error to reject a script with before it starts, or null to allow it. <paramref name="flags"/> are the flags that the
     /// script declares.
     /// </summary>
-    public virtual string? ProblemOfScript(Session session, CommandFlags flags) => null;
+    public virtual string? CheckScript(Session session, CommandFlags flags) => null;
 
     /// <summary>Returns whether a command must be delayed.</summary>
-    public virtual bool Delays(Session session, Command command, in RespRequest request) => false;
+    public virtual bool ShouldDelay(Session session, Command command, in RespRequest request) => false;
 
     /// <summary>Suspends a client whose command is delayed. The feature resumes the client later.</summary>
     public virtual void HoldClient(Session session)

@@ -12,27 +12,27 @@ internal sealed class Guards
     public Guards(IEnumerable<Guard> all)
     {
         _all = [.. all];
-        Array.ForEach(_all, guard => guard.Switched = Switch);
-        Switch();
+        Array.ForEach(_all, guard => guard.EnabledChanged = Refresh);
+        Refresh();
     }
 
     /// <summary>Gets a value indicating whether any guard is enabled.</summary>
-    public bool AreOn { get; private set; }
+    public bool AnyEnabled { get; private set; }
 
     /// <summary>Prepares and runs each enabled guard in order. Returns the first error, or null if the command is allowed.</summary>
-    public string? Judge(Session session, Command command, in RespRequest request)
+    public string? Check(Session session, Command command, in RespRequest request)
     {
         foreach (var guard in _all)
         {
-            if (!guard.IsOn)
+            if (!guard.IsEnabled)
             {
                 continue;
             }
 
             guard.Prepare();
-            if (guard.ProblemOf(session, command, request) is { } problem)
+            if (guard.Check(session, command, request) is { } error)
             {
-                return problem;
+                return error;
             }
         }
 
@@ -42,18 +42,18 @@ internal sealed class Guards
     /// <summary>
     /// Checks a script with each enabled guard before the script starts. Returns the first error, or null if the script is allowed.
     /// </summary>
-    public string? JudgeScript(Session session, CommandFlags flags)
+    public string? CheckScript(Session session, CommandFlags flags)
     {
-        if (!AreOn)
+        if (!AnyEnabled)
         {
             return null;
         }
 
         foreach (var guard in _all)
         {
-            if (guard.IsOn && guard.ProblemOfScript(session, flags) is { } problem)
+            if (guard.IsEnabled && guard.CheckScript(session, flags) is { } error)
             {
-                return problem;
+                return error;
             }
         }
 
@@ -65,7 +65,7 @@ internal sealed class Guards
     {
         foreach (var guard in _all)
         {
-            if (guard.IsOn && guard.Delays(session, command, request))
+            if (guard.IsEnabled && guard.ShouldDelay(session, command, request))
             {
                 guard.HoldClient(session);
                 return true;
@@ -75,5 +75,5 @@ internal sealed class Guards
         return false;
     }
 
-    private void Switch() => AreOn = Array.Exists(_all, static guard => guard.IsOn);
+    private void Refresh() => AnyEnabled = Array.Exists(_all, static guard => guard.IsEnabled);
 }

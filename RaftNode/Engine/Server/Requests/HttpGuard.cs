@@ -12,12 +12,12 @@ namespace RaftNode.Server.Requests;
 /// Any web page can make a browser send <c>POST / HTTP/1.1</c>, <c>Host: ...</c> and a body to this port, and the lines of the body would
 /// run as commands. Neither <c>POST</c> nor <c>Host:</c> is a Redis command.
 /// </remarks>
-internal sealed class HttpGuard(Outputs outputs, StoreState state, ILogger log)
+internal sealed class HttpGuard(OutputBuffers outputs, StoreState state, ILogger log)
 {
     /// <summary>
     /// The minimum interval between log messages, in milliseconds, so that a malicious web page can't fill the disk with them.
     /// </summary>
-    private const long MillisecondsBetweenLines = 60_000;
+    private const long LogIntervalMilliseconds = 60_000;
 
     private long? _loggedAt;
 
@@ -32,10 +32,10 @@ internal sealed class HttpGuard(Outputs outputs, StoreState state, ILogger log)
             return false;
         }
 
-        if (_loggedAt is not { } loggedAt || state.Now - loggedAt > MillisecondsBetweenLines)
+        if (_loggedAt is not { } loggedAt || state.Now - loggedAt > LogIntervalMilliseconds)
         {
             _loggedAt = state.Now;
-            log.HttpRefused(ClientText.NameOf(session), Encoding.ASCII.GetString(request[0]));
+            log.HttpRefused(ClientFormatter.Describe(session), Encoding.ASCII.GetString(request[0]));
         }
 
         session.IsKilled = true;

@@ -16,12 +16,12 @@ internal static class KeyPrefetch
     /// The minimum database size for prefetching. With short values, a smaller database uses less than 2 MB and mostly stays in the CPU
     /// cache.
     /// </summary>
-    public const int LeastKeys = 20_000;
+    public const int MinKeys = 20_000;
 
     /// <summary>
     /// The number of keys to prefetch per batch, which is about the number of memory loads that a CPU can have in flight.
     /// </summary>
-    private const int KeysAtOnce = 16;
+    private const int BatchSize = 16;
 
     /// <summary>The maximum length of a prefetched key, in bytes. Hashing a longer key takes more time than the prefetch saves.</summary>
     private const int MaxKeyBytes = 128;
@@ -34,23 +34,23 @@ internal static class KeyPrefetch
     public static int Run(ReadOnlySpan<byte> requests, HashIndex<EntryLayout> keys)
     {
         var rest = requests = requests[..Math.Min(requests.Length, MaxRequestBytes)];
-        return Sse.IsSupported && keys.Count >= LeastKeys && RespRequestReader.TrySkip(ref rest, out _) && !rest.IsEmpty
+        return Sse.IsSupported && keys.Count >= MinKeys && RespRequestReader.TrySkip(ref rest, out _) && !rest.IsEmpty
             ? Prefetch(requests, keys)
             : 0;
     }
 
     private static int Prefetch(ReadOnlySpan<byte> requests, HashIndex<EntryLayout> keys)
     {
-        Span<ulong> hashes = stackalloc ulong[KeysAtOnce];
+        Span<ulong> hashes = stackalloc ulong[BatchSize];
         var total = 0;
-        for (var count = KeysAtOnce; count == KeysAtOnce; total += count)
+        for (var count = BatchSize; count == BatchSize; total += count)
         {
             count = 0;
-            while (count < KeysAtOnce && RespRequestReader.TrySkip(ref requests, out var key))
+            while (count < BatchSize && RespRequestReader.TrySkip(ref requests, out var key))
             {
                 if (key.Length is > 0 and <= MaxKeyBytes)
                 {
-                    hashes[count++] = HashIndex<EntryLayout>.HashOf(key);
+                    hashes[count++] = HashIndex<EntryLayout>.ComputeHash(key);
                 }
             }
 

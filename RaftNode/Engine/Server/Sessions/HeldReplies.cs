@@ -10,13 +10,13 @@ namespace RaftNode.Server.Sessions;
 /// </remarks>
 /// <param name="outputs">The output buffers that contain the replies.</param>
 /// <param name="time">The clock that measures how long replies are held.</param>
-internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
+internal sealed class HeldReplies(OutputBuffers outputs, TimeProvider time)
 {
-    private readonly double _nanosecondsInTick = 1e9 / time.TimestampFrequency;
-    private readonly Queue<Round> _rounds = new();
+    private readonly double _nanosecondsPerTick = 1e9 / time.TimestampFrequency;
+    private readonly Queue<HeldBatch> _batches = new();
     private readonly Stack<List<(Session, long)>> _spareLists = new();
     private List<(Session Session, long End)> _current = [];
-    private AgreementSpans? _spans;
+    private CommitSpans? _spans;
 
     private static ReadOnlySpan<byte> OutcomeUnknown =>
         "TIMEOUT not committed yet: leadership was lost; the command may or may not have been applied"u8;
@@ -24,10 +24,10 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     /// <summary>
     /// Gets or sets a value indicating whether replies are held. It is false if no other node has to acknowledge changes.
     /// </summary>
-    public bool IsOn { get; set; }
+    public bool IsEnabled { get; set; }
 
     /// <summary>
-    /// Gets a value indicating whether the current iteration has held replies. If so, <see cref="EndRound"/> must be called to set their
+    /// Gets a value indicating whether the current iteration has held replies. If so, <see cref="EndBatch"/> must be called to set their
     /// release condition.
     /// </summary>
     public bool HasCurrent => _current.Count > 0;
@@ -38,31 +38,31 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     public bool NeedsLeaseOnly { get; private set; } = true;
 
     /// <summary>Gets the number of reply batches that are waiting to be released.</summary>
-    public int Count => _rounds.Count;
+    public int Count => _batches.Count;
 
     /// <summary>Gets the histogram of how long reply batches were held before they were released.</summary>
     public LatencyHistogram Durations { get; } = new();
 
     /// <summary>Gets the number of reply batches that were discarded.</summary>
-    public long Cancelled { get; private set; }
+    public long Canceled { get; private set; }
 
     /// <summary>Holds the replies of the current event loop iteration that must wait for a quorum.</summary>
-    public void Take()
+    public void Hold()
     {
         foreach (var session in outputs.Pending)
         {
-            Take(session);
+            Hold(session);
         }
     }
 
     /// <summary>Holds a client's new replies if they depend on data or follow replies that are already held.</summary>
-    public void Take(Session session)
+    public void Hold(Session session)
     {
-        var total = session.SentBytesInAll + session.OutputBytes;
+        var total = session.TotalSentBytes + session.OutputBytes;
 
         // Skip bytes that were sent without this check, such as a loss-of-leadership message from the end of an iteration.
-        var first = Math.Max(session.SeenBytesInAll, session.SentBytesInAll);
-        if (IsOn && total > first && (session.TellsOfData || session.IsHeld))
+        var first = Math.Max(session.TotalCheckedBytes, session.TotalSentBytes);
+        if (IsEnabled && total > first && (session.RevealsData || session.IsHeld))
         {
             session.HeldFrom = session.IsHeld ? session.HeldFrom : first;
             session.HeldTo = total;
@@ -70,8 +70,8 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
             NeedsLeaseOnly &= session.Reads is ReadMode.Lease or ReadMode.Stale;
         }
 
-        session.SeenBytesInAll = total;
-        session.TellsOfData = false;
+        session.TotalCheckedBytes = total;
+        session.RevealsData = false;
     }
 
     /// <summary>Ends the span of an executed request as soon as its reply can be sent.</summary>
@@ -80,9 +80,9 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     /// <param name="isInLog">Whether the request made a change that was appended to the Raft log.</param>
     public void End(Activity span, Session session, bool isInLog)
     {
-        if (IsOn && (session.TellsOfData || session.IsHeld))
+        if (IsEnabled && (session.RevealsData || session.IsHeld))
         {
-            (_spans ??= new AgreementSpans()).Add(span, isInLog);
+            (_spans ??= new CommitSpans()).Add(span, isInLog);
         }
         else
         {
@@ -91,34 +91,34 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     }
 
     /// <summary>Closes the current batch of replies. The batch is held until the Raft group reaches <paramref name="needed"/>.</summary>
-    public void EndRound(Agreement needed)
+    public void EndBatch(CommitBarrier needed)
     {
-        _rounds.Enqueue(new Round(needed, time.GetTimestamp(), _current, _spans?.Begin()));
+        _batches.Enqueue(new HeldBatch(needed, time.GetTimestamp(), _current, _spans?.Begin()));
         _spans = null;
         NeedsLeaseOnly = true;
         _current = _spareLists.TryPop(out var spare) ? spare : [];
     }
 
     /// <summary>Releases, in order, the reply batches whose conditions are satisfied by <paramref name="reached"/>.</summary>
-    public void Release(Agreement reached)
+    public void Release(CommitBarrier reached)
     {
-        while (_rounds.TryPeek(out var round) && reached.Covers(round.Needed))
+        while (_batches.TryPeek(out var batch) && reached.Covers(batch.Needed))
         {
-            _rounds.Dequeue();
-            Durations.Add((long)((time.GetTimestamp() - round.BegunAt) * _nanosecondsInTick));
-            foreach (var (session, end) in round.Replies)
+            _batches.Dequeue();
+            Durations.Add((long)((time.GetTimestamp() - batch.StartedAt) * _nanosecondsPerTick));
+            foreach (var (session, end) in batch.Replies)
             {
                 if (!session.IsClosed)
                 {
                     session.HeldFrom = end < session.HeldTo ? end : Session.NothingHeld;
-                    session.Kept<AgreedEntry>().Index = round.Needed.Index;
+                    session.GetState<CommittedPosition>().Index = batch.Needed.Index;
                     outputs.MarkPending(session);
                 }
             }
 
-            round.Spans?.End(isAgreed: true);
-            round.Replies.Clear();
-            _spareLists.Push(round.Replies);
+            batch.Spans?.End(isCommitted: true);
+            batch.Replies.Clear();
+            _spareLists.Push(batch.Replies);
         }
     }
 
@@ -128,31 +128,31 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     /// </summary>
     public void Cancel()
     {
-        foreach (var (session, _) in _rounds.SelectMany(round => round.Replies).Concat(_current))
+        foreach (var (session, _) in _batches.SelectMany(batch => batch.Replies).Concat(_current))
         {
             if (session is { IsClosed: false, IsHeld: true })
             {
-                session.LongReply?.End();
+                session.StreamedReply?.End();
                 session.Output!.DropLast((int)session.OutputBytes - session.SendableBytes);
                 session.HeldFrom = Session.NothingHeld;
-                outputs.Fail(outputs.WriterOf(session), OutcomeUnknown);
-                session.SeenBytesInAll = session.SentBytesInAll + session.OutputBytes;
+                outputs.Fail(outputs.GetWriter(session), OutcomeUnknown);
+                session.TotalCheckedBytes = session.TotalSentBytes + session.OutputBytes;
                 outputs.CloseAfterReply(session);
             }
         }
 
-        foreach (var spans in _rounds.Select(round => round.Spans).Append(_spans))
+        foreach (var spans in _batches.Select(batch => batch.Spans).Append(_spans))
         {
-            spans?.End(isAgreed: false);
+            spans?.End(isCommitted: false);
         }
 
-        Cancelled += _rounds.Count + (HasCurrent ? 1 : 0);
+        Canceled += _batches.Count + (HasCurrent ? 1 : 0);
         _spans = null;
-        _rounds.Clear();
+        _batches.Clear();
         _current.Clear();
         NeedsLeaseOnly = true;
     }
 
     /// <summary>Represents the held replies of one event loop iteration and the condition for releasing them.</summary>
-    private readonly record struct Round(Agreement Needed, long BegunAt, List<(Session Session, long End)> Replies, AgreementSpans? Spans);
+    private readonly record struct HeldBatch(CommitBarrier Needed, long StartedAt, List<(Session Session, long End)> Replies, CommitSpans? Spans);
 }

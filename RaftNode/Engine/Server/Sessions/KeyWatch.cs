@@ -6,7 +6,7 @@ internal sealed class KeyWatch
     private Action? _forgetKeys;
 
     /// <summary>Gets a value indicating whether the client is watching keys on this server.</summary>
-    public bool IsOn => _forgetKeys is not null;
+    public bool IsActive => _forgetKeys is not null;
 
     /// <summary>
     /// Gets or sets a value indicating whether a watched key might have changed, in which case EXEC aborts the transaction.

@@ -25,7 +25,7 @@ internal sealed class NullSocket : INetworkSocket
     {
     }
 
-    public ConnectProblem? ConnectProblem() => null;
+    public ConnectError? GetConnectError() => null;
 
     public int Receive(Span<byte> target) => 0;
 

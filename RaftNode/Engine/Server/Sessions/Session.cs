@@ -11,12 +11,12 @@ namespace RaftNode.Server.Sessions;
 /// <summary>Represents a client's connection and its state.</summary>
 internal sealed class Session(int token, long id, INetworkSocket socket, long connectedAt) : IClient
 {
-    private static int _kinds;
+    private static int _slotCount;
 
-    private object?[] _kept = [];
+    private object?[] _states = [];
 
     /// <summary>Creates a session that has no client and is used to replay log entries.</summary>
-    public static Session OfLog() => new(token: 0, id: 0, NullSocket.Instance, connectedAt: 0);
+    public static Session CreateForReplay() => new(token: 0, id: 0, NullSocket.Instance, connectedAt: 0);
 
     /// <summary>Gets the token that identifies the connection in the poller.</summary>
     public int Token { get; } = token;
@@ -24,7 +24,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public long Id { get; } = id;
 
     /// <summary>Gets a value indicating whether the session replays log entries and has no client.</summary>
-    public bool IsOfLog => Id == 0;
+    public bool IsReplay => Id == 0;
 
     /// <summary>Gets or sets the socket event handler for this server's connection to its master, or null for a regular client.</summary>
     public Action<Readiness>? MasterLink { get; set; }
@@ -32,7 +32,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public bool IsMaster => MasterLink is not null;
 
     /// <summary>Gets or sets the index of this session in the session table's list of open connections.</summary>
-    public int Place { get; set; }
+    public int TableIndex { get; set; }
 
     public INetworkSocket Socket { get; } = socket;
 
@@ -43,7 +43,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public const long NothingHeld = long.MaxValue;
 
     /// <summary>The size of the static reply buffer that redis-server allocates for each client, in bytes.</summary>
-    private const int OwnBufferBytes = 16 * 1024;
+    private const int StaticBufferBytes = 16 * 1024;
 
     /// <summary>The value of <see cref="LastCommand"/> when there is no command to report. Redis uses the same text.</summary>
     public const string NoCommand = "NULL";
@@ -59,18 +59,18 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public RespWriter? Output { get; set; }
 
     /// <summary>Gets or sets the large string that is being streamed after <see cref="Output"/>, or null if there is none.</summary>
-    public LongReply? LongReply { get; set; }
+    public StreamedReply? StreamedReply { get; set; }
 
     /// <summary>Gets or sets the number of bytes in <see cref="Output"/> that have been sent.</summary>
     public int SentBytes { get; set; }
 
     /// <summary>Gets or sets the total number of bytes sent to the client since it connected.</summary>
-    public long SentBytesInAll { get; set; }
+    public long TotalSentBytes { get; set; }
 
     /// <summary>
     /// Gets or sets the offset in the client's output stream up to which <see cref="HeldReplies"/> has checked the replies.
     /// </summary>
-    public long SeenBytesInAll { get; set; }
+    public long TotalCheckedBytes { get; set; }
 
     /// <summary>
     /// Gets or sets the offset of the first held reply in the client's output stream. Nothing after this offset can be sent yet.
@@ -84,13 +84,13 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public bool IsHeld => HeldFrom != NothingHeld;
 
     /// <summary>Gets the number of bytes in <see cref="Output"/> that can be sent now.</summary>
-    public int SendableBytes => (int)Math.Min(OutputBytes, HeldFrom - SentBytesInAll);
+    public int SendableBytes => (int)Math.Min(OutputBytes, HeldFrom - TotalSentBytes);
 
     /// <summary>
     /// Gets or sets a value indicating whether the client's replies in this iteration depend on stored data rather than only on server or
     /// connection state.
     /// </summary>
-    public bool TellsOfData { get; set; }
+    public bool RevealsData { get; set; }
 
     /// <summary>Gets the number of bytes in <see cref="Output"/> that haven't been sent yet.</summary>
     public long OutputBytes => Output is { } output ? output.WrittenCount - SentBytes : 0;
@@ -99,7 +99,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// Gets the number of unsent bytes that count toward the output buffer limits. It is 0 if the output would fit in redis-server's static
     /// reply buffer.
     /// </summary>
-    public long QueuedBytes => OutputBytes > OwnBufferBytes ? OutputBytes : 0;
+    public long QueuedBytes => OutputBytes > StaticBufferBytes ? OutputBytes : 0;
 
     /// <summary>
     /// Gets or sets the Unix time, in milliseconds, at which the output exceeded the soft limit, or 0 if it is within the limit.
@@ -119,12 +119,12 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public bool IsAuthenticated { get; private set; } = true;
 
     /// <summary>Gets the client's ACL user. Sessions that replay a log have all permissions.</summary>
-    public User User { get; private set; } = User.Open;
+    public User User { get; private set; } = User.Default;
 
     /// <summary>
     /// Gets a value indicating whether the client is authenticated as an unrestricted user, so that permission checks can be skipped.
     /// </summary>
-    public bool MayDoAll { get; private set; } = true;
+    public bool IsUnrestricted { get; private set; } = true;
 
     /// <summary>
     /// Gets or sets a value indicating whether the connection is from a follower that acts on behalf of a client (RAFT.AS).
@@ -132,9 +132,9 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public bool IsDelegated { get; set; }
 
     public void SetUser(User user, bool isAuthenticated) =>
-        (User, IsAuthenticated, MayDoAll) = (user, isAuthenticated, isAuthenticated && user.IsUnrestricted);
+        (User, IsAuthenticated, IsUnrestricted) = (user, isAuthenticated, isAuthenticated && user.IsUnrestricted);
 
-    public bool MayReadAllKeys(Command command, in RespRequest request) => MayDoAll || User.MayReadAllKeys(command, request, Database);
+    public bool MayReadAllKeys(Command command, in RespRequest request) => IsUnrestricted || User.CanReadAllKeys(command, request, Database);
 
     /// <summary>Gets or sets the name of the client's most recent command, whether it was executed or rejected.</summary>
     public string LastCommand { get; set; } = NoCommand;
@@ -153,16 +153,16 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>
     /// Returns a feature's per-client state of the specified type. The state is created on first use and lives as long as the session.
     /// </summary>
-    public TKept Kept<TKept>()
-        where TKept : class, new()
+    public TState GetState<TState>()
+        where TState : class, new()
     {
-        var number = KindOf<TKept>.Number;
-        if (number >= _kept.Length)
+        var number = StateSlot<TState>.Number;
+        if (number >= _states.Length)
         {
-            Array.Resize(ref _kept, number + 1);
+            Array.Resize(ref _states, number + 1);
         }
 
-        return (TKept)(_kept[number] ??= new TKept());
+        return (TState)(_states[number] ??= new TState());
     }
 
     /// <summary>
@@ -216,7 +216,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// Gets or sets a value indicating whether the client has half-closed the connection. It is closed after all outstanding replies are
     /// sent.
     /// </summary>
-    public bool EndsWhenServed { get; set; }
+    public bool IsHalfClosed { get; set; }
 
     /// <summary>
     /// Gets or sets a value indicating whether the connection is closed at the end of this iteration, even if it has unsent output.
@@ -226,16 +226,16 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public bool IsClosed { get; set; }
 
     /// <summary>Gets a value indicating whether the client's current command is blocked, paused or waiting for the Raft group.</summary>
-    public bool IsWaiting => Blocked is not null || (Holds & (Hold.Paused | Hold.Group)) != Hold.None;
+    public bool IsWaiting => Blocked is not null || (Holds & (Hold.Paused | Hold.Raft)) != Hold.None;
 
     /// <summary>Gets a value indicating whether the client's next request can be executed.</summary>
-    public bool IsServed => Blocked is null && Holds == Hold.None && !ClosesAfterReply && !IsKilled && !IsClosed;
+    public bool CanExecute => Blocked is null && Holds == Hold.None && !ClosesAfterReply && !IsKilled && !IsClosed;
 
     /// <summary>Discards the queued commands and unwatches all keys.</summary>
     public void EndTransaction()
     {
         Transaction = null;
-        Kept<KeyWatch>().End();
+        GetState<KeyWatch>().End();
     }
 
     /// <summary>Advances the reply mode after a command, so that CLIENT REPLY SKIP suppresses only the next command's reply.</summary>
@@ -247,9 +247,9 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     };
 
     /// <summary>Assigns a unique index to each type of per-client feature state.</summary>
-    private static class KindOf<TKept>
+    private static class StateSlot<TState>
     {
-        public static readonly int Number = Interlocked.Increment(ref _kinds) - 1;
+        public static readonly int Number = Interlocked.Increment(ref _slotCount) - 1;
     }
 }
 
@@ -266,7 +266,7 @@ internal enum Hold
     Output = 2,
 
     /// <summary>The client's next command is waiting for the Raft group.</summary>
-    Group = 4,
+    Raft = 4,
 }
 
 /// <summary>Specifies whether a client receives replies, as set by CLIENT REPLY.</summary>

@@ -36,7 +36,7 @@ internal sealed class SessionTable
             Array.Resize(ref _sessions, _sessions.Length * 2);
         }
 
-        var session = new Session(token, ++_lastId, socket, now) { Place = _open.Count };
+        var session = new Session(token, ++_lastId, socket, now) { TableIndex = _open.Count };
         _open.Add(session);
         _byId.Add(session.Id, session);
         return _sessions[token] = session;
@@ -49,8 +49,8 @@ internal sealed class SessionTable
 
         // Move the last session into the freed slot so that the list has no gaps.
         var last = _open[^1];
-        _open[session.Place] = last;
-        last.Place = session.Place;
+        _open[session.TableIndex] = last;
+        last.TableIndex = session.TableIndex;
         _open.RemoveAt(_open.Count - 1);
         _closed.Add(session);
     }
@@ -59,7 +59,7 @@ internal sealed class SessionTable
     /// Frees the tokens of closed sessions. Call this method only at the end of an event loop iteration, because pending events can still
     /// refer to the tokens.
     /// </summary>
-    public void Forget()
+    public void ReleaseClosed()
     {
         foreach (var session in _closed)
         {
@@ -71,12 +71,12 @@ internal sealed class SessionTable
     }
 
     /// <summary>Adds the next batch of sessions to a list in round-robin order. The caller keeps the cursor between calls.</summary>
-    public void Visit(ref int place, int count, List<Session> visited)
+    public void Visit(ref int cursor, int count, List<Session> visited)
     {
         for (var i = 0; i < Math.Min(count, _open.Count); i++)
         {
-            place = (place + 1) % _open.Count;
-            visited.Add(_open[place]);
+            cursor = (cursor + 1) % _open.Count;
+            visited.Add(_open[cursor]);
         }
     }
 }

@@ -24,10 +24,10 @@ internal sealed class Transaction
     /// The flags that allow a command to run while the server is stale or loading. A transaction has such a flag only if all its commands
     /// have it.
     /// </summary>
-    private const CommandFlags Allowances = CommandFlags.Stale | CommandFlags.Loading;
+    private const CommandFlags AllowFlags = CommandFlags.Stale | CommandFlags.Loading;
 
     private readonly List<RespRequest> _requests = [];
-    private CommandFlags _lacking;
+    private CommandFlags _missingFlags;
 
     /// <summary>Gets the error that EXEC returns if <see cref="HasFailed"/> is true.</summary>
     public static ReadOnlySpan<byte> Failed => "EXECABORT Transaction discarded because of previous errors."u8;
@@ -56,19 +56,19 @@ internal sealed class Transaction
         }
 
         Flags |= flags;
-        _lacking |= Allowances & ~flags;
+        _missingFlags |= AllowFlags & ~flags;
         _requests.Add(request.Copy());
         Bytes += request.Bytes + RequestBytes + ((long)ArgumentBytes * request.Count);
     }
 
     /// <summary>Returns whether a command should be queued in the client's transaction instead of being executed immediately.</summary>
-    public static bool Queues(Session session, Command command) =>
+    public static bool ShouldQueue(Session session, Command command) =>
         session.Transaction is not null && !command.Flags.Has(CommandFlags.NoQueue);
 
     /// <summary>Returns the effective flags of a command. For EXEC, they include the flags of the queued commands.</summary>
-    public static CommandFlags FlagsOf(Session session, Command command) =>
+    public static CommandFlags GetFlags(Session session, Command command) =>
         session.Transaction is { } transaction && command.Name == ExecName
-            ? (command.Flags | transaction.Flags) & ~transaction._lacking
+            ? (command.Flags | transaction.Flags) & ~transaction._missingFlags
             : command.Flags;
 
     /// <summary>Returns whether a command ends the current transaction by executing or discarding it.</summary>

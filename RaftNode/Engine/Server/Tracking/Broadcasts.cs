@@ -43,7 +43,7 @@ internal sealed class Broadcasts
         }
     }
 
-    public void NoteChange(ReadOnlySpan<byte> key, Session? changer)
+    public void RecordChange(ReadOnlySpan<byte> key, Session? changer)
     {
         foreach (var (name, prefix) in _prefixes)
         {
@@ -73,7 +73,7 @@ internal sealed class Broadcasts
             byte[][] all = [.. prefix.Changers.Keys.Order(Order)];
             foreach (var client in prefix.Clients)
             {
-                var keys = client.Session.MayDoAll ? all : Array.FindAll(all, key => client.Session.User.MayRead(key));
+                var keys = client.Session.IsUnrestricted ? all : Array.FindAll(all, key => client.Session.User.CanRead(key));
                 client.Send(client.Options.IsNoLoop ? Array.FindAll(keys, key => prefix.Changers[key] != client.Session) : keys);
             }
 

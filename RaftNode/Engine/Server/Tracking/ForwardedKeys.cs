@@ -10,35 +10,35 @@ namespace RaftNode.Server.Tracking;
 internal sealed class ForwardedKeys
 {
     private readonly Dictionary<byte[], int> _requestCounts = new(BytesComparer.Instance);
-    private readonly HashSet<byte[]> _outdated = new(BytesComparer.Instance);
+    private readonly HashSet<byte[]> _stale = new(BytesComparer.Instance);
 
     public void Add(byte[] key) => _requestCounts[key] = _requestCounts.GetValueOrDefault(key) + 1;
 
-    public void Outdate(byte[][] keys)
+    public void MarkStale(byte[][] keys)
     {
         if (_requestCounts.Count > 0)
         {
-            _outdated.UnionWith(keys.Where(_requestCounts.ContainsKey));
+            _stale.UnionWith(keys.Where(_requestCounts.ContainsKey));
         }
     }
 
-    public void OutdateAll() => _outdated.UnionWith(_requestCounts.Keys);
+    public void MarkAllStale() => _stale.UnionWith(_requestCounts.Keys);
 
     /// <summary>
     /// Removes the keys of a completed request and returns those that were invalidated while the request was outstanding.
     /// </summary>
     public byte[][] Remove(List<byte[]> keys)
     {
-        byte[][] outdated = [.. keys.Where(_outdated.Contains).Distinct(BytesComparer.Instance)];
+        byte[][] stale = [.. keys.Where(_stale.Contains).Distinct(BytesComparer.Instance)];
         foreach (var key in keys)
         {
             if (--_requestCounts[key] == 0)
             {
                 _requestCounts.Remove(key);
-                _outdated.Remove(key);
+                _stale.Remove(key);
             }
         }
 
-        return outdated;
+        return stale;
     }
 }

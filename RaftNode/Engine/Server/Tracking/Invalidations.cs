@@ -7,7 +7,7 @@ namespace RaftNode.Server.Tracking;
 /// Sends invalidation messages to clients. Messages are queued until no command is running, so that they are never written in the middle of
 /// a reply.
 /// </summary>
-internal sealed class Invalidations(SessionTable sessions, Outputs outputs)
+internal sealed class Invalidations(SessionTable sessions, OutputBuffers outputs)
 {
     private readonly Queue<(TrackingClient Client, byte[][]? Keys)> _waiting = new();
 
@@ -30,8 +30,8 @@ internal sealed class Invalidations(SessionTable sessions, Outputs outputs)
             {
                 // Make the leader hold the message until the change is committed. Otherwise the client could read the old value again from
                 // a follower.
-                target.TellsOfData = true;
-                Write(outputs.WriterOf(target), target.Version, next.Keys);
+                target.RevealsData = true;
+                Write(outputs.GetWriter(target), target.Version, next.Keys);
             }
         }
     }
@@ -70,7 +70,7 @@ internal sealed class Invalidations(SessionTable sessions, Outputs outputs)
         client.IsRedirectBroken = true;
         if (Listens(client.Session) && client.Session.Version == RespVersion.Resp3)
         {
-            var writer = outputs.WriterOf(client.Session);
+            var writer = outputs.GetWriter(client.Session);
             writer.WritePushHeader(2);
             writer.WriteBulkString("tracking-redir-broken"u8);
             writer.WriteInteger(client.Options.Redirect);

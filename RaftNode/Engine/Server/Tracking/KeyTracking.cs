@@ -10,7 +10,7 @@ namespace RaftNode.Server.Tracking;
 /// Implements client-side caching: tracks the keys that clients read and sends invalidations when they change. The store is observed only
 /// while at least one cache is registered. See https://redis.io/docs/latest/develop/reference/client-side-caching/.
 /// </summary>
-internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Outputs outputs) : IKeyObserver
+internal sealed class KeyTracking(KeyspaceEvents events, SessionTable sessions, OutputBuffers outputs) : IKeyObserver
 {
     /// <summary>
     /// The maximum number of keys that one flush removes from the tracking table. This limits the work per event loop iteration to a few
@@ -27,11 +27,11 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
     /// <summary>
     /// Whether all caches have just been invalidated. FLUSHALL clears each database separately but must send only one invalidation.
     /// </summary>
-    private bool _isEmptied;
+    private bool _isAllInvalidated;
     private bool _hasScriptRead;
 
     /// <summary>Gets a value indicating whether any cache is registered. If not, requests skip tracking.</summary>
-    public bool IsOn { get; private set; }
+    public bool IsEnabled { get; private set; }
 
     public TrackingTable Table { get; } = new();
 
@@ -40,7 +40,7 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
     public int PrefixCount => _broadcasts.PrefixCount;
 
     /// <summary>Gets a value indicating whether <see cref="Flush"/> has work to do.</summary>
-    public bool HasMore => _invalidations.AreWaiting || (IsOn && (_isEmptied || _broadcasts.HasChanges || Table.HasExcess));
+    public bool HasMore => _invalidations.AreWaiting || (IsEnabled && (_isAllInvalidated || _broadcasts.HasChanges || Table.HasExcess));
 
     /// <summary>Returns the tracking state of a client, or null if the client hasn't enabled tracking.</summary>
     public TrackingClient? Find(Session session) => _clients.GetValueOrDefault(session);
@@ -55,7 +55,7 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         var client = _clients[session] = Find(session) ?? new TrackingClient(session, _invalidations);
         client.Options = options;
         client.IsRedirectBroken = false;
-        client.SharedCache = CacheOf(options.Redirect);
+        client.SharedCache = FindCache(options.Redirect);
         foreach (var prefix in options is { IsBroadcast: true, Prefixes.Count: 0 } ? [[]] : options.Prefixes)
         {
             _broadcasts.Add(client, prefix);
@@ -92,19 +92,19 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
     }
 
     /// <summary>Returns the shared cache that is owned by the client with the specified ID, or null if there is none.</summary>
-    public IKeyCache? CacheOf(long ownerId) => _ownerIds.FirstOrDefault(owned => owned.Value == ownerId).Key;
+    public IKeyCache? FindCache(long ownerId) => _ownerIds.FirstOrDefault(owned => owned.Value == ownerId).Key;
 
     /// <summary>
     /// Tracks the keys of an executed read command. A script that performed any read also counts as a read of its declared keys.
     /// </summary>
-    public void NoteExecuted(Session session, Command command, in RespRequest request, bool isInScript)
+    public void TrackExecuted(Session session, Command command, in RespRequest request, bool isInScript)
     {
-        _isEmptied = false;
+        _isAllInvalidated = false;
         var isRead = IsScript(command) ? _hasScriptRead : command.Flags.Has(CommandFlags.ReadOnly);
         _hasScriptRead = isInScript && (_hasScriptRead || isRead);
         if (isRead && Find(session) is { TracksRead: true } client)
         {
-            foreach (var key in KeysOf(command, request))
+            foreach (var key in GetKeys(command, request))
             {
                 Table.Track(client.SharedCache ?? client, request[key.Position]);
             }
@@ -113,22 +113,22 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
 
     /// <summary>Tracks the keys of requests that this follower forwards to the leader.</summary>
     /// <returns>An action to run after the reply is written, or null if none is needed.</returns>
-    public Action? NoteForwarded(Session session, CommandTable commands, IReadOnlyList<RespRequest> requests)
+    public Action? TrackForwarded(Session session, CommandTable commands, IReadOnlyList<RespRequest> requests)
     {
         if (Find(session) is not { SharedCache: null } client)
         {
             return null;
         }
 
-        _isEmptied = false;
+        _isAllInvalidated = false;
         var keys = new List<byte[]>();
         foreach (var request in requests)
         {
             var command = commands.Find(request)!;
-            foreach (var key in KeysOf(command, request))
+            foreach (var key in GetKeys(command, request))
             {
                 keys.Add(request[key.Position].ToArray());
-                NoteForwarded(client, command, keys[^1]);
+                TrackForwarded(client, command, keys[^1]);
             }
         }
 
@@ -165,7 +165,7 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
     {
         if (HasMore)
         {
-            _isEmptied = false;
+            _isAllInvalidated = false;
             Table.Shrink(ShrinkSteps);
             _broadcasts.Flush();
             Deliver();
@@ -175,34 +175,34 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
     public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer)
     {
         Table.Invalidate(key, changer as Session);
-        _broadcasts.NoteChange(key, changer as Session);
+        _broadcasts.RecordChange(key, changer as Session);
     }
 
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key) => Changed(keyspace, key, changer: null);
 
     public void Hidden(Keyspace keyspace, ReadOnlySpan<byte> key) => Table.Invalidate(key, changer: null);
 
-    public void Changed(Keyspace keyspace, Keyspace? becomes)
+    public void Changed(Keyspace keyspace, Keyspace? replacement)
     {
-        if (!_isEmptied)
+        if (!_isAllInvalidated)
         {
-            _isEmptied = true;
+            _isAllInvalidated = true;
             Table.InvalidateAll();
         }
     }
 
     private static bool IsScript(Command command) => ReferenceEquals(command.Group, CommandGroup.Scripting);
 
-    private void NoteForwarded(TrackingClient client, Command command, byte[] key)
+    private void TrackForwarded(TrackingClient client, Command command, byte[] key)
     {
         var isRead = command.Flags.Has(CommandFlags.ReadOnly);
         client.Forwarded.Add(key);
         if (!isRead && !client.Options.IsNoLoop
-            && (Table.Has(client, key) || client.Prefixes.Any(prefix => key.AsSpan().StartsWith(prefix))))
+            && (Table.Contains(client, key) || client.Prefixes.Any(prefix => key.AsSpan().StartsWith(prefix))))
         {
             // Invalidate the key right after the reply. The write reaches this follower's log later, but the client expects to read its own
             // write immediately.
-            client.Forwarded.Outdate([key]);
+            client.Forwarded.MarkStale([key]);
         }
 
         if (client.TracksRead && (isRead || IsScript(command)))
@@ -211,7 +211,7 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
         }
     }
 
-    private List<KeyPosition> KeysOf(Command command, in RespRequest request)
+    private List<KeyPosition> GetKeys(Command command, in RespRequest request)
     {
         _positions.Clear();
         if (command.Flags.Has(CommandFlags.PubSub) || command.Group == CommandGroup.Transactions
@@ -225,11 +225,11 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
 
     private void ObserveIfNeeded()
     {
-        news.Unfollow(this);
-        IsOn = Table.CacheCount > 0;
-        if (IsOn)
+        events.Unsubscribe(this);
+        IsEnabled = Table.CacheCount > 0;
+        if (IsEnabled)
         {
-            news.Follow(this);
+            events.Subscribe(this);
         }
     }
 }

@@ -41,7 +41,7 @@ internal sealed class TrackingClient(Session session, Invalidations invalidation
     {
         if (SharedCache is null)
         {
-            Forwarded.OutdateAll();
+            Forwarded.MarkAllStale();
             invalidations.Add(this, keys: null);
         }
     }
@@ -51,7 +51,7 @@ internal sealed class TrackingClient(Session session, Invalidations invalidation
     {
         if (keys.Length > 0)
         {
-            Forwarded.Outdate(keys);
+            Forwarded.MarkStale(keys);
             invalidations.Add(this, keys);
         }
     }

@@ -16,7 +16,7 @@ internal sealed class TrackingTable
     private const int KeyOverheadBytes = 250;
 
     private readonly Dictionary<IKeyCache, Holder> _holders = [];
-    private readonly Queue<(Holder Holder, IEnumerator<LinkedListNode<TrackedKey>> Keys)> _leaving = new();
+    private readonly Queue<(Holder Holder, IEnumerator<LinkedListNode<TrackedKey>> Keys)> _removing = new();
     private Dictionary<byte[], LinkedListNode<TrackedKey>> _keys = new(BytesComparer.Instance);
     private LinkedList<TrackedKey> _byAge = [];
     private long _nameBytes;
@@ -35,7 +35,7 @@ internal sealed class TrackingTable
     public long ItemCount => _holders.Values.Sum(holder => (long)holder.Keys.Count);
 
     /// <summary>Gets a value indicating whether <see cref="Shrink"/> has keys to remove.</summary>
-    public bool HasExcess => _leaving.Count > 0 || (MaxKeys > 0 && _keys.Count > MaxKeys) || _nameBytes > MaxNameBytes
+    public bool HasExcess => _removing.Count > 0 || (MaxKeys > 0 && _keys.Count > MaxKeys) || _nameBytes > MaxNameBytes
         || _nameBytes + ((long)_keys.Count * KeyOverheadBytes) > MaxBytes;
 
     public void Add(IKeyCache cache) => _holders.TryAdd(cache, new Holder(cache));
@@ -49,7 +49,7 @@ internal sealed class TrackingTable
         if (_holders.Remove(cache, out var holder))
         {
             holder.IsRemoved = true;
-            _leaving.Enqueue((holder, holder.Keys.GetEnumerator()));
+            _removing.Enqueue((holder, holder.Keys.GetEnumerator()));
         }
 
         if (_holders.Count == 0)
@@ -58,7 +58,7 @@ internal sealed class TrackingTable
         }
     }
 
-    public bool Has(IKeyCache cache, ReadOnlySpan<byte> key) =>
+    public bool Contains(IKeyCache cache, ReadOnlySpan<byte> key) =>
         _holders.TryGetValue(cache, out var holder) && Find(key) is { } node && holder.Keys.Contains(node);
 
     /// <summary>Records that a cache might hold a key. If the table is full, the oldest key is invalidated to make room.</summary>
@@ -119,17 +119,17 @@ internal sealed class TrackingTable
     {
         for (; steps > 0 && HasExcess; steps--)
         {
-            if (!_leaving.TryPeek(out var leaving))
+            if (!_removing.TryPeek(out var removing))
             {
                 Invalidate(_byAge.First!.Value.Name, changer: null);
             }
-            else if (!leaving.Keys.MoveNext())
+            else if (!removing.Keys.MoveNext())
             {
-                _leaving.Dequeue();
+                _removing.Dequeue();
             }
-            else if (leaving.Keys.Current is { List: not null, Value.Holders: var holders } node)
+            else if (removing.Keys.Current is { List: not null, Value.Holders: var holders } node)
             {
-                holders.Remove(leaving.Holder);
+                holders.Remove(removing.Holder);
                 if (holders.Count == 0)
                 {
                     Drop(node);
@@ -154,7 +154,7 @@ internal sealed class TrackingTable
         _keys = new(BytesComparer.Instance);
         _byAge = [];
         _nameBytes = 0;
-        _leaving.Clear();
+        _removing.Clear();
     }
 
     private readonly record struct TrackedKey(byte[] Name, List<Holder> Holders);

@@ -28,7 +28,7 @@ internal enum DataEncoding : byte
     Skiplist,
 
     /// <summary>A hash table in which some fields have, or recently had, an expiration time.</summary>
-    TableWithTimes,
+    TableWithTtls,
 
     /// <summary>A stream that is stored as a sequence of listpacks ordered by entry ID.</summary>
     Stream,

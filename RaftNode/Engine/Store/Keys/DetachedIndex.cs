@@ -7,9 +7,9 @@ namespace RaftNode.Store.Keys;
 /// </summary>
 internal sealed class DetachedIndex(HashIndex<EntryLayout> index) : IStoredObject
 {
-    public int Pieces => index.BucketCount;
+    public int AllocationCount => index.BucketCount;
 
-    public long BytesTaken(long samples) => index.Bytes;
+    public long GetMemoryUsage(long samples) => index.Bytes;
 
     public void Free() => index.Free();
 }

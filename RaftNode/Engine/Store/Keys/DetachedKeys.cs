@@ -19,7 +19,7 @@ internal sealed class DetachedKeys : IStoredObject
         _objects = state.Objects;
         if (state.Snapshot is { } snapshot)
         {
-            ForEach(entry => LeaveTo(snapshot, entry));
+            ForEach(entry => TransferToSnapshot(snapshot, entry));
         }
     }
 
@@ -27,12 +27,12 @@ internal sealed class DetachedKeys : IStoredObject
     /// Gets the estimated number of allocations to free, which is <see cref="int.MaxValue"/> unless there are no keys. An exact count would
     /// require visiting every key, and any key can hold a large value.
     /// </summary>
-    public int Pieces => _entries.Count == 0 ? 0 : int.MaxValue;
+    public int AllocationCount => _entries.Count == 0 ? 0 : int.MaxValue;
 
-    public long BytesTaken(long samples) => BytesOf(_entries, _objects, samples);
+    public long GetMemoryUsage(long samples) => EstimateBytes(_entries, _objects, samples);
 
     /// <summary>Estimates the memory used by the keys and their values, in bytes, by sampling.</summary>
-    public static long BytesOf(HashIndex<EntryLayout> entries, ObjectStore objects, long samples)
+    public static long EstimateBytes(HashIndex<EntryLayout> entries, ObjectStore objects, long samples)
     {
         var sampled = new List<Address>();
         for (var cursor = entries.Scan(0, sampled); cursor != 0 && sampled.Count < samples;)
@@ -42,7 +42,7 @@ internal sealed class DetachedKeys : IStoredObject
 
         return sampled.Count == 0
             ? 0
-            : (long)(sampled.Average(block => Keyspace.BytesTaken(new Entry(block), objects, samples)) * entries.Count);
+            : (long)(sampled.Average(block => Keyspace.GetMemoryUsage(new Entry(block), objects, samples)) * entries.Count);
     }
 
     public void Free()
@@ -62,12 +62,12 @@ internal sealed class DetachedKeys : IStoredObject
 
     /// <summary>Transfers ownership of an entry's value to the snapshot if the snapshot hasn't finished writing that value.</summary>
     /// <remarks>This can happen when the snapshot started writing the value before its key was moved to this database.</remarks>
-    private void LeaveTo(ISnapshot snapshot, Entry entry)
+    private void TransferToSnapshot(ISnapshot snapshot, Entry entry)
     {
-        if (entry.IsObject && snapshot.Keeps(_objects[entry.ObjectNumber]))
+        if (entry.IsObject && snapshot.TryRetain(_objects[entry.ObjectNumber]))
         {
             _objects.Remove(entry.ObjectNumber);
-            entry.Become(DataType.String, DataEncoding.Integer);
+            entry.SetEncoding(DataType.String, DataEncoding.Integer);
         }
     }
 

@@ -8,12 +8,12 @@ internal sealed class DetachedString(Entry entry) : IStoredObject
     /// <summary>
     /// The minimum size, in bytes, of a string that is freed on a background thread. Smaller strings are faster to free inline.
     /// </summary>
-    public const int LeastBytes = 1 << 20;
+    public const int MinBytes = 1 << 20;
 
     /// <summary>Gets <see cref="int.MaxValue"/> so that the string is freed on a background thread.</summary>
-    public int Pieces => int.MaxValue;
+    public int AllocationCount => int.MaxValue;
 
-    public long BytesTaken(long samples) => Heap.Taken(entry.BlockBytes);
+    public long GetMemoryUsage(long samples) => Heap.GetFootprint(entry.BlockBytes);
 
     public void Free() => entry.Free();
 }

@@ -7,7 +7,7 @@ internal static class EncodingNames
     /// Returns the encoding name that <c>OBJECT ENCODING</c> reports for an entry. As in Redis 7.0, lists of any size are reported as
     /// <c>quicklist</c>.
     /// </summary>
-    public static ReadOnlySpan<byte> NameOf(Entry entry) => entry.Encoding switch
+    public static ReadOnlySpan<byte> GetName(Entry entry) => entry.Encoding switch
     {
         _ when entry.Type == DataType.List => "quicklist"u8,
         DataEncoding.Integer => "int"u8,

@@ -43,7 +43,7 @@ internal readonly record struct Entry(Address Block)
     /// </summary>
     public ref byte Epoch => ref Header.Epoch;
 
-    /// <summary>Gets a reference to the key's LRU or LFU data, in the format defined by <see cref="KeyUses"/>.</summary>
+    /// <summary>Gets a reference to the key's LRU or LFU data, in the format defined by <see cref="KeyAccessTracker"/>.</summary>
     public ref uint Access => ref Header.Access;
 
     /// <summary>Gets a reference to the expiration time in Unix milliseconds, which is 0 if the key doesn't expire.</summary>
@@ -92,7 +92,7 @@ internal readonly record struct Entry(Address Block)
     public static Entry Create(ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, int valueLength, Address block = default)
     {
         var entry = new Entry(block.IsNone ? Heap.Allocate(HeaderBytes + key.Length + valueLength) : block);
-        entry.Header = new EntryHeader { Kind = KindOf(type, encoding), KeyLength = key.Length, ValueLength = valueLength };
+        entry.Header = new EntryHeader { Kind = PackKind(type, encoding), KeyLength = key.Length, ValueLength = valueLength };
         key.CopyTo(entry.Block.Span(HeaderBytes + key.Length)[HeaderBytes..]);
         return entry;
     }
@@ -101,7 +101,7 @@ internal readonly record struct Entry(Address Block)
     /// Creates a shallow copy of an entry under a different key, with the same value, access data, and expiration time. Both entries share
     /// any memory that the value references, so that memory must be freed only once.
     /// </summary>
-    public static Entry CopyOf(Entry entry, ReadOnlySpan<byte> key)
+    public static Entry ShallowCopy(Entry entry, ReadOnlySpan<byte> key)
     {
         var copy = Create(key, entry.Type, entry.Encoding, entry.ValueLength);
         entry.Bytes.CopyTo(copy.Bytes);
@@ -110,7 +110,7 @@ internal readonly record struct Entry(Address Block)
         return copy;
     }
 
-    public void Become(DataType type, DataEncoding encoding) => Header.Kind = KindOf(type, encoding);
+    public void SetEncoding(DataType type, DataEncoding encoding) => Header.Kind = PackKind(type, encoding);
 
     /// <summary>Resizes the value and returns the entry, which may have moved. Added bytes are uninitialized.</summary>
     /// <param name="length">The new length of the value, in bytes.</param>
@@ -149,7 +149,7 @@ internal readonly record struct Entry(Address Block)
         }
     }
 
-    private static byte KindOf(DataType type, DataEncoding encoding) => (byte)(((int)type << EncodingBits) | (int)encoding);
+    private static byte PackKind(DataType type, DataEncoding encoding) => (byte)(((int)type << EncodingBits) | (int)encoding);
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private struct EntryHeader
@@ -167,5 +167,5 @@ internal readonly record struct Entry(Address Block)
 /// <summary>Extracts the key from an entry so that entries can be stored in a hash index.</summary>
 internal readonly struct EntryLayout : IBlockLayout
 {
-    public static ReadOnlySpan<byte> KeyOf(Address block) => new Entry(block).Key;
+    public static ReadOnlySpan<byte> GetKey(Address block) => new Entry(block).Key;
 }

@@ -26,9 +26,9 @@ internal sealed class EvictionSettings
         set
         {
             field = value;
-            IsByFrequency = value is EvictionPolicy.VolatileLfu or EvictionPolicy.AllKeysLfu;
-            IsByIdleTime = value is EvictionPolicy.VolatileLru or EvictionPolicy.AllKeysLru;
-            TakesExpiringOnly = value is >= EvictionPolicy.VolatileLru and <= EvictionPolicy.VolatileTtl;
+            IsLfu = value is EvictionPolicy.VolatileLfu or EvictionPolicy.AllKeysLfu;
+            IsLru = value is EvictionPolicy.VolatileLru or EvictionPolicy.AllKeysLru;
+            IsVolatileOnly = value is >= EvictionPolicy.VolatileLru and <= EvictionPolicy.VolatileTtl;
         }
     }
 
@@ -48,11 +48,11 @@ internal sealed class EvictionSettings
     public int DecayMinutes { get; set; } = 1;
 
     /// <summary>Gets a value indicating whether the least frequently used keys are evicted first.</summary>
-    public bool IsByFrequency { get; private set; }
+    public bool IsLfu { get; private set; }
 
     /// <summary>Gets a value indicating whether the least recently used keys are evicted first.</summary>
-    public bool IsByIdleTime { get; private set; }
+    public bool IsLru { get; private set; }
 
     /// <summary>Gets a value indicating whether only keys that have a TTL can be evicted.</summary>
-    public bool TakesExpiringOnly { get; private set; }
+    public bool IsVolatileOnly { get; private set; }
 }

@@ -13,38 +13,38 @@ namespace RaftNode.Store.Keys;
 internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> databases, Random random)
 {
     /// <summary>The size of the eviction candidate pool, which is the same as in Redis.</summary>
-    private const int MostCandidates = 16;
+    private const int MaxCandidates = 16;
 
-    private readonly Func<int, int> _chance = random.Next;
+    private readonly Func<int, int> _nextRandom = random.Next;
     private readonly List<Address> _sampled = [];
 
     // Sorted by ascending score, so the best eviction candidate is last.
-    private readonly List<Candidate> _candidates = new(MostCandidates + 1);
+    private readonly List<Candidate> _candidates = new(MaxCandidates + 1);
     private EvictionPolicy _policy;
-    private int _last;
+    private int _lastDatabase;
 
-    private EvictionSettings Settings => state.Uses.Settings;
+    private EvictionSettings Settings => state.AccessTracker.Settings;
 
     /// <summary>Evicts one key according to the configured policy.</summary>
     /// <returns><see langword="false"/> if the policy doesn't allow any key to be evicted.</returns>
     public bool TryEvict() => Settings.Policy switch
     {
         EvictionPolicy.NoEviction => false,
-        EvictionPolicy.AllKeysRandom or EvictionPolicy.VolatileRandom => TryEvictAny(),
+        EvictionPolicy.AllKeysRandom or EvictionPolicy.VolatileRandom => TryEvictRandom(),
         _ => TryEvictBest(),
     };
 
     /// <summary>Evicts a random key, choosing the database in round-robin order.</summary>
-    private bool TryEvictAny()
+    private bool TryEvictRandom()
     {
         for (var i = 0; i < databases.Count; i++)
         {
-            _last = (_last + 1) % databases.Count;
-            var database = databases[_last];
-            if (KeysOf(database) is { Count: > 0 } keys)
+            _lastDatabase = (_lastDatabase + 1) % databases.Count;
+            var database = databases[_lastDatabase];
+            if (GetEvictableKeys(database) is { Count: > 0 } keys)
             {
-                var entry = new Entry(keys.Pick(_chance));
-                database.Evict(entry, HashIndex<EntryLayout>.HashOf(entry.Key));
+                var entry = new Entry(keys.Pick(_nextRandom));
+                database.Evict(entry, HashIndex<EntryLayout>.ComputeHash(entry.Key));
                 return true;
             }
         }
@@ -67,7 +67,7 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
             {
                 var best = _candidates[^1];
                 _candidates.RemoveAt(_candidates.Count - 1);
-                if (IsStillGood(best))
+                if (IsStillValid(best))
                 {
                     best.Database.Evict(new Entry(best.Block), best.Hash);
                     return true;
@@ -86,14 +86,14 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
         var hasKeys = false;
         for (var i = 0; i < databases.Count; i++)
         {
-            if (KeysOf(databases[i]) is { Count: > 0 } keys)
+            if (GetEvictableKeys(databases[i]) is { Count: > 0 } keys)
             {
                 hasKeys = true;
                 _sampled.Clear();
-                keys.Sample(_chance, Settings.Samples, _sampled);
+                keys.Sample(_nextRandom, Settings.Samples, _sampled);
                 foreach (var block in _sampled)
                 {
-                    Consider(databases[i], new Entry(block));
+                    AddCandidate(databases[i], new Entry(block));
                 }
             }
         }
@@ -101,40 +101,40 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
         return hasKeys;
     }
 
-    private void Consider(Keyspace database, Entry entry)
+    private void AddCandidate(Keyspace database, Entry entry)
     {
-        var score = ScoreOf(entry);
-        var place = _candidates.Count;
-        while (place > 0 && _candidates[place - 1].Score > score)
+        var score = GetScore(entry);
+        var index = _candidates.Count;
+        while (index > 0 && _candidates[index - 1].Score > score)
         {
-            place--;
+            index--;
         }
 
-        if (_candidates.Count == MostCandidates)
+        if (_candidates.Count == MaxCandidates)
         {
-            if (place == 0)
+            if (index == 0)
             {
                 return;
             }
 
             _candidates.RemoveAt(0);
-            place--;
+            index--;
         }
 
-        _candidates.Insert(place, new Candidate(score, database, entry.Block, HashIndex<EntryLayout>.HashOf(entry.Key)));
+        _candidates.Insert(index, new Candidate(score, database, entry.Block, HashIndex<EntryLayout>.ComputeHash(entry.Key)));
     }
 
     /// <summary>Returns whether a candidate key still exists and its eviction score hasn't dropped since it was sampled.</summary>
-    private bool IsStillGood(in Candidate candidate) =>
-        KeysOf(candidate.Database).Has(candidate.Block, candidate.Hash) && ScoreOf(new Entry(candidate.Block)) >= candidate.Score;
+    private bool IsStillValid(in Candidate candidate) =>
+        GetEvictableKeys(candidate.Database).Contains(candidate.Block, candidate.Hash) && GetScore(new Entry(candidate.Block)) >= candidate.Score;
 
     /// <summary>Computes the eviction score of an entry. Entries with higher scores are evicted first.</summary>
-    private long ScoreOf(Entry entry) =>
+    private long GetScore(Entry entry) =>
         Settings.Policy == EvictionPolicy.VolatileTtl ? -entry.ExpiresAt
-        : Settings.IsByFrequency ? KeyUses.MostFrequency - state.Uses.FrequencyOf(entry.Access, state.Now)
-        : KeyUses.IdleSecondsOf(entry.Access, state.Now);
+        : Settings.IsLfu ? KeyAccessTracker.MaxFrequency - state.AccessTracker.GetFrequency(entry.Access, state.Now)
+        : KeyAccessTracker.GetIdleSeconds(entry.Access, state.Now);
 
-    private HashIndex<EntryLayout> KeysOf(Keyspace database) => Settings.TakesExpiringOnly ? database.ExpiringKeys : database.Keys;
+    private HashIndex<EntryLayout> GetEvictableKeys(Keyspace database) => Settings.IsVolatileOnly ? database.ExpiringKeys : database.Keys;
 
     /// <summary>Represents a key in the eviction candidate pool.</summary>
     private readonly record struct Candidate(long Score, Keyspace Database, Address Block, ulong Hash);

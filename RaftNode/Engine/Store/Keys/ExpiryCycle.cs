@@ -6,18 +6,18 @@ namespace RaftNode.Store.Keys;
 internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
 {
     /// <summary>The approximate number of keys to check in one step. A step takes a few microseconds.</summary>
-    private const int KeysInStep = 20;
+    private const int KeysPerStep = 20;
 
     /// <summary>
     /// The divisor of the threshold for repeating a step. If more than 1 in 10 checked keys had expired, another step runs immediately.
     /// </summary>
-    private const int ManyPart = 10;
+    private const int StaleThresholdDivisor = 10;
 
     /// <summary>The approximate number of recent steps that the moving average in <see cref="StalePercentage"/> covers.</summary>
-    private const int AveragedSteps = 20;
+    private const int WindowSize = 20;
 
     /// <summary>The maximum number of expired hash fields to remove from a single key in one step.</summary>
-    private const int ElementsInStep = 64;
+    private const int ElementsPerStep = 64;
 
     private readonly ulong[] _cursors = new ulong[databases.Count];
     private readonly ulong[] _elementCursors = new ulong[databases.Count];
@@ -28,30 +28,30 @@ internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
     public double StalePercentage { get; private set; }
 
     /// <summary>Gets or sets a value indicating whether active expiration is enabled.</summary>
-    public bool IsOn { get; set; } = true;
+    public bool IsEnabled { get; set; } = true;
 
     /// <summary>
     /// Runs one step of active expiration. The step checks a batch of keys in the next database that has keys with a TTL, and a batch of
     /// hashes in every database that has expiring fields.
     /// </summary>
     /// <returns><see langword="true"/> if enough keys or fields had expired that another step should run immediately.</returns>
-    public bool Step() => IsOn && (StepElements() | StepKeys());
+    public bool Step() => IsEnabled && (StepElements() | StepKeys());
 
     private bool StepElements()
     {
         var hasMore = false;
         for (var i = 0; i < databases.Count; i++)
         {
-            if (databases[i].WithTimesCount > 0)
+            if (databases[i].FieldTtlKeyCount > 0)
             {
                 _visited.Clear();
                 do
                 {
-                    _elementCursors[i] = databases[i].ScanWithTimes(_elementCursors[i], _visited);
+                    _elementCursors[i] = databases[i].ScanFieldTtlKeys(_elementCursors[i], _visited);
                 }
-                while (_elementCursors[i] != 0 && _visited.Count < KeysInStep);
+                while (_elementCursors[i] != 0 && _visited.Count < KeysPerStep);
 
-                hasMore |= databases[i].ExpireElements(_visited, ElementsInStep);
+                hasMore |= databases[i].ExpireElements(_visited, ElementsPerStep);
             }
         }
 
@@ -82,21 +82,21 @@ internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
         {
             cursor = database.ScanExpiring(cursor, _visited);
         }
-        while (cursor != 0 && _visited.Count < KeysInStep);
+        while (cursor != 0 && _visited.Count < KeysPerStep);
 
         var expired = database.Expire(_visited);
         if (_visited.Count > 0)
         {
-            StalePercentage += (((double)expired / _visited.Count * 100) - StalePercentage) / AveragedSteps;
+            StalePercentage += (((double)expired / _visited.Count * 100) - StalePercentage) / WindowSize;
         }
 
-        var isMany = expired * ManyPart > _visited.Count;
-        if (!isMany || cursor == 0)
+        var isAboveThreshold = expired * StaleThresholdDivisor > _visited.Count;
+        if (!isAboveThreshold || cursor == 0)
         {
             // Move on to the next database.
             _next = (_next + 1) % databases.Count;
         }
 
-        return isMany;
+        return isAboveThreshold;
     }
 }

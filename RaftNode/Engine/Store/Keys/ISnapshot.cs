@@ -9,7 +9,7 @@ namespace RaftNode.Store.Keys;
 internal interface ISnapshot
 {
     /// <summary>Gets the number of bytes of memory that are retained only because the snapshot still needs them.</summary>
-    long KeptBytes { get; }
+    long RetainedBytes { get; }
 
     /// <summary>Called before an entry that the snapshot hasn't saved yet is modified or deleted.</summary>
     /// <param name="keys">
@@ -22,11 +22,11 @@ internal interface ISnapshot
     /// Called before all keys of a database are freed. Returns <see langword="true"/> if the snapshot still needs the keys, in which case
     /// it takes ownership and frees them later.
     /// </summary>
-    bool Keeps(HashIndex<EntryLayout> keys);
+    bool TryRetain(HashIndex<EntryLayout> keys);
 
     /// <summary>
     /// Called before a large value is freed. Returns <see langword="true"/> if the snapshot still needs the value, in which case it takes
     /// ownership and frees it later.
     /// </summary>
-    bool Keeps(IStoredValue value);
+    bool TryRetain(IStoredValue value);
 }

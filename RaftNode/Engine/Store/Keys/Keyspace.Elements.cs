@@ -10,56 +10,56 @@ internal sealed partial class Keyspace
     /// The maximum number of expired fields that a read-only command removes. Any remaining expired fields are hidden from the command and
     /// left for active expiration.
     /// </summary>
-    private const int RemovedByReaders = 64;
+    private const int MaxRemovalsPerRead = 64;
 
-    private HashIndex<EntryLayout> _withTimes = new();
+    private HashIndex<EntryLayout> _withFieldTtls = new();
 
     /// <summary>
     /// Gets a value indicating whether lookups keep expired fields. This is used for data that is loaded into a temporary keyspace, which
     /// has no observer to report the removals to.
     /// </summary>
-    public bool KeepsEnded { get; init; }
+    public bool KeepsExpiredFields { get; init; }
 
     /// <summary>Gets the number of keys that have, or recently had, fields with a TTL.</summary>
-    public int WithTimesCount => _withTimes.Count;
+    public int FieldTtlKeyCount => _withFieldTtls.Count;
 
     /// <summary>
-    /// Scans the keys that are counted in <see cref="WithTimesCount"/>, using the same cursor semantics as <see cref="Scan"/>.
+    /// Scans the keys that are counted in <see cref="FieldTtlKeyCount"/>, using the same cursor semantics as <see cref="Scan"/>.
     /// </summary>
-    public ulong ScanWithTimes(ulong cursor, List<Address> visited) => _withTimes.Scan(cursor, visited);
+    public ulong ScanFieldTtlKeys(ulong cursor, List<Address> visited) => _withFieldTtls.Scan(cursor, visited);
 
     /// <summary>Registers an entry for field expiration. Call this method after setting a TTL on one of the entry's fields.</summary>
-    public void NoteTimes(Entry entry)
+    public void TrackFieldTtls(Entry entry)
     {
-        if (entry.Encoding != DataEncoding.TableWithTimes)
+        if (entry.Encoding != DataEncoding.TableWithTtls)
         {
-            entry.Become(entry.Type, DataEncoding.TableWithTimes);
-            _withTimes.Add(entry.Block, HashIndex<EntryLayout>.HashOf(entry.Key));
+            entry.SetEncoding(entry.Type, DataEncoding.TableWithTtls);
+            _withFieldTtls.Add(entry.Block, HashIndex<EntryLayout>.ComputeHash(entry.Key));
         }
     }
 
     /// <summary>Removes expired fields from the given entries and returns whether more expired fields may remain.</summary>
-    /// <param name="blocks">The entries returned by <see cref="ScanWithTimes"/>.</param>
-    /// <param name="most">The maximum number of fields to remove from each entry.</param>
-    public bool ExpireElements(List<Address> blocks, int most)
+    /// <param name="blocks">The entries returned by <see cref="ScanFieldTtlKeys"/>.</param>
+    /// <param name="maxCount">The maximum number of fields to remove from each entry.</param>
+    public bool ExpireElements(List<Address> blocks, int maxCount)
     {
         var hasMore = false;
         foreach (var entry in blocks.Select(block => new Entry(block)))
         {
-            var hash = HashIndex<EntryLayout>.HashOf(entry.Key);
-            var value = (ITimedValue)state.Objects[entry.ObjectNumber];
-            if (value.FirstEnd == long.MaxValue)
+            var hash = HashIndex<EntryLayout>.ComputeHash(entry.Key);
+            var value = (IExpiringElements)state.Objects[entry.ObjectNumber];
+            if (value.EarliestExpiry == long.MaxValue)
             {
-                _withTimes.Remove(entry.Block, hash);
+                _withFieldTtls.Remove(entry.Block, hash);
                 BeforeChange(entry);
-                value.ForgetTimes();
-                entry.Become(entry.Type, DataEncoding.Table);
+                value.FreeExpiryIndex();
+                entry.SetEncoding(entry.Type, DataEncoding.Table);
             }
-            else if (state.IsOver(value.FirstEnd))
+            else if (state.IsExpired(value.EarliestExpiry))
             {
                 // An expired field was found, so there may be more.
                 hasMore = true;
-                ExpireElements(entry, hash, most);
+                ExpireElements(entry, hash, maxCount);
             }
         }
 
@@ -68,10 +68,10 @@ internal sealed partial class Keyspace
 
     /// <summary>Removes an entry's expired fields during a lookup, or hides them if the command is read-only.</summary>
     /// <returns>The entry, or an empty entry if all of its fields have expired.</returns>
-    private Entry WithoutEnded(Entry entry, ulong hash)
+    private Entry FilterExpiredFields(Entry entry, ulong hash)
     {
-        var value = (ITimedValue)state.Objects[entry.ObjectNumber];
-        if (!state.IsOver(value.FirstEnd) || KeepsEnded || state.IsLoading)
+        var value = (IExpiringElements)state.Objects[entry.ObjectNumber];
+        if (!state.IsExpired(value.EarliestExpiry) || KeepsExpiredFields || state.IsLoading)
         {
             return entry;
         }
@@ -82,15 +82,15 @@ internal sealed partial class Keyspace
         }
 
         state.Observer.Hidden(this, entry.Key);
-        var left = state.RemovesExpired ? ExpireElements(entry, hash, RemovedByReaders) : entry;
-        if (left.IsNone || state.IsOver(value.LastEnd))
+        var left = state.RemovesExpired ? ExpireElements(entry, hash, MaxRemovalsPerRead) : entry;
+        if (left.IsNone || state.IsExpired(value.LatestExpiry))
         {
             return Entry.None;
         }
 
-        if (state.IsOver(value.FirstEnd))
+        if (state.IsExpired(value.EarliestExpiry))
         {
-            state.HideEnded(value);
+            state.HideExpired(value);
         }
 
         return left;
@@ -98,17 +98,17 @@ internal sealed partial class Keyspace
 
     /// <summary>Removes expired fields from an entry, and deletes the key if no fields remain.</summary>
     /// <returns>The entry, or an empty entry if the key was deleted.</returns>
-    private Entry ExpireElements(Entry entry, ulong hash, int most)
+    private Entry ExpireElements(Entry entry, ulong hash, int maxCount)
     {
-        var value = (ITimedValue)state.Objects[entry.ObjectNumber];
+        var value = (IExpiringElements)state.Objects[entry.ObjectNumber];
         BeforeChange(entry);
-        for (; most > 0 && state.IsOver(value.FirstEnd); most--)
+        for (; maxCount > 0 && state.IsExpired(value.EarliestExpiry); maxCount--)
         {
-            var name = value.RemoveFirst();
-            state.Observer.ElementExpired(this, entry.Key, name, isLast: value.Pieces == 0);
+            var name = value.RemoveEarliest();
+            state.Observer.ElementExpired(this, entry.Key, name, isLast: value.AllocationCount == 0);
         }
 
-        if (value.Pieces > 0)
+        if (value.AllocationCount > 0)
         {
             return entry;
         }
@@ -117,11 +117,11 @@ internal sealed partial class Keyspace
         return Entry.None;
     }
 
-    private void ForgetTimes(Entry entry, ulong hash)
+    private void UntrackFieldTtls(Entry entry, ulong hash)
     {
-        if (entry.Encoding == DataEncoding.TableWithTimes)
+        if (entry.Encoding == DataEncoding.TableWithTtls)
         {
-            _withTimes.Remove(entry.Block, hash);
+            _withFieldTtls.Remove(entry.Block, hash);
         }
     }
 }

@@ -10,23 +10,23 @@ internal sealed partial class Keyspace
     /// <summary>
     /// Stores a string, replacing any existing value. The key's TTL is cleared unless <paramref name="keepExpiry"/> is set.
     /// </summary>
-    public Entry SetString(in KeyPlace place, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
+    public Entry SetString(in KeyLookup lookup, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
     {
         if (IntegerText.TryParse(value, out var number))
         {
-            return SetInteger(place, key, number, keepExpiry);
+            return SetInteger(lookup, key, number, keepExpiry);
         }
 
-        return SetText(place, key, value, keepExpiry);
+        return SetText(lookup, key, value, keepExpiry);
     }
 
     /// <summary>Stores a string like <see cref="SetString"/>, but doesn't convert numeric strings to the integer encoding.</summary>
-    public Entry SetText(in KeyPlace place, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
+    public Entry SetText(in KeyLookup lookup, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
     {
         var encoding = value.Length <= StringValues.MaxEmbeddedBytes ? DataEncoding.Embedded : DataEncoding.Raw;
-        var ahead = state.StringAhead.IsBegun ? state.StringAhead.Take(key, value) : Address.None;
-        var entry = SetValue(place, key, DataType.String, encoding, value.Length, keepExpiry, ahead);
-        if (ahead.IsNone)
+        var staged = state.StagedString.IsActive ? state.StagedString.Take(key, value) : Address.None;
+        var entry = SetValue(lookup, key, DataType.String, encoding, value.Length, keepExpiry, staged);
+        if (staged.IsNone)
         {
             value.CopyTo(entry.Bytes);
         }
@@ -35,31 +35,31 @@ internal sealed partial class Keyspace
     }
 
     /// <summary>Stores a prebuilt string entry, replacing any existing value. The keyspace takes ownership of the entry.</summary>
-    public void SetMade(in KeyPlace place, Entry made) =>
-        SetValue(place, made.Key, made.Type, made.Encoding, made.ValueLength, keepExpiry: false, made.Block);
+    public void SetPrebuilt(in KeyLookup lookup, Entry prebuilt) =>
+        SetValue(lookup, prebuilt.Key, prebuilt.Type, prebuilt.Encoding, prebuilt.ValueLength, keepExpiry: false, prebuilt.Block);
 
     /// <summary>Stores a string in the integer encoding, replacing any existing value.</summary>
-    public Entry SetInteger(in KeyPlace place, ReadOnlySpan<byte> key, long number, bool keepExpiry = false)
+    public Entry SetInteger(in KeyLookup lookup, ReadOnlySpan<byte> key, long number, bool keepExpiry = false)
     {
-        var entry = SetValue(place, key, DataType.String, DataEncoding.Integer, sizeof(long), keepExpiry);
+        var entry = SetValue(lookup, key, DataType.String, DataEncoding.Integer, sizeof(long), keepExpiry);
         entry.Number = number;
         return entry;
     }
 
     /// <summary>Stores a listpack or an intset, replacing any existing value.</summary>
     public Entry SetBlock(
-        in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, Address block, bool keepExpiry = false)
+        in KeyLookup lookup, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, Address block, bool keepExpiry = false)
     {
-        var entry = SetValue(place, key, type, encoding, sizeof(long), keepExpiry);
+        var entry = SetValue(lookup, key, type, encoding, sizeof(long), keepExpiry);
         entry.ValueBlock = block;
         return entry;
     }
 
     /// <summary>Stores a large value in the object store, replacing any existing value of the key.</summary>
     public Entry SetObject(
-        in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, IStoredValue value, bool keepExpiry = false)
+        in KeyLookup lookup, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, IStoredValue value, bool keepExpiry = false)
     {
-        var entry = SetValue(place, key, type, encoding, sizeof(long), keepExpiry);
+        var entry = SetValue(lookup, key, type, encoding, sizeof(long), keepExpiry);
         entry.ObjectNumber = state.Objects.Add(value);
         TrackStream(entry);
         return entry;
@@ -77,7 +77,7 @@ internal sealed partial class Keyspace
         var resized = entry.Resize(length, spare);
         if (resized != entry)
         {
-            Moved(entry.Block, resized, HashIndex<EntryLayout>.HashOf(resized.Key));
+            UpdateAddress(entry.Block, resized, HashIndex<EntryLayout>.ComputeHash(resized.Key));
         }
 
         return resized;
@@ -85,16 +85,16 @@ internal sealed partial class Keyspace
 
     /// <summary>Allocates space for a key's new value, reusing the existing entry if possible.</summary>
     private Entry SetValue(
-        in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, int length, bool keepExpiry,
-        Address ahead = default)
+        in KeyLookup lookup, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, int length, bool keepExpiry,
+        Address staged = default)
     {
-        var entry = place.Entry;
+        var entry = lookup.Entry;
         if (entry.IsNone)
         {
-            entry = Entry.Create(key, type, encoding, length, ahead);
-            (entry.Epoch, entry.Access) = (state.Epoch, state.Uses.First(state.Now));
-            _entries.Add(entry.Block, place.Hash);
-            TellCreated(key);
+            entry = Entry.Create(key, type, encoding, length, staged);
+            (entry.Epoch, entry.Access) = (state.Epoch, state.AccessTracker.Create(state.Now));
+            _entries.Add(entry.Block, lookup.Hash);
+            NotifyCreated(key);
         }
         else
         {
@@ -102,30 +102,30 @@ internal sealed partial class Keyspace
             if (entry.Type != DataType.String)
             {
                 FreeValue(entry);
-                ForgetTimes(entry, place.Hash);
+                UntrackFieldTtls(entry, lookup.Hash);
                 UntrackStream(entry);
             }
 
             if (!keepExpiry && entry.ExpiresAt != 0)
             {
-                SetExpiry(entry, place.Hash, 0);
+                SetExpiry(entry, lookup.Hash, 0);
             }
 
-            if (!ahead.IsNone || Math.Max(entry.BlockBytes, length) >= DetachedString.LeastBytes || state.OpenStrings.Has(entry))
+            if (!staged.IsNone || Math.Max(entry.BlockBytes, length) >= DetachedString.MinBytes || state.OpenStrings.Contains(entry))
             {
                 // Use a new entry, which avoids copying the old string and lets its readers continue.
-                entry = Entry.Create(key, type, encoding, length, ahead);
-                (entry.Epoch, entry.Access, entry.ExpiresAt) = (state.Epoch, place.Entry.Access, place.Entry.ExpiresAt);
-                Moved(place.Entry.Block, entry, place.Hash);
-                Free(place.Entry);
+                entry = Entry.Create(key, type, encoding, length, staged);
+                (entry.Epoch, entry.Access, entry.ExpiresAt) = (state.Epoch, lookup.Entry.Access, lookup.Entry.ExpiresAt);
+                UpdateAddress(lookup.Entry.Block, entry, lookup.Hash);
+                Free(lookup.Entry);
             }
             else if (length != entry.ValueLength)
             {
                 entry = entry.Resize(length);
-                Moved(place.Entry.Block, entry, place.Hash);
+                UpdateAddress(lookup.Entry.Block, entry, lookup.Hash);
             }
 
-            entry.Become(type, encoding);
+            entry.SetEncoding(type, encoding);
         }
 
         return entry;

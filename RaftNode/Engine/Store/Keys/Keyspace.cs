@@ -10,11 +10,11 @@ internal sealed partial class Keyspace(StoreState state, int number)
     /// <summary>
     /// The maximum number of attempts to pick a random unexpired key. This bounds the search when nearly all keys have expired.
     /// </summary>
-    private const int MaxPicks = 100;
+    private const int MaxPickAttempts = 100;
 
     private HashIndex<EntryLayout> _entries = new();
     private HashIndex<EntryLayout> _expiring = new();
-    private AverageTimeLeft _timeLeft;
+    private AverageTtl _averageTtl;
 
     /// <summary>Gets the database index, which ranges from 0 to 15 in the default configuration.</summary>
     public int Number { get; } = number;
@@ -26,7 +26,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
     public int ExpiringCount => _expiring.Count;
 
     /// <summary>Gets the average remaining TTL in milliseconds, estimated from the keys that active expiration has sampled.</summary>
-    public long AverageMillisecondsLeft => ExpiringCount == 0 ? 0 : _timeLeft.Milliseconds;
+    public long AverageTtlMilliseconds => ExpiringCount == 0 ? 0 : _averageTtl.Milliseconds;
 
     /// <summary>Gets the memory used by the main key index, in bytes.</summary>
     public long KeysIndexBytes => _entries.Bytes;
@@ -39,39 +39,39 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     /// <summary>Looks up a key without updating its LRU or LFU data.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="tellsMiss">Whether a miss raises an event.</param>
-    public Entry Peek(ReadOnlySpan<byte> key, bool tellsMiss = true)
+    /// <param name="notifyMiss">Whether a miss raises an event.</param>
+    public Entry Peek(ReadOnlySpan<byte> key, bool notifyMiss = true)
     {
-        var entry = Look(key).Entry;
+        var entry = LookUp(key).Entry;
         if (state.IsReading)
         {
-            state.Reads.Add(this, key, !entry.IsNone, tellsMiss);
+            state.Reads.Add(this, key, !entry.IsNone, notifyMiss);
         }
 
         return entry;
     }
 
     /// <summary>Looks up a key without updating its LRU or LFU data and without counting a keyspace hit or miss.</summary>
-    public Entry Inspect(ReadOnlySpan<byte> key) => Look(key).Entry;
+    public Entry Inspect(ReadOnlySpan<byte> key) => LookUp(key).Entry;
 
     /// <summary>
     /// Looks up a key and returns its entry together with its hash, so that a command that reads and then writes the key hashes it only
     /// once.
     /// </summary>
-    public KeyPlace Locate(ReadOnlySpan<byte> key)
+    public KeyLookup Locate(ReadOnlySpan<byte> key)
     {
-        var place = Look(key);
-        if (!place.Entry.IsNone)
+        var lookup = LookUp(key);
+        if (!lookup.Entry.IsNone)
         {
-            place.Entry.Access = state.Uses.Next(place.Entry.Access, state.Now);
+            lookup.Entry.Access = state.AccessTracker.Touch(lookup.Entry.Access, state.Now);
         }
 
         if (state.IsReading)
         {
-            state.Reads.Add(this, key, !place.Entry.IsNone);
+            state.Reads.Add(this, key, !lookup.Entry.IsNone);
         }
 
-        return place;
+        return lookup;
     }
 
     /// <summary>
@@ -88,20 +88,20 @@ internal sealed partial class Keyspace(StoreState state, int number)
     /// <summary>Removes a key. Returns <see langword="false"/> if the key doesn't exist.</summary>
     public bool Remove(ReadOnlySpan<byte> key)
     {
-        var place = Locate(key);
-        if (place.Entry.IsNone)
+        var lookup = Locate(key);
+        if (lookup.Entry.IsNone)
         {
             return false;
         }
 
-        Remove(place);
+        Remove(lookup);
         return true;
     }
 
-    public void Remove(in KeyPlace place)
+    public void Remove(in KeyLookup lookup)
     {
-        BeforeChange(place.Entry);
-        Drop(place.Entry, place.Hash);
+        BeforeChange(lookup.Entry);
+        Drop(lookup.Entry, lookup.Hash);
     }
 
     /// <summary>
@@ -110,18 +110,18 @@ internal sealed partial class Keyspace(StoreState state, int number)
     /// </summary>
     /// <param name="entry">The entry to measure.</param>
     /// <param name="samples">The approximate number of elements to sample in a large value.</param>
-    public long BytesTaken(Entry entry, long samples) => BytesTaken(entry, state.Objects, samples);
+    public long GetMemoryUsage(Entry entry, long samples) => GetMemoryUsage(entry, state.Objects, samples);
 
-    /// <inheritdoc cref="BytesTaken(Entry, long)"/>
-    public static long BytesTaken(Entry entry, ObjectStore objects, long samples)
+    /// <inheritdoc cref="GetMemoryUsage(Entry, long)"/>
+    public static long GetMemoryUsage(Entry entry, ObjectStore objects, long samples)
     {
-        var places = entry.ExpiresAt == 0 ? 1 : 2;
-        var own = Heap.Taken(entry.BlockBytes) + (places * HashIndex<EntryLayout>.BytesInPlace);
+        var slots = entry.ExpiresAt == 0 ? 1 : 2;
+        var own = Heap.GetFootprint(entry.BlockBytes) + (slots * HashIndex<EntryLayout>.BytesPerItem);
         return entry.Encoding switch
         {
-            DataEncoding.Listpack => own + Heap.Taken(new Listpack(entry.ValueBlock).TotalBytes),
-            DataEncoding.Intset => own + Heap.Taken(new Intset(entry.ValueBlock).Bytes.Length),
-            > DataEncoding.Intset => own + objects[entry.ObjectNumber].BytesTaken(samples),
+            DataEncoding.Listpack => own + Heap.GetFootprint(new Listpack(entry.ValueBlock).TotalBytes),
+            DataEncoding.Intset => own + Heap.GetFootprint(new Intset(entry.ValueBlock).Bytes.Length),
+            > DataEncoding.Intset => own + objects[entry.ObjectNumber].GetMemoryUsage(samples),
             _ => own,
         };
     }
@@ -136,15 +136,15 @@ internal sealed partial class Keyspace(StoreState state, int number)
         }
         else
         {
-            SetExpiry(entry, HashIndex<EntryLayout>.HashOf(entry.Key), expiresAt);
+            SetExpiry(entry, HashIndex<EntryLayout>.ComputeHash(entry.Key), expiresAt);
         }
     }
 
     /// <summary>Returns whether a key, or every one of its fields, has expired. If so, the observer is notified.</summary>
     public bool HasExpired(Entry entry)
     {
-        var hasExpired = IsOver(entry)
-            || (entry.Encoding == DataEncoding.TableWithTimes && state.IsOver(((ITimedValue)state.Objects[entry.ObjectNumber]).LastEnd));
+        var hasExpired = IsPastExpiry(entry)
+            || (entry.Encoding == DataEncoding.TableWithTtls && state.IsExpired(((IExpiringElements)state.Objects[entry.ObjectNumber]).LatestExpiry));
         if (hasExpired)
         {
             state.Observer.Hidden(this, entry.Key);
@@ -154,9 +154,9 @@ internal sealed partial class Keyspace(StoreState state, int number)
     }
 
     /// <summary>Returns whether a key is missing, live, or expired, without updating its access time or removing it.</summary>
-    public KeyPresence PresenceOf(ReadOnlySpan<byte> key)
+    public KeyPresence GetPresence(ReadOnlySpan<byte> key)
     {
-        var entry = new Entry(_entries.Find(key, HashIndex<EntryLayout>.HashOf(key)));
+        var entry = new Entry(_entries.Find(key, HashIndex<EntryLayout>.ComputeHash(key)));
         return entry.IsNone ? KeyPresence.Missing : HasExpired(entry) ? KeyPresence.Expired : KeyPresence.Live;
     }
 
@@ -170,7 +170,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
             var entry = new Entry(block);
             if (HasExpired(entry))
             {
-                Expire(entry, HashIndex<EntryLayout>.HashOf(entry.Key));
+                Expire(entry, HashIndex<EntryLayout>.ComputeHash(entry.Key));
                 count++;
             }
             else
@@ -179,7 +179,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
             }
         }
 
-        _timeLeft.Note(left, blocks.Count - count);
+        _averageTtl.AddSample(left, blocks.Count - count);
         return count;
     }
 
@@ -198,9 +198,9 @@ internal sealed partial class Keyspace(StoreState state, int number)
     public ulong ScanExpiring(ulong cursor, List<Address> visited) => _expiring.Scan(cursor, visited);
 
     /// <summary>Returns a uniformly random key that hasn't expired, or an empty entry if none is found within the attempt limit.</summary>
-    public Entry PickLive(Random random)
+    public Entry PickRandom(Random random)
     {
-        for (var i = 0; i < MaxPicks && Count > 0; i++)
+        for (var i = 0; i < MaxPickAttempts && Count > 0; i++)
         {
             var entry = new Entry(_entries.Pick(random.Next));
             if (!HasExpired(entry))
@@ -208,7 +208,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
                 return entry;
             }
 
-            Expire(entry, HashIndex<EntryLayout>.HashOf(entry.Key));
+            Expire(entry, HashIndex<EntryLayout>.ComputeHash(entry.Key));
         }
 
         return Entry.None;
@@ -216,12 +216,12 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     /// <summary>Moves an entry, including its value and TTL, to another key or database, replacing any existing value.</summary>
     /// <returns>The entry at the destination.</returns>
-    public Entry MoveTo(Keyspace target, in KeyPlace source, ReadOnlySpan<byte> key)
+    public Entry MoveTo(Keyspace target, in KeyLookup source, ReadOnlySpan<byte> key)
     {
         BeforeChange(source.Entry);
-        var moved = Entry.CopyOf(source.Entry, key);
+        var moved = Entry.ShallowCopy(source.Entry, key);
         target.Put(moved);
-        Forget(source.Entry, source.Hash);
+        RemoveFromIndexes(source.Entry, source.Hash);
         Free(source.Entry);
         return moved;
     }
@@ -229,7 +229,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
     /// <summary>Copies an entry, including its value and TTL, to another key or database, replacing any existing value.</summary>
     public void CopyTo(Keyspace target, Entry source, ReadOnlySpan<byte> key)
     {
-        var copy = Entry.CopyOf(source, key);
+        var copy = Entry.ShallowCopy(source, key);
         switch (copy.Encoding)
         {
             case DataEncoding.Listpack:
@@ -264,9 +264,9 @@ internal sealed partial class Keyspace(StoreState state, int number)
     {
         (_entries, other._entries) = (other._entries, _entries);
         (_expiring, other._expiring) = (other._expiring, _expiring);
-        (_withTimes, other._withTimes) = (other._withTimes, _withTimes);
+        (_withFieldTtls, other._withFieldTtls) = (other._withFieldTtls, _withFieldTtls);
         (_extendedStreams, other._extendedStreams) = (other._extendedStreams, _extendedStreams);
-        (_timeLeft, other._timeLeft) = (other._timeLeft, _timeLeft);
+        (_averageTtl, other._averageTtl) = (other._averageTtl, _averageTtl);
     }
 
     /// <summary>Removes all keys at once and passes their memory to the observer to be freed.</summary>
@@ -274,24 +274,24 @@ internal sealed partial class Keyspace(StoreState state, int number)
     {
         foreach (var entry in state.OpenStrings.Entries)
         {
-            if (HashIndex<EntryLayout>.HashOf(entry.Key) is var hash && _entries.Find(entry.Key, hash) == entry.Block)
+            if (HashIndex<EntryLayout>.ComputeHash(entry.Key) is var hash && _entries.Find(entry.Key, hash) == entry.Block)
             {
-                Remove(new KeyPlace(entry, hash));
+                Remove(new KeyLookup(entry, hash));
             }
         }
 
-        if (state.Snapshot?.Keeps(_entries) != true)
+        if (state.Snapshot?.TryRetain(_entries) != true)
         {
             state.Observer.Discarded(new DetachedKeys(_entries, state));
         }
 
         state.Observer.Discarded(new DetachedIndex(_expiring));
-        state.Observer.Discarded(new DetachedIndex(_withTimes));
+        state.Observer.Discarded(new DetachedIndex(_withFieldTtls));
         _entries = new HashIndex<EntryLayout>();
         _expiring = new HashIndex<EntryLayout>();
-        _withTimes = new HashIndex<EntryLayout>();
+        _withFieldTtls = new HashIndex<EntryLayout>();
         _extendedStreams = [];
-        _timeLeft = default;
+        _averageTtl = default;
     }
 
     /// <summary>Frees all memory, including the empty indexes. The keyspace can't be used afterward.</summary>
@@ -300,22 +300,22 @@ internal sealed partial class Keyspace(StoreState state, int number)
         Clear();
         _entries.Free();
         _expiring.Free();
-        _withTimes.Free();
+        _withFieldTtls.Free();
     }
 
     /// <summary>
     /// Looks up a key and applies lazy expiration. Unless the current command is read-only, the entry is also passed to the snapshot in
     /// progress, because the command may modify it.
     /// </summary>
-    private KeyPlace Look(ReadOnlySpan<byte> key)
+    private KeyLookup LookUp(ReadOnlySpan<byte> key)
     {
-        var hash = HashIndex<EntryLayout>.HashOf(key);
+        var hash = HashIndex<EntryLayout>.ComputeHash(key);
         var entry = new Entry(_entries.Find(key, hash));
         if (!entry.IsNone)
         {
-            if (IsOver(entry))
+            if (IsPastExpiry(entry))
             {
-                return new KeyPlace(Expire(entry, hash), hash);
+                return new KeyLookup(Expire(entry, hash), hash);
             }
 
             if (state.Snapshot is not null && !state.IsReading)
@@ -323,43 +323,43 @@ internal sealed partial class Keyspace(StoreState state, int number)
                 BeforeChange(entry);
             }
 
-            if (entry.Encoding == DataEncoding.TableWithTimes)
+            if (entry.Encoding == DataEncoding.TableWithTtls)
             {
-                entry = WithoutEnded(entry, hash);
+                entry = FilterExpiredFields(entry, hash);
             }
         }
 
-        return new KeyPlace(entry, hash);
+        return new KeyLookup(entry, hash);
     }
 
-    private bool IsOver(Entry entry) => entry.ExpiresAt != 0 && state.IsOver(entry.ExpiresAt);
+    private bool IsPastExpiry(Entry entry) => entry.ExpiresAt != 0 && state.IsExpired(entry.ExpiresAt);
 
     /// <summary>Inserts an entry, replacing any existing value under the same key.</summary>
     private void Put(Entry entry)
     {
-        var place = Locate(entry.Key);
-        if (!place.Entry.IsNone)
+        var lookup = Locate(entry.Key);
+        if (!lookup.Entry.IsNone)
         {
-            Remove(place);
+            Remove(lookup);
         }
 
         entry.Epoch = state.Epoch;
-        _entries.Add(entry.Block, place.Hash);
+        _entries.Add(entry.Block, lookup.Hash);
         if (entry.ExpiresAt != 0)
         {
-            _expiring.Add(entry.Block, place.Hash);
+            _expiring.Add(entry.Block, lookup.Hash);
         }
 
-        if (entry.Encoding == DataEncoding.TableWithTimes)
+        if (entry.Encoding == DataEncoding.TableWithTtls)
         {
-            _withTimes.Add(entry.Block, place.Hash);
+            _withFieldTtls.Add(entry.Block, lookup.Hash);
         }
 
         TrackStream(entry);
-        TellCreated(entry.Key);
+        NotifyCreated(entry.Key);
     }
 
-    private void TellCreated(ReadOnlySpan<byte> key)
+    private void NotifyCreated(ReadOnlySpan<byte> key)
     {
         if (!state.IsLoading)
         {
@@ -378,7 +378,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     private void Discard(IStoredValue value)
     {
-        if (state.Snapshot?.Keeps(value) != true)
+        if (state.Snapshot?.TryRetain(value) != true)
         {
             state.Observer.Discarded(value);
         }
@@ -416,19 +416,19 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     private void Drop(Entry entry, ulong hash)
     {
-        Forget(entry, hash);
+        RemoveFromIndexes(entry, hash);
         FreeValue(entry);
         Free(entry);
     }
 
     private void Free(Entry entry)
     {
-        if (state.OpenStrings.Keeps(entry))
+        if (state.OpenStrings.TryRetain(entry))
         {
             return;
         }
 
-        if (entry.BlockBytes < DetachedString.LeastBytes)
+        if (entry.BlockBytes < DetachedString.MinBytes)
         {
             entry.Free();
         }
@@ -438,7 +438,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         }
     }
 
-    private void Forget(Entry entry, ulong hash)
+    private void RemoveFromIndexes(Entry entry, ulong hash)
     {
         _entries.Remove(entry.Block, hash);
         if (entry.ExpiresAt != 0)
@@ -446,11 +446,11 @@ internal sealed partial class Keyspace(StoreState state, int number)
             _expiring.Remove(entry.Block, hash);
         }
 
-        ForgetTimes(entry, hash);
+        UntrackFieldTtls(entry, hash);
         UntrackStream(entry);
     }
 
-    private void Moved(Address old, Entry entry, ulong hash)
+    private void UpdateAddress(Address old, Entry entry, ulong hash)
     {
         if (old == entry.Block)
         {

@@ -29,7 +29,7 @@ internal sealed class ObjectStore
         return number;
     }
 
-    public IStoredValue this[long number] => Of(_objects, number);
+    public IStoredValue this[long number] => GetValue(_objects, number);
 
     /// <summary>Removes a value from the store and returns it. The caller is responsible for freeing the value.</summary>
     public IStoredValue Remove(long number)
@@ -48,13 +48,13 @@ internal sealed class ObjectStore
         // If the array is being resized concurrently, the new array may keep a stale reference until the number is reused.
         // That is harmless, because the number can't be reused before it is enqueued below.
         var objects = _objects;
-        var value = Of(objects, number);
+        var value = GetValue(objects, number);
         objects[number] = null;
         _released.Enqueue((int)number);
         return value;
     }
 
-    private static IStoredValue Of(IStoredValue?[] objects, long number) =>
+    private static IStoredValue GetValue(IStoredValue?[] objects, long number) =>
         objects[number]
         ?? throw new InvalidOperationException("An entry refers to a value that has already been removed. This is a bug in the store.");
 }

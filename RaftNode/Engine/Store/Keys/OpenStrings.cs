@@ -14,7 +14,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
     public IReadOnlyList<Entry> Entries => _open.Count == 0 ? [] : [.. _open.Keys];
 
     /// <summary>Gets the memory used by deleted strings that still have readers, in bytes.</summary>
-    public long KeptBytes { get; private set; }
+    public long RetainedBytes { get; private set; }
 
     /// <summary>Registers a reader of a string.</summary>
     public void Add(IStringReader reader)
@@ -33,30 +33,30 @@ internal sealed class OpenStrings(IStoreObserver observer)
         if (_open.TryGetValue(reader.Entry, out var readers) && readers.All.Remove(reader) && readers.All.Count == 0)
         {
             _open.Remove(reader.Entry);
-            if (readers.IsKept)
+            if (readers.IsRetained)
             {
-                KeptBytes -= Heap.Taken(reader.Entry.BlockBytes);
+                RetainedBytes -= Heap.GetFootprint(reader.Entry.BlockBytes);
                 observer.Discarded(new DetachedString(reader.Entry));
             }
         }
     }
 
     /// <summary>Returns whether an entry's string is currently being read.</summary>
-    public bool Has(Entry entry) => _open.Count > 0 && _open.ContainsKey(entry);
+    public bool Contains(Entry entry) => _open.Count > 0 && _open.ContainsKey(entry);
 
     /// <summary>
     /// Takes ownership of a deleted entry if it still has readers, and frees it after the last reader finishes. Returns
     /// <see langword="true"/> if ownership was taken.
     /// </summary>
-    public bool Keeps(Entry entry)
+    public bool TryRetain(Entry entry)
     {
         if (_open.Count == 0 || !_open.TryGetValue(entry, out var readers))
         {
             return false;
         }
 
-        readers.IsKept = true;
-        KeptBytes += Heap.Taken(entry.BlockBytes);
+        readers.IsRetained = true;
+        RetainedBytes += Heap.GetFootprint(entry.BlockBytes);
         return true;
     }
 
@@ -67,7 +67,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
     {
         if (_open.Count > 0 && _open.Remove(entry, out var readers))
         {
-            readers.All.ForEach(static reader => reader.TakeRest());
+            readers.All.ForEach(static reader => reader.ConsumeRemaining());
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
         public List<IStringReader> All { get; } = [];
 
         /// <summary>Gets or sets a value indicating whether the string has been deleted and is kept alive only for its readers.</summary>
-        public bool IsKept { get; set; }
+        public bool IsRetained { get; set; }
     }
 }
 
@@ -87,5 +87,5 @@ internal interface IStringReader
     Entry Entry { get; }
 
     /// <summary>Consumes the unread part of the string. The reader must not access the string after this call returns.</summary>
-    void TakeRest();
+    void ConsumeRemaining();
 }

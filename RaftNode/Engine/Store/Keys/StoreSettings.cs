@@ -36,23 +36,23 @@ internal sealed class StoreSettings
     /// The upper bound for <see cref="MaxStringBytes"/>, 1000 MB. A key and a value of this size, plus the header and spare capacity, must
     /// fit in one block whose length is an <see cref="int"/>.
     /// </summary>
-    public const int MostStringBytes = 1000 << 20;
+    public const int StringBytesLimit = 1000 << 20;
 
     /// <summary>
     /// The maximum size of a string in an RDB file, 1008 MB. This exceeds the value size limit because the string can be a listpack, which
     /// adds overhead to its elements.
     /// </summary>
-    public const int MostBlockBytes = 1008 << 20;
+    public const int MaxBlockBytes = 1008 << 20;
 
     /// <summary>
     /// Gets or sets the maximum size of a compactly encoded value in bytes, regardless of the other limits. This ensures that the value
     /// fits in an RDB string.
     /// </summary>
-    public int MaxPackedBytes { get; set; } = MostStringBytes;
+    public int MaxPackedBytes { get; set; } = StringBytesLimit;
 
     /// <summary>
     /// Gets or sets the maximum length of a string in bytes (<c>proto-max-bulk-len</c>). The value can't exceed
-    /// <see cref="MostStringBytes"/>.
+    /// <see cref="StringBytesLimit"/>.
     /// </summary>
     public int MaxStringBytes { get; set; } = 512 << 20;
 }

@@ -5,7 +5,7 @@ namespace RaftNode.Store.Keys;
 /// <summary>Holds the state that all databases share, including external inputs such as the current time.</summary>
 internal sealed class StoreState(IStoreObserver observer)
 {
-    private readonly List<ITimedValue> _partlyHidden = [];
+    private readonly List<IExpiringElements> _partlyHidden = [];
 
     /// <summary>Gets or sets the time of the current command, in Unix milliseconds.</summary>
     public long Now { get; set; }
@@ -24,7 +24,7 @@ internal sealed class StoreState(IStoreObserver observer)
     /// Gets or sets the lower bound for the store's clock. The bound keeps the clock from falling behind the time of changes that have
     /// already been applied, including changes from another server.
     /// </summary>
-    public long LeastNow { get; set; }
+    public long MinNow { get; set; }
 
     /// <summary>Gets or sets a value indicating whether clients are paused. The data set doesn't change during a pause.</summary>
     public bool IsPaused { get; set; }
@@ -33,7 +33,7 @@ internal sealed class StoreState(IStoreObserver observer)
     /// Gets or sets a value indicating whether writes to the append-only file are failing. Until they succeed, expired keys are hidden
     /// instead of removed.
     /// </summary>
-    public bool HasUntoldChanges { get; set; }
+    public bool HasUnloggedChanges { get; set; }
 
     /// <summary>
     /// Gets a value indicating whether expired keys are removed as soon as they are found. Otherwise, reads hide them and only writes
@@ -53,7 +53,7 @@ internal sealed class StoreState(IStoreObserver observer)
     public bool AwaitsReplicas => IsFailingOver || IsDraining;
 
     /// <summary>Gets a value indicating whether the server can modify the data on its own, for example by expiring keys.</summary>
-    public bool MayChange => !IsPaused && !HasUntoldChanges;
+    public bool MayChange => !IsPaused && !HasUnloggedChanges;
 
     /// <summary>
     /// Gets a value indicating whether the server relies on its master to delete expired keys. A replica must keep an expired key
@@ -104,7 +104,7 @@ internal sealed class StoreState(IStoreObserver observer)
     public long Changes { get; set; }
 
     /// <summary>Gets the keyspace hit and miss counters.</summary>
-    public KeyReads Reads { get; } = new(observer);
+    public KeyspaceHitCounter Reads { get; } = new(observer);
 
     /// <summary>
     /// Gets or sets the epoch of the most recently started snapshot. An entry with a different epoch predates that snapshot and hasn't been
@@ -116,7 +116,7 @@ internal sealed class StoreState(IStoreObserver observer)
     /// Gets or sets the number of consecutive snapshots that were started but not completed. Entries can carry the epoch of any of these
     /// snapshots or the epoch that preceded them.
     /// </summary>
-    public int GivenUpEpochs { get; set; }
+    public int AbandonedEpochs { get; set; }
 
     /// <summary>
     /// Gets or sets the snapshot in progress, or <see langword="null"/> if there is none. The snapshot is notified before an entry is
@@ -125,16 +125,16 @@ internal sealed class StoreState(IStoreObserver observer)
     public ISnapshot? Snapshot { get; set; }
 
     /// <summary>Gets or sets the tracker that maintains the LRU and LFU data of keys.</summary>
-    public KeyUses Uses { get; set; } = new(new EvictionSettings(), new Random());
+    public KeyAccessTracker AccessTracker { get; set; } = new(new EvictionSettings(), new Random());
 
     /// <summary>Gets the large strings that are currently being read in chunks.</summary>
     public OpenStrings OpenStrings { get; } = new(observer);
 
     /// <summary>Gets the buffer into which a large string is copied before the command that stores it runs.</summary>
-    public StringAhead StringAhead { get; } = new();
+    public StagedString StagedString { get; } = new();
 
     /// <summary>Gets the memory used by deleted values that a snapshot or a client is still reading, in bytes.</summary>
-    public long LeavingBytes => OpenStrings.KeptBytes + (Snapshot?.KeptBytes ?? 0);
+    public long RetainedBytes => OpenStrings.RetainedBytes + (Snapshot?.RetainedBytes ?? 0);
 
     /// <summary>
     /// Gets or sets a value indicating whether the current command is read-only. Otherwise, every entry that the command looks up is
@@ -147,27 +147,27 @@ internal sealed class StoreState(IStoreObserver observer)
     /// <summary>
     /// Gets the Lua scripts that are replicated across the Raft group. As in Redis, a standalone server doesn't persist its scripts.
     /// </summary>
-    public ProgramTexts Scripts { get; } = new();
+    public ScriptSources Scripts { get; } = new();
 
     /// <summary>Gets the source code of the loaded function libraries.</summary>
-    public ProgramTexts Libraries { get; } = new();
+    public ScriptSources Libraries { get; } = new();
 
     public IStoreObserver Observer { get; } = observer;
 
     /// <summary>
     /// Returns whether an expiration time, in Unix milliseconds, has passed. Returns <see langword="false"/> while a log is being replayed.
     /// </summary>
-    public bool IsOver(long expiresAt) => expiresAt <= Now && !IsReplaying;
+    public bool IsExpired(long expiresAt) => expiresAt <= Now && !IsReplaying;
 
     /// <summary>Hides the expired elements of a value from the current command.</summary>
-    public void HideEnded(ITimedValue value)
+    public void HideExpired(IExpiringElements value)
     {
         value.HiddenUntil = Now;
         _partlyHidden.Add(value);
     }
 
     /// <summary>Makes all hidden expired elements visible again. Call this method when the current read-only command completes.</summary>
-    public void ShowEnded()
+    public void UnhideExpired()
     {
         if (_partlyHidden.Count > 0)
         {

@@ -13,7 +13,7 @@ internal static class StringValues
     public const int MaxEmbeddedBytes = 44;
 
     /// <summary>Returns the bytes of a string value. An integer-encoded value is formatted into <paramref name="scratch"/>.</summary>
-    public static ReadOnlySpan<byte> TextOf(Entry entry, Span<byte> scratch)
+    public static ReadOnlySpan<byte> GetText(Entry entry, Span<byte> scratch)
     {
         if (entry.Encoding != DataEncoding.Integer)
         {
@@ -24,10 +24,10 @@ internal static class StringValues
         return scratch[..length];
     }
 
-    public static int LengthOf(Entry entry)
+    public static int GetLength(Entry entry)
     {
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
-        return TextOf(entry, scratch).Length;
+        return GetText(entry, scratch).Length;
     }
 
     /// <summary>Tries to read a string value as a 64-bit integer, regardless of its encoding.</summary>

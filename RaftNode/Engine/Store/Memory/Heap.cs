@@ -17,19 +17,19 @@ internal static unsafe partial class Heap
     /// allocators.
     /// </summary>
     private const int HeaderBytes = 8;
-    private const int GranuleBytes = 16;
-    private const int SmallestBytes = 32;
+    private const int AlignmentBytes = 16;
+    private const int MinBlockBytes = 32;
 
     /// <summary>
     /// The minimum block size, in bytes, for which huge pages are requested. A smaller block may not contain a whole huge page.
     /// </summary>
-    private const int LongBytes = 4 << 20;
+    private const int HugePageThreshold = 4 << 20;
 
     /// <summary>The Linux <c>MADV_HUGEPAGE</c> flag for <c>madvise</c>.</summary>
-    private const int PreferLargePages = 14;
+    private const int MadvHugePage = 14;
 
     /// <summary>The Linux <c>MADV_DONTNEED</c> flag for <c>madvise</c>.</summary>
-    private const int DropPages = 4;
+    private const int MadvDontNeed = 4;
 
     private static long _usedBytes;
 
@@ -45,19 +45,19 @@ internal static unsafe partial class Heap
     private static ref long Counter => ref _accounts?.Value is { } account ? ref account.Value : ref _usedBytes;
 
     /// <summary>Starts a separate memory counter for the current execution context and all asynchronous work that flows from it.</summary>
-    public static void CountApart() => LazyInitializer.EnsureInitialized(ref _accounts, static () => new()).Value = new StrongBox<long>();
+    public static void UseSeparateCounter() => LazyInitializer.EnsureInitialized(ref _accounts, static () => new()).Value = new StrongBox<long>();
 
     /// <summary>Allocates an uninitialized block.</summary>
     /// <exception cref="OutOfMemoryException">There isn't enough memory to allocate the block.</exception>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address Allocate(int bytes)
     {
-        Count(Taken(bytes));
+        AddUsedBytes(GetFootprint(bytes));
         var block = (nint)NativeMemory.Alloc((nuint)bytes);
-        if (bytes >= LongBytes && Platform.UsesLinuxCalls)
+        if (bytes >= HugePageThreshold && Platform.UsesLinuxCalls)
         {
             // Request huge pages. Filling a large block of regular pages is many times slower, especially in a virtual machine.
-            AdviseWholePages(block, bytes, PreferLargePages);
+            AdviseWholePages(block, bytes, MadvHugePage);
         }
 
         return new Address(block);
@@ -65,9 +65,9 @@ internal static unsafe partial class Heap
 
     /// <summary>Allocates a zero-filled block that is aligned to a CPU cache line.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static Address AllocateLines(int bytes)
+    public static Address AllocateAligned(int bytes)
     {
-        Count(Taken(bytes + CacheLineBytes));
+        AddUsedBytes(GetFootprint(bytes + CacheLineBytes));
         var block = NativeMemory.AlignedAlloc((nuint)bytes, CacheLineBytes);
         NativeMemory.Clear(block, (nuint)bytes);
         return new Address((nint)block);
@@ -77,7 +77,7 @@ internal static unsafe partial class Heap
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address Resize(Address block, int oldBytes, int newBytes)
     {
-        Count(Taken(newBytes) - Taken(oldBytes));
+        AddUsedBytes(GetFootprint(newBytes) - GetFootprint(oldBytes));
         return new Address((nint)NativeMemory.Realloc((void*)block.Value, (nuint)newBytes));
     }
 
@@ -87,15 +87,15 @@ internal static unsafe partial class Heap
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Free(Address block, int bytes)
     {
-        Count(-Taken(bytes));
+        AddUsedBytes(-GetFootprint(bytes));
         NativeMemory.Free((void*)block.Value);
     }
 
-    /// <summary>Frees a block that was allocated by <see cref="AllocateLines"/>.</summary>
+    /// <summary>Frees a block that was allocated by <see cref="AllocateAligned"/>.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static void FreeLines(Address block, int bytes)
+    public static void FreeAligned(Address block, int bytes)
     {
-        Count(-Taken(bytes + CacheLineBytes));
+        AddUsedBytes(-GetFootprint(bytes + CacheLineBytes));
         NativeMemory.AlignedFree((void*)block.Value);
     }
 
@@ -130,7 +130,7 @@ internal static unsafe partial class Heap
             return false;
         }
 
-        AdviseWholePages(block.Value, bytes, DropPages);
+        AdviseWholePages(block.Value, bytes, MadvDontNeed);
         return true;
     }
 
@@ -138,12 +138,12 @@ internal static unsafe partial class Heap
     public static void Unpark(Address block) => NativeMemory.Free((void*)block.Value);
 
     /// <summary>Returns the estimated memory footprint of a block of the given size in bytes, including allocator overhead.</summary>
-    public static int Taken(int bytes) => Math.Max(SmallestBytes, (bytes + HeaderBytes + GranuleBytes - 1) & -GranuleBytes);
+    public static int GetFootprint(int bytes) => Math.Max(MinBlockBytes, (bytes + HeaderBytes + AlignmentBytes - 1) & -AlignmentBytes);
 
     public const int CacheLineBytes = 64;
 
     /// <summary>Updates the used-memory counter. The update is atomic because large values are freed on a background thread.</summary>
-    private static void Count(long bytes) => Interlocked.Add(ref Counter, bytes);
+    private static void AddUsedBytes(long bytes) => Interlocked.Add(ref Counter, bytes);
 
     /// <summary>
     /// Calls <c>madvise</c> on the pages that lie entirely within a block. Partial pages at either end are skipped because they can contain

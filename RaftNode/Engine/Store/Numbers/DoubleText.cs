@@ -15,15 +15,15 @@ internal static class DoubleText
     private const int Digits = 17;
 
     /// <summary>The smallest magnitude at which a whole number is formatted with an exponent.</summary>
-    private const double FirstWithExponent = 1e17;
+    private const double ExponentThreshold = 1e17;
 
     /// <summary>
     /// The smallest decimal exponent that is formatted in fixed-point notation. Numbers closer to zero use scientific notation.
     /// </summary>
-    private const int LeastPlainExponent = -4;
+    private const int MinFixedExponent = -4;
 
     /// <summary>The largest absolute value of a score that a sorted set stores as a 64-bit integer.</summary>
-    private const double LastInteger = 1L << 62;
+    private const double MaxInteger = 1L << 62;
 
     private static readonly SearchValues<byte> DecimalCharacters = SearchValues.Create("0123456789+-.eE"u8);
     private static readonly SearchValues<byte> NonZeroDigits = SearchValues.Create("123456789"u8);
@@ -51,7 +51,7 @@ internal static class DoubleText
     /// Tries to parse a bound of a score range. Leading white space is allowed, empty text is parsed as 0, and out-of-range values become
     /// infinity or 0.
     /// </summary>
-    public static bool TryParseBorder(ReadOnlySpan<byte> text, out double number)
+    public static bool TryParseBound(ReadOnlySpan<byte> text, out double number)
     {
         number = 0;
         return text.IsEmpty || TryRead(text.TrimStart(" \t\n\v\f\r"u8), out number, out _);
@@ -63,7 +63,7 @@ internal static class DoubleText
     /// </summary>
     public static int Format(double number, Span<byte> target)
     {
-        if (Math.Abs(number) < FirstWithExponent && IsWhole(number) && !(number == 0 && double.IsNegative(number)))
+        if (Math.Abs(number) < ExponentThreshold && IsWhole(number) && !(number == 0 && double.IsNegative(number)))
         {
             Utf8Formatter.TryFormat((long)number, target, out var length);
             return length;
@@ -78,7 +78,7 @@ internal static class DoubleText
     /// </summary>
     public static int FormatPacked(double number, Span<byte> target)
     {
-        if (Math.Abs(number) <= LastInteger && IsWhole(number))
+        if (Math.Abs(number) <= MaxInteger && IsWhole(number))
         {
             Utf8Formatter.TryFormat((long)number, target, out var length);
             return length;
@@ -101,15 +101,15 @@ internal static class DoubleText
         scientific[start + 1] = scientific[start];
         var digits = scientific[(start + 1)..power].TrimEnd((byte)'0');
         var written = isNegative ? Copy("-"u8, target) : 0;
-        return written + (exponent is < LeastPlainExponent or >= Digits
+        return written + (exponent is < MinFixedExponent or >= Digits
             ? FormatWithExponent(digits, exponent, target[written..])
-            : FormatPlainly(digits, exponent, target[written..]));
+            : FormatFixed(digits, exponent, target[written..]));
     }
 
     /// <summary>Formats digits in scientific notation, such as <c>1.5e-07</c>.</summary>
     private static int FormatWithExponent(ReadOnlySpan<byte> digits, int exponent, Span<byte> target)
     {
-        var written = WithPoint(digits, 1, target);
+        var written = WriteWithPoint(digits, 1, target);
         target[written++] = (byte)'e';
         target[written++] = (byte)(exponent < 0 ? '-' : '+');
         Utf8Formatter.TryFormat(Math.Abs(exponent), target[written..], out var length, new StandardFormat('D', 2));
@@ -117,11 +117,11 @@ internal static class DoubleText
     }
 
     /// <summary>Formats digits in fixed-point notation, such as <c>0.0015</c>, <c>15.5</c>, or <c>1500</c>.</summary>
-    private static int FormatPlainly(ReadOnlySpan<byte> digits, int exponent, Span<byte> target)
+    private static int FormatFixed(ReadOnlySpan<byte> digits, int exponent, Span<byte> target)
     {
         if (exponent >= 0)
         {
-            return WithPoint(digits, exponent + 1, target);
+            return WriteWithPoint(digits, exponent + 1, target);
         }
 
         var written = Copy("0.000"u8[..(1 - exponent)], target);
@@ -132,7 +132,7 @@ internal static class DoubleText
     /// Writes digits with a decimal point after the first <paramref name="whole"/> digits. If there is no fractional part, the digits are
     /// padded with zeros and the point is omitted.
     /// </summary>
-    private static int WithPoint(ReadOnlySpan<byte> digits, int whole, Span<byte> target)
+    private static int WriteWithPoint(ReadOnlySpan<byte> digits, int whole, Span<byte> target)
     {
         if (digits.Length <= whole)
         {

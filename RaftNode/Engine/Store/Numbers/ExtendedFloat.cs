@@ -15,13 +15,13 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     private const int FractionBits = 64;
 
     /// <summary>The maximum number of digits to format after the decimal point.</summary>
-    private const int WrittenDigits = 17;
+    private const int MaxDecimalPlaces = 17;
 
     /// <summary>The exponent of the smallest power of two that overflows the format.</summary>
     private const int OverflowExponent = 16_384;
 
     /// <summary>The binary exponent of the smallest positive value. Anything up to half of that value underflows to zero.</summary>
-    private const int LeastExponent = -16_445;
+    private const int MinExponent = -16_445;
 
     /// <summary>The maximum length of the text to parse, in bytes. Longer input doesn't occur in practice and is slow to parse.</summary>
     private const int MaxTextBytes = 5 * 1024;
@@ -38,23 +38,23 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     /// <summary>Gets a value indicating whether the number overflows the <c>long double</c> range.</summary>
     public bool IsInfinite => Exponent + (int)BigInteger.Abs(Fraction).GetBitLength() > OverflowExponent;
 
-    private bool IsInRange => Fraction.IsZero || (!IsInfinite && !IsLost);
+    private bool IsInRange => Fraction.IsZero || (!IsInfinite && !IsUnderflow);
 
-    private bool IsLost => HighestBit < LeastExponent - 1 || (HighestBit == LeastExponent - 1 && BigInteger.Abs(Fraction).IsPowerOfTwo);
+    private bool IsUnderflow => HighestBit < MinExponent - 1 || (HighestBit == MinExponent - 1 && BigInteger.Abs(Fraction).IsPowerOfTwo);
 
     private int HighestBit => Exponent + (int)BigInteger.Abs(Fraction).GetBitLength() - 1;
 
     public static ExtendedFloat operator +(ExtendedFloat left, ExtendedFloat right)
     {
         var exponent = Math.Min(left.Exponent, right.Exponent);
-        return Rounded(
+        return Round(
             (left.Fraction << (left.Exponent - exponent)) + (right.Fraction << (right.Exponent - exponent)), BigInteger.One, exponent);
     }
 
-    public static ExtendedFloat operator *(ExtendedFloat left, int right) => Rounded(left.Fraction * right, BigInteger.One, left.Exponent);
+    public static ExtendedFloat operator *(ExtendedFloat left, int right) => Round(left.Fraction * right, BigInteger.One, left.Exponent);
 
     /// <summary>Returns whether this number is greater than <paramref name="other"/>.</summary>
-    public bool IsAbove(ExtendedFloat other) => (this + (other * -1)).Fraction.Sign > 0;
+    public bool IsGreaterThan(ExtendedFloat other) => (this + (other * -1)).Fraction.Sign > 0;
 
     /// <summary>Returns the smallest integer that is greater than or equal to this number.</summary>
     public BigInteger Ceiling() => Exponent >= 0 ? Fraction << Exponent : -(-Fraction >> -Exponent);
@@ -82,7 +82,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
         if (unsigned is [(byte)'0', (byte)'x' or (byte)'X', ..])
         {
             var isRead = HexadecimalText.TrySplit(unsigned[2..], out var fraction, out var exponent);
-            number = Rounded(isNegative ? -fraction : fraction, BigInteger.One, exponent);
+            number = Round(isNegative ? -fraction : fraction, BigInteger.One, exponent);
             return isRead && number.IsInRange;
         }
 
@@ -93,18 +93,18 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
 
         digits = isNegative ? -digits : digits;
         number = power >= 0
-            ? Rounded(digits * BigInteger.Pow(10, power), BigInteger.One, 0)
-            : Rounded(digits, BigInteger.Pow(10, -power), 0);
+            ? Round(digits * BigInteger.Pow(10, power), BigInteger.One, 0)
+            : Round(digits, BigInteger.Pow(10, -power), 0);
         return number.IsInRange;
     }
 
     /// <summary>Formats the number in fixed-point notation with up to 17 decimal places and no trailing zeros.</summary>
     public override string ToString()
     {
-        var scaled = Fraction * BigInteger.Pow(10, WrittenDigits);
+        var scaled = Fraction * BigInteger.Pow(10, MaxDecimalPlaces);
         var rounded = Exponent >= 0 ? scaled << Exponent : DivideRounded(scaled, BigInteger.One << -Exponent);
-        var digits = BigInteger.Abs(rounded).ToString(CultureInfo.InvariantCulture).PadLeft(WrittenDigits + 1, '0');
-        var text = $"{digits[..^WrittenDigits]}.{digits[^WrittenDigits..]}".TrimEnd('0').TrimEnd('.');
+        var digits = BigInteger.Abs(rounded).ToString(CultureInfo.InvariantCulture).PadLeft(MaxDecimalPlaces + 1, '0');
+        var text = $"{digits[..^MaxDecimalPlaces]}.{digits[^MaxDecimalPlaces..]}".TrimEnd('0').TrimEnd('.');
         return rounded.Sign < 0 ? "-" + text : text;
     }
 
@@ -154,7 +154,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     }
 
     /// <summary>Rounds <c>numerator / denominator * 2^exponent</c> to the nearest representable value, with ties rounded to even.</summary>
-    private static ExtendedFloat Rounded(BigInteger numerator, BigInteger denominator, int exponent)
+    private static ExtendedFloat Round(BigInteger numerator, BigInteger denominator, int exponent)
     {
         if (numerator.IsZero)
         {

@@ -81,7 +81,7 @@ internal readonly record struct Intset(Address Block)
             return null;
         }
 
-        var width = Math.Max(Width, WidthOf(number));
+        var width = Math.Max(Width, GetWidth(number));
         var count = Count;
         var grown = new Intset(Heap.Resize(Block, TotalBytes, HeaderBytes + ((count + 1) * width)));
         grown.Widen(width, count);
@@ -110,7 +110,7 @@ internal readonly record struct Intset(Address Block)
         return new Intset(Heap.Resize(Block, oldBytes, TotalBytes));
     }
 
-    private static int WidthOf(long number) => number switch
+    private static int GetWidth(long number) => number switch
     {
         >= short.MinValue and <= short.MaxValue => sizeof(short),
         >= int.MinValue and <= int.MaxValue => sizeof(int),

@@ -17,7 +17,7 @@ internal readonly record struct Listpack(Address Block)
     public const int HeaderBytes = 6;
 
     /// <summary>The size of an empty listpack, in bytes.</summary>
-    public const int LeastBytes = HeaderBytes + 1;
+    public const int MinBytes = HeaderBytes + 1;
 
     public const byte EndMark = 0xff;
 
@@ -73,7 +73,7 @@ internal readonly record struct Listpack(Address Block)
         var at = HeaderBytes;
         while (at < bytes.Length - 1)
         {
-            var next = ListpackEntry.IsWhole(bytes[at..^1], out var length) ? at + length : 0;
+            var next = ListpackEntry.IsValid(bytes[at..^1], out var length) ? at + length : 0;
             if (next == 0)
             {
                 return false;
@@ -88,30 +88,30 @@ internal readonly record struct Listpack(Address Block)
     }
 
     /// <summary>Returns the offset of the next entry, or <see cref="End"/> after the last entry.</summary>
-    public int Next(int place)
+    public int Next(int offset)
     {
-        var length = ListpackEntry.Length(Content[place..]);
-        return place + length + ListpackEntry.BackLengthBytes(length);
+        var length = ListpackEntry.Length(Content[offset..]);
+        return offset + length + ListpackEntry.BackLengthBytes(length);
     }
 
     /// <summary>
     /// Returns the offset of the entry before the given offset, or -1 if there is none. Pass <see cref="End"/> to get the last entry.
     /// </summary>
-    public int Previous(int place)
+    public int Previous(int offset)
     {
-        if (place == HeaderBytes)
+        if (offset == HeaderBytes)
         {
             return -1;
         }
 
-        var length = ListpackEntry.ReadBackLength(Content, place);
-        return place - length - ListpackEntry.BackLengthBytes(length);
+        var length = ListpackEntry.ReadBackLength(Content, offset);
+        return offset - length - ListpackEntry.BackLengthBytes(length);
     }
 
     /// <summary>
     /// Gets the element at the given offset. The element references the listpack's memory and is invalid after the listpack changes.
     /// </summary>
-    public PackedElement this[int place] => ListpackEntry.Read(Content[place..]);
+    public PackedElement this[int offset] => ListpackEntry.Read(Content[offset..]);
 
     /// <summary>
     /// Returns the offset of the entry at an index, or -1 if the index is out of range. Negative indexes count from the end.
@@ -125,25 +125,25 @@ internal readonly record struct Listpack(Address Block)
             return -1;
         }
 
-        int place;
+        int offset;
         if (wanted <= count / 2)
         {
-            place = HeaderBytes;
+            offset = HeaderBytes;
             for (; wanted > 0; wanted--)
             {
-                place = Next(place);
+                offset = Next(offset);
             }
         }
         else
         {
-            place = End;
+            offset = End;
             for (; wanted < count; wanted++)
             {
-                place = Previous(place);
+                offset = Previous(offset);
             }
         }
 
-        return place;
+        return offset;
     }
 
     /// <summary>Returns the offset of the first entry that equals a value, or -1 if there is none.</summary>
@@ -154,16 +154,16 @@ internal readonly record struct Listpack(Address Block)
     public int Find(ReadOnlySpan<byte> value, int step = 1)
     {
         var isNumber = IntegerText.TryParse(value, out var number);
-        for (var place = HeaderBytes; place < End;)
+        for (var offset = HeaderBytes; offset < End;)
         {
-            if (this[place].Is(value, isNumber, number))
+            if (this[offset].Matches(value, isNumber, number))
             {
-                return place;
+                return offset;
             }
 
-            for (var i = 0; i < step && place < End; i++)
+            for (var i = 0; i < step && offset < End; i++)
             {
-                place = Next(place);
+                offset = Next(offset);
             }
         }
 
@@ -173,20 +173,20 @@ internal readonly record struct Listpack(Address Block)
     public Listpack Append(ReadOnlySpan<byte> value) => Insert(End, value);
 
     /// <summary>Inserts a value before the entry at the given offset, or appends it if the offset is <see cref="End"/>.</summary>
-    public Listpack Insert(int place, ReadOnlySpan<byte> value)
+    public Listpack Insert(int offset, ReadOnlySpan<byte> value)
     {
         var size = ListpackEntry.SizeOf(value);
-        var grown = Splice(place, removed: 0, added: size);
-        ListpackEntry.Write(grown.Content.Slice(place, size), value);
+        var grown = Splice(offset, removed: 0, added: size);
+        ListpackEntry.Write(grown.Content.Slice(offset, size), value);
         grown.AddToCount(1);
         return grown;
     }
 
-    public Listpack Replace(int place, ReadOnlySpan<byte> value)
+    public Listpack Replace(int offset, ReadOnlySpan<byte> value)
     {
         var size = ListpackEntry.SizeOf(value);
-        var replaced = Splice(place, removed: Next(place) - place, added: size);
-        ListpackEntry.Write(replaced.Content.Slice(place, size), value);
+        var replaced = Splice(offset, removed: Next(offset) - offset, added: size);
+        ListpackEntry.Write(replaced.Content.Slice(offset, size), value);
         return replaced;
     }
 
@@ -194,17 +194,17 @@ internal readonly record struct Listpack(Address Block)
     /// Removes up to <paramref name="count"/> entries, starting at the given offset. Afterward, the offset refers to the next remaining
     /// entry.
     /// </summary>
-    public Listpack Remove(int place, int count = 1)
+    public Listpack Remove(int offset, int count = 1)
     {
         var removed = 0;
-        var end = place;
+        var end = offset;
         while (removed < count && end < End)
         {
             end = Next(end);
             removed++;
         }
 
-        var shrunk = Splice(place, end - place, added: 0);
+        var shrunk = Splice(offset, end - offset, added: 0);
         shrunk.AddToCount(-removed);
         return shrunk;
     }
@@ -212,11 +212,11 @@ internal readonly record struct Listpack(Address Block)
     /// <summary>
     /// Replaces a range of bytes with a gap of the given size, shifting the following bytes and resizing the block as needed.
     /// </summary>
-    private Listpack Splice(int place, int removed, int added)
+    private Listpack Splice(int offset, int removed, int added)
     {
         var oldBytes = TotalBytes;
         var newBytes = checked(oldBytes - removed + added);
-        var tail = oldBytes - place - removed;
+        var tail = oldBytes - offset - removed;
         var block = Block;
         if (added > removed)
         {
@@ -224,7 +224,7 @@ internal readonly record struct Listpack(Address Block)
         }
 
         var longest = block.Span(Math.Max(oldBytes, newBytes));
-        longest.Slice(place + removed, tail).CopyTo(longest[(place + added)..]);
+        longest.Slice(offset + removed, tail).CopyTo(longest[(offset + added)..]);
         if (added < removed)
         {
             block = Heap.Resize(block, oldBytes, newBytes);
@@ -245,7 +245,7 @@ internal readonly record struct Listpack(Address Block)
     private int CountAll()
     {
         var count = 0;
-        for (var place = HeaderBytes; place < End; place = Next(place))
+        for (var offset = HeaderBytes; offset < End; offset = Next(offset))
         {
             count++;
         }

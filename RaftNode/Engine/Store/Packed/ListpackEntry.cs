@@ -68,12 +68,12 @@ internal static class ListpackEntry
     /// <summary>Returns the number of bytes needed to encode a value as an entry, including the back length.</summary>
     public static int SizeOf(ReadOnlySpan<byte> value)
     {
-        var length = IntegerText.TryParse(value, out var number) ? LengthOf(number) : LengthOf(value);
+        var length = IntegerText.TryParse(value, out var number) ? GetEncodedLength(number) : GetEncodedLength(value);
         return length + BackLengthBytes(length);
     }
 
     /// <summary>Returns the number of bytes needed to encode an integer as an entry, including the back length.</summary>
-    public static int SizeOf(long number) => LengthOf(number) + 1;
+    public static int SizeOf(long number) => GetEncodedLength(number) + 1;
 
     /// <summary>Writes an integer entry and returns the number of bytes written.</summary>
     public static int Write(Span<byte> target, long number)
@@ -120,10 +120,10 @@ internal static class ListpackEntry
     }
 
     /// <summary>Returns whether untrusted bytes start with a complete, valid entry, and outputs the size of that entry.</summary>
-    public static bool IsWhole(ReadOnlySpan<byte> bytes, out int length)
+    public static bool IsValid(ReadOnlySpan<byte> bytes, out int length)
     {
         length = 0;
-        if (bytes.IsEmpty || bytes[0] > Number64 || bytes.Length < HeadBytes(bytes[0]))
+        if (bytes.IsEmpty || bytes[0] > Number64 || bytes.Length < GetHeaderLength(bytes[0]))
         {
             return false;
         }
@@ -135,18 +135,18 @@ internal static class ListpackEntry
         }
 
         length = (int)content + BackLengthBytes((int)content);
-        return BackLengthIs(bytes[(int)content..length], (int)content);
+        return MatchesBackLength(bytes[(int)content..length], (int)content);
     }
 
     /// <summary>Returns the number of leading bytes needed to determine the length of an entry.</summary>
-    private static int HeadBytes(byte first) => first switch
+    private static int GetHeaderLength(byte first) => first switch
     {
         >= Bytes12 and < Bytes32 => 2,
         Bytes32 => 5,
         _ => 1,
     };
 
-    private static bool BackLengthIs(ReadOnlySpan<byte> bytes, int length)
+    private static bool MatchesBackLength(ReadOnlySpan<byte> bytes, int length)
     {
         Span<byte> expected = stackalloc byte[5];
         return bytes.SequenceEqual(expected[..WriteBackLength(expected, length)]);
@@ -154,14 +154,14 @@ internal static class ListpackEntry
 
     private static int Length12(ReadOnlySpan<byte> entry) => ((entry[0] & 0x0f) << 8) | entry[1];
 
-    private static int LengthOf(ReadOnlySpan<byte> value) => value.Length + value.Length switch
+    private static int GetEncodedLength(ReadOnlySpan<byte> value) => value.Length + value.Length switch
     {
         <= Max6 => 1,
         <= Max12 => 2,
         _ => 5,
     };
 
-    private static int LengthOf(long number) => number switch
+    private static int GetEncodedLength(long number) => number switch
     {
         >= 0 and <= 127 => 1,
         >= Min13 and <= Max13 => 2,
@@ -173,7 +173,7 @@ internal static class ListpackEntry
 
     private static int WriteBytes(Span<byte> target, ReadOnlySpan<byte> value)
     {
-        var length = LengthOf(value);
+        var length = GetEncodedLength(value);
         switch (length - value.Length)
         {
             case 1:
@@ -195,7 +195,7 @@ internal static class ListpackEntry
 
     private static int WriteNumber(Span<byte> target, long number)
     {
-        var length = LengthOf(number);
+        var length = GetEncodedLength(number);
         switch (length)
         {
             case 1:

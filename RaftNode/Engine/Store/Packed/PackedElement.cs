@@ -42,6 +42,6 @@ internal readonly ref struct PackedElement
     /// Returns whether the element equals a value. The caller passes the result of parsing the value as an integer, so that it is parsed
     /// only once.
     /// </summary>
-    public bool Is(ReadOnlySpan<byte> value, bool isNumber, long number) =>
+    public bool Matches(ReadOnlySpan<byte> value, bool isNumber, long number) =>
         IsNumber ? isNumber && Number == number : !isNumber && _bytes.SequenceEqual(value);
 }

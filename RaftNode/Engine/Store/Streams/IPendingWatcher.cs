@@ -4,14 +4,14 @@ namespace RaftNode.Store.Streams;
 internal interface IPendingWatcher
 {
     /// <summary>Called before a pending entry is removed or modified.</summary>
-    void Leaving(PendingEntry entry);
+    void OnRemoving(PendingEntry entry);
 
     /// <summary>Called after a pending entry is added or modified.</summary>
-    void Entered(PendingEntry entry);
+    void OnAdded(PendingEntry entry);
 
     /// <summary>
     /// Called before the consumer group is freed. Returns <see langword="true"/> if the watcher still needs to read its entries, in which
     /// case the watcher frees the group later.
     /// </summary>
-    bool KeepsGroup();
+    bool TryRetainGroup();
 }

@@ -10,12 +10,12 @@ internal sealed class PendingEntries
     /// The tree that sorts the entries. The score is the millisecond part of the ID converted to a double, and ties are broken by the full
     /// ID.
     /// </summary>
-    private RankTree<PendingLayout>? _order;
+    private RankTree<PendingLayout>? _tree;
 
-    public int Count => _order?.Count ?? 0;
+    public int Count => _tree?.Count ?? 0;
 
     /// <summary>Gets the memory used by the index in bytes, excluding the entries themselves.</summary>
-    public long BytesTaken => _order?.Bytes ?? 0;
+    public long MemoryUsage => _tree?.Bytes ?? 0;
 
     /// <summary>Returns the pending entry with the given ID, or an empty entry if there is none.</summary>
     public PendingEntry Find(StreamId id)
@@ -27,33 +27,33 @@ internal sealed class PendingEntries
     /// <summary>Returns a cursor positioned at the first entry whose ID is greater than or equal to <paramref name="id"/>.</summary>
     public RankCursor From(StreamId id)
     {
-        if (_order is null)
+        if (_tree is null)
         {
             return default;
         }
 
         Span<byte> bytes = stackalloc byte[StreamId.ByteCount];
         id.Write(bytes);
-        return _order.At(_order.RankOf(id.Milliseconds, bytes));
+        return _tree.At(_tree.GetRank(id.Milliseconds, bytes));
     }
 
     /// <summary>Returns a cursor positioned at the last entry.</summary>
-    public RankCursor Last() => _order?.At(Count - 1) ?? default;
+    public RankCursor Last() => _tree?.At(Count - 1) ?? default;
 
-    public void Add(PendingEntry entry) => (_order ??= new RankTree<PendingLayout>()).Add(entry.Id.Milliseconds, entry.Block);
+    public void Add(PendingEntry entry) => (_tree ??= new RankTree<PendingLayout>()).Add(entry.Id.Milliseconds, entry.Block);
 
     /// <summary>Removes an entry, which must be in the list.</summary>
-    public void Remove(PendingEntry entry) => _order!.Remove(entry.Id.Milliseconds, entry.Block);
+    public void Remove(PendingEntry entry) => _tree!.Remove(entry.Id.Milliseconds, entry.Block);
 
     /// <summary>Frees the index and leaves the list empty.</summary>
     public void Free()
     {
-        _order?.Free();
-        _order = null;
+        _tree?.Free();
+        _tree = null;
     }
 
     private readonly struct PendingLayout : IBlockLayout
     {
-        public static ReadOnlySpan<byte> KeyOf(Address block) => new PendingEntry(block).IdBytes;
+        public static ReadOnlySpan<byte> GetKey(Address block) => new PendingEntry(block).IdBytes;
     }
 }

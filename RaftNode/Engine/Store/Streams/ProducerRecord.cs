@@ -9,40 +9,40 @@ namespace RaftNode.Store.Streams;
 /// </remarks>
 internal readonly record struct ProducerRecord(Address Block)
 {
-    private const int MessagePlace = StreamId.ByteCount;
+    private const int MessageOffset = StreamId.ByteCount;
 
     public StreamId Id => StreamId.Read(Block.Span(StreamId.ByteCount));
 
     /// <summary>Gets the idempotent ID that the producer sent.</summary>
-    public ReadOnlySpan<byte> Message => Block.Span(ProducerPlace)[(MessagePlace + sizeof(int))..];
+    public ReadOnlySpan<byte> Message => Block.Span(ProducerOffset)[(MessageOffset + sizeof(int))..];
 
-    public ReadOnlySpan<byte> Producer => Block.Span(OrderPlace)[(ProducerPlace + sizeof(int))..];
+    public ReadOnlySpan<byte> Producer => Block.Span(OrderOffset)[(ProducerOffset + sizeof(int))..];
 
     /// <summary>Gets the lookup key, which consists of the idempotent ID and the producer and is unique within a stream.</summary>
-    public ReadOnlySpan<byte> NameKey => Block.Span(OrderPlace)[MessagePlace..];
+    public ReadOnlySpan<byte> NameKey => Block.Span(OrderOffset)[MessageOffset..];
 
     /// <summary>Gets the sort key that groups records by producer, oldest first.</summary>
-    public ReadOnlySpan<byte> ProducerKey => Block.Span(ByteCount)[ProducerPlace..];
+    public ReadOnlySpan<byte> ProducerKey => Block.Span(ByteCount)[ProducerOffset..];
 
     /// <summary>Gets or sets the record's insertion sequence number.</summary>
     public ulong Order
     {
-        get => BinaryPrimitives.ReadUInt64BigEndian(Block.Span(ByteCount)[OrderPlace..]);
-        set => BinaryPrimitives.WriteUInt64BigEndian(Block.Span(ByteCount)[OrderPlace..], value);
+        get => BinaryPrimitives.ReadUInt64BigEndian(Block.Span(ByteCount)[OrderOffset..]);
+        set => BinaryPrimitives.WriteUInt64BigEndian(Block.Span(ByteCount)[OrderOffset..], value);
     }
 
-    public int ByteCount => OrderPlace + sizeof(ulong);
+    public int ByteCount => OrderOffset + sizeof(ulong);
 
-    private int ProducerPlace => After(MessagePlace);
+    private int ProducerOffset => SkipField(MessageOffset);
 
-    private int OrderPlace => After(ProducerPlace);
+    private int OrderOffset => SkipField(ProducerOffset);
 
     public static ProducerRecord Create(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> message, StreamId id)
     {
-        var length = MessagePlace + (2 * sizeof(int)) + message.Length + producer.Length + sizeof(ulong);
+        var length = MessageOffset + (2 * sizeof(int)) + message.Length + producer.Length + sizeof(ulong);
         var block = Heap.Allocate(length);
         id.Write(block.Span(length));
-        Write(Write(block.Span(length)[MessagePlace..], message), producer).Clear();
+        Write(Write(block.Span(length)[MessageOffset..], message), producer).Clear();
         return new ProducerRecord(block);
     }
 
@@ -55,5 +55,5 @@ internal readonly record struct ProducerRecord(Address Block)
         return target[(sizeof(int) + text.Length)..];
     }
 
-    private int After(int place) => place + sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(Block.Span(place + sizeof(int))[place..]);
+    private int SkipField(int offset) => offset + sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(Block.Span(offset + sizeof(int))[offset..]);
 }

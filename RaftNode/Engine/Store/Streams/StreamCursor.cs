@@ -12,10 +12,10 @@ internal ref struct StreamCursor
     private ReadOnlySpan<byte> _bytes;
     private StreamId _nodeId;
     private int _nodeFields;
-    private int _nodeFieldsPlace;
-    private int _place;
+    private int _nodeFieldsOffset;
+    private int _offset;
     private int _unread;
-    private int _fieldPlace;
+    private int _fieldOffset;
     private bool _hasSameFields;
 
     /// <summary>Creates a cursor positioned before the first entry in the range, or after the last entry for reverse iteration.</summary>
@@ -34,7 +34,7 @@ internal ref struct StreamCursor
     public int Node { get; private set; }
 
     /// <summary>Gets the byte offset of the current entry within its node.</summary>
-    public int EntryPlace { get; private set; }
+    public int EntryOffset { get; private set; }
 
     public StreamId Id { get; private set; }
 
@@ -48,7 +48,7 @@ internal ref struct StreamCursor
     {
         while (_isReverse ? TryStepBack() : TryStep())
         {
-            var flags = ReadHead();
+            var flags = ReadHeader();
             if (_isReverse ? Id < _first : Id > _last)
             {
                 // Only a live entry ends the iteration, because deleted entries can be out of order.
@@ -71,17 +71,17 @@ internal ref struct StreamCursor
     {
         if (_hasSameFields)
         {
-            field = ListpackEntry.Read(_bytes[_fieldPlace..]);
-            _fieldPlace = Next(_fieldPlace);
+            field = ListpackEntry.Read(_bytes[_fieldOffset..]);
+            _fieldOffset = Next(_fieldOffset);
         }
         else
         {
-            field = ListpackEntry.Read(_bytes[_place..]);
-            _place = Next(_place);
+            field = ListpackEntry.Read(_bytes[_offset..]);
+            _offset = Next(_offset);
         }
 
-        value = ListpackEntry.Read(_bytes[_place..]);
-        _place = Next(_place);
+        value = ListpackEntry.Read(_bytes[_offset..]);
+        _offset = Next(_offset);
         _unread--;
     }
 
@@ -95,7 +95,7 @@ internal ref struct StreamCursor
         var cursor = this;
         while (count < limit)
         {
-            while (cursor.TryPassNode(limit - count, out var entries))
+            while (cursor.TrySkipNode(limit - count, out var entries))
             {
                 count += entries;
             }
@@ -111,30 +111,30 @@ internal ref struct StreamCursor
         return count;
     }
 
-    private static long ReadNumber(ReadOnlySpan<byte> bytes, int place) => ListpackEntry.Read(bytes[place..]).Number;
+    private static long ReadNumber(ReadOnlySpan<byte> bytes, int offset) => ListpackEntry.Read(bytes[offset..]).Number;
 
-    private readonly int Next(int place)
+    private readonly int Next(int offset)
     {
-        var length = ListpackEntry.Length(_bytes[place..]);
-        return place + length + ListpackEntry.BackLengthBytes(length);
+        var length = ListpackEntry.Length(_bytes[offset..]);
+        return offset + length + ListpackEntry.BackLengthBytes(length);
     }
 
-    private readonly int Previous(int place)
+    private readonly int Previous(int offset)
     {
-        var length = ListpackEntry.ReadBackLength(_bytes, place);
-        return place - length - ListpackEntry.BackLengthBytes(length);
+        var length = ListpackEntry.ReadBackLength(_bytes, offset);
+        return offset - length - ListpackEntry.BackLengthBytes(length);
     }
 
     /// <summary>
     /// Skips the next node and outputs its entry count, if the cursor is at the end of a node and the next node lies entirely within the
     /// range and the limit.
     /// </summary>
-    private bool TryPassNode(int limit, out int entries)
+    private bool TrySkipNode(int limit, out int entries)
     {
         entries = 0;
         SkipUnread();
         var node = Node + 1;
-        if (_isReverse || _place != End || node + 1 >= _nodes.Count || _nodes[node + 1].Id > _last || _nodes[node].Count > limit)
+        if (_isReverse || _offset != End || node + 1 >= _nodes.Count || _nodes[node + 1].Id > _last || _nodes[node].Count > limit)
         {
             return false;
         }
@@ -148,7 +148,7 @@ internal ref struct StreamCursor
     private bool TryStep()
     {
         SkipUnread();
-        if (!_bytes.IsEmpty && _place < End)
+        if (!_bytes.IsEmpty && _offset < End)
         {
             return true;
         }
@@ -167,7 +167,7 @@ internal ref struct StreamCursor
     private bool TryStepBack()
     {
         _unread = 0;
-        var last = _bytes.IsEmpty ? 0 : Previous(EntryPlace);
+        var last = _bytes.IsEmpty ? 0 : Previous(EntryOffset);
         var elements = _bytes.IsEmpty ? 0 : ReadNumber(_bytes, last);
         if (elements == 0)
         {
@@ -182,10 +182,10 @@ internal ref struct StreamCursor
             elements = ReadNumber(_bytes, last);
         }
 
-        _place = last;
+        _offset = last;
         for (; elements > 0; elements--)
         {
-            _place = Previous(_place);
+            _offset = Previous(_offset);
         }
 
         return true;
@@ -197,35 +197,35 @@ internal ref struct StreamCursor
         ref readonly var node = ref _nodes[Node];
         _bytes = node.Listpack.Bytes;
         _nodeId = node.Id;
-        _place = Next(Next(Listpack.First));
-        _nodeFields = (int)ReadNumber(_bytes, _place);
-        _place = _nodeFieldsPlace = Next(_place);
+        _offset = Next(Next(Listpack.First));
+        _nodeFields = (int)ReadNumber(_bytes, _offset);
+        _offset = _nodeFieldsOffset = Next(_offset);
         for (var i = 0; i <= _nodeFields; i++)
         {
-            _place = Next(_place);
+            _offset = Next(_offset);
         }
     }
 
     /// <summary>Reads the header of an entry: its flags, ID, and field count.</summary>
-    private StreamFlags ReadHead()
+    private StreamFlags ReadHeader()
     {
-        EntryPlace = _place;
-        var flags = (StreamFlags)ReadNumber(_bytes, _place);
-        _place = Next(_place);
-        var milliseconds = (ulong)ReadNumber(_bytes, _place);
-        _place = Next(_place);
-        Id = unchecked(new StreamId(_nodeId.Milliseconds + milliseconds, _nodeId.Sequence + (ulong)ReadNumber(_bytes, _place)));
-        _place = Next(_place);
+        EntryOffset = _offset;
+        var flags = (StreamFlags)ReadNumber(_bytes, _offset);
+        _offset = Next(_offset);
+        var milliseconds = (ulong)ReadNumber(_bytes, _offset);
+        _offset = Next(_offset);
+        Id = unchecked(new StreamId(_nodeId.Milliseconds + milliseconds, _nodeId.Sequence + (ulong)ReadNumber(_bytes, _offset)));
+        _offset = Next(_offset);
         _hasSameFields = flags.HasFlag(StreamFlags.SameFields);
         if (_hasSameFields)
         {
             FieldCount = _nodeFields;
-            _fieldPlace = _nodeFieldsPlace;
+            _fieldOffset = _nodeFieldsOffset;
         }
         else
         {
-            FieldCount = (int)ReadNumber(_bytes, _place);
-            _place = Next(_place);
+            FieldCount = (int)ReadNumber(_bytes, _offset);
+            _offset = Next(_offset);
         }
 
         _unread = FieldCount + 1;
@@ -239,7 +239,7 @@ internal ref struct StreamCursor
         {
             for (var left = 1 + ((_unread - 1) * (_hasSameFields ? 1 : 2)); left > 0; left--)
             {
-                _place = Next(_place);
+                _offset = Next(_offset);
             }
 
             _unread = 0;

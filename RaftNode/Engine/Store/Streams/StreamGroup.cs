@@ -20,7 +20,7 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// The index of pending entries by delivery time. The index is built on first use, so groups that use neither <c>XNACK</c> nor
     /// <c>XREADGROUP CLAIM</c> avoid its cost.
     /// </summary>
-    private DeliveryOrder? _byDelivery;
+    private DeliveryIndex? _byDelivery;
 
     public byte[] Name { get; } = name;
 
@@ -45,14 +45,14 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// <summary>Gets all pending entries. Released entries come first, followed by the others in order of decreasing idle time.</summary>
     public IEnumerable<PendingEntry> ByDelivery => (_byDelivery ??= IndexDeliveries()).All;
 
-    public int Pieces => Pending.Count;
+    public int AllocationCount => Pending.Count;
 
     /// <summary>
     /// Returns the memory used by the group and its consumers, in bytes. No sampling is needed because all pending entries have the same
     /// size.
     /// </summary>
-    public long BytesTaken(long samples) => Name.Length + Pending.BytesTaken + (Pending.Count * PendingEntry.BytesTaken)
-        + (_byDelivery?.BytesTaken ?? 0) + Consumers.All.Sum(static consumer => consumer.Name.Length + consumer.Pending.BytesTaken);
+    public long GetMemoryUsage(long samples) => Name.Length + Pending.MemoryUsage + (Pending.Count * PendingEntry.MemoryUsage)
+        + (_byDelivery?.MemoryUsage ?? 0) + Consumers.All.Sum(static consumer => consumer.Name.Length + consumer.Pending.MemoryUsage);
 
     /// <summary>Adds a consumer and returns it, or returns <see langword="null"/> if a consumer with that name already exists.</summary>
     public StreamConsumer? TryAddConsumer(ReadOnlySpan<byte> name, long seenAt)
@@ -81,14 +81,14 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     }
 
     /// <summary>Returns the consumer that owns a pending entry, or <see langword="null"/> if the entry has no owner.</summary>
-    public StreamConsumer? OwnerOf(PendingEntry entry) => _numbers.GetValueOrDefault(entry.Owner);
+    public StreamConsumer? GetOwner(PendingEntry entry) => _numbers.GetValueOrDefault(entry.Owner);
 
     /// <summary>Adds a pending entry that isn't assigned to a consumer yet.</summary>
     public PendingEntry AddPending(StreamId id)
     {
         var entry = PendingEntry.Create(id);
         Pending.Add(entry);
-        Watcher?.Entered(entry);
+        Watcher?.OnAdded(entry);
         return entry;
     }
 
@@ -99,7 +99,7 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// <param name="consumer">The new owner.</param>
     /// <param name="deliveredAt">The time of the last delivery, in Unix milliseconds.</param>
     /// <param name="deliveries">The delivery count.</param>
-    public void Give(PendingEntry entry, StreamConsumer consumer, long deliveredAt, long deliveries) =>
+    public void Deliver(PendingEntry entry, StreamConsumer consumer, long deliveredAt, long deliveries) =>
         Assign(entry, consumer, deliveredAt, deliveries, ++_lastOrder);
 
     /// <summary>Releases a pending entry from its consumer so that any consumer can claim it immediately.</summary>
@@ -108,10 +108,10 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// <summary>Removes a pending entry from the group and frees it.</summary>
     public void Remove(PendingEntry entry)
     {
-        Watcher?.Leaving(entry);
+        Watcher?.OnRemoving(entry);
         _byDelivery?.Remove(entry);
         ReleasedCount -= entry.IsReleased ? 1 : 0;
-        OwnerOf(entry)?.Pending.Remove(entry);
+        GetOwner(entry)?.Pending.Remove(entry);
         Pending.Remove(entry);
         entry.Free();
     }
@@ -141,7 +141,7 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         for (var cursor = Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
         {
             var entry = new PendingEntry(cursor.Block);
-            var owner = OwnerOf(entry) is { } consumer ? copy.Consumers.Find(consumer.Name) : null;
+            var owner = GetOwner(entry) is { } consumer ? copy.Consumers.Find(consumer.Name) : null;
             copy.Assign(copy.AddPending(entry.Id), owner, entry.DeliveredAt, entry.Deliveries, entry.Order);
         }
 
@@ -165,25 +165,25 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
 
     private void Assign(PendingEntry entry, StreamConsumer? consumer, long deliveredAt, long deliveries, uint order)
     {
-        Watcher?.Leaving(entry);
+        Watcher?.OnRemoving(entry);
         _byDelivery?.Remove(entry);
         (entry.DeliveredAt, entry.Deliveries, entry.Order) = (deliveredAt, deliveries, order);
         var owner = consumer?.Number ?? PendingEntry.Released;
         if (entry.Owner != owner)
         {
             ReleasedCount += consumer is null ? 1 : entry.IsReleased ? -1 : 0;
-            OwnerOf(entry)?.Pending.Remove(entry);
+            GetOwner(entry)?.Pending.Remove(entry);
             entry.Owner = owner;
             consumer?.Pending.Add(entry);
         }
 
         _byDelivery?.Add(entry);
-        Watcher?.Entered(entry);
+        Watcher?.OnAdded(entry);
     }
 
-    private DeliveryOrder IndexDeliveries()
+    private DeliveryIndex IndexDeliveries()
     {
-        var index = new DeliveryOrder();
+        var index = new DeliveryIndex();
         for (var cursor = Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
         {
             index.Add(new PendingEntry(cursor.Block));

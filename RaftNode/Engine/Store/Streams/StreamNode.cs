@@ -21,10 +21,10 @@ internal struct StreamNode
     private const int MaxBytes = 1 << 30;
 
     /// <summary>The byte offset of the entry count in the listpack.</summary>
-    private const int CountPlace = Listpack.HeaderBytes;
+    private const int CountOffset = Listpack.HeaderBytes;
 
     /// <summary>The number of listpack elements in an entry header: the flags and the two parts of the ID.</summary>
-    private const int HeadElements = 3;
+    private const int HeaderElements = 3;
 
     private int _capacity;
 
@@ -36,15 +36,15 @@ internal struct StreamNode
     /// <summary>
     /// Gets or sets the one-based index of this node among the nodes shared with the last snapshot, or 0 if the node is newer.
     /// </summary>
-    public int SharedAs { get; set; }
+    public int SnapshotPosition { get; set; }
 
     public readonly Listpack Listpack => new(Block);
 
     /// <summary>Gets the number of entries, excluding deleted entries.</summary>
-    public readonly int Count => (int)Listpack[CountPlace].Number;
+    public readonly int Count => (int)Listpack[CountOffset].Number;
 
     /// <summary>Gets the number of deleted entries that still occupy space in the node.</summary>
-    public readonly int Deleted => (int)Listpack[Listpack.Next(CountPlace)].Number;
+    public readonly int Deleted => (int)Listpack[Listpack.Next(CountOffset)].Number;
 
     /// <summary>Gets the ID of the last entry in the node, even if that entry has been deleted.</summary>
     public readonly StreamId LastId
@@ -52,25 +52,25 @@ internal struct StreamNode
         get
         {
             var listpack = Listpack;
-            var place = listpack.Previous(listpack.End);
-            for (var left = listpack[place].Number; left > 0; left--)
+            var offset = listpack.Previous(listpack.End);
+            for (var left = listpack[offset].Number; left > 0; left--)
             {
-                place = listpack.Previous(place);
+                offset = listpack.Previous(offset);
             }
 
-            var milliseconds = listpack.Next(place);
-            return IdOf(listpack[milliseconds].Number, listpack[listpack.Next(milliseconds)].Number);
+            var milliseconds = listpack.Next(offset);
+            return GetEntryId(listpack[milliseconds].Number, listpack[listpack.Next(milliseconds)].Number);
         }
     }
 
     /// <summary>Gets the memory used by the node, in bytes.</summary>
-    public readonly int BytesTaken => Heap.Taken(_capacity);
+    public readonly int MemoryUsage => Heap.GetFootprint(_capacity);
 
     /// <summary>Creates a node that contains only the master entry. The caller must add the first entry next.</summary>
     public static StreamNode Create<TFields>(StreamId id, in TFields fields)
         where TFields : struct, IFieldSource
     {
-        var bytes = (long)Listpack.LeastBytes + ((HeadElements + 1) * ListpackEntry.MaxOverheadBytes);
+        var bytes = (long)Listpack.MinBytes + ((HeaderElements + 1) * ListpackEntry.MaxOverheadBytes);
         for (var i = 0; i < fields.FieldCount; i++)
         {
             bytes += fields[2 * i].Length + ListpackEntry.MaxOverheadBytes;
@@ -102,11 +102,11 @@ internal struct StreamNode
     public readonly void Free() => Heap.Free(Block, _capacity);
 
     /// <summary>Returns the ID of an entry, given its deltas from the node's ID.</summary>
-    public readonly StreamId IdOf(long milliseconds, long sequence) =>
+    public readonly StreamId GetEntryId(long milliseconds, long sequence) =>
         unchecked(new StreamId(Id.Milliseconds + (ulong)milliseconds, Id.Sequence + (ulong)sequence));
 
     /// <summary>Releases the node's spare capacity. Call this method when no more entries will be appended.</summary>
-    public void Close()
+    public void TrimExcess()
     {
         var bytes = Listpack.TotalBytes;
         if (bytes < _capacity)
@@ -123,7 +123,7 @@ internal struct StreamNode
     public void Add<TFields>(StreamId id, in TFields fields, int bytes)
         where TFields : struct, IFieldSource
     {
-        var elements = HeadElements + 2 + (2 * fields.FieldCount);
+        var elements = HeaderElements + 2 + (2 * fields.FieldCount);
         Reserve(bytes + (elements * ListpackEntry.MaxOverheadBytes));
         AddToCounts(entries: 1, deleted: 0);
         var hasSameFields = HasSameFields(fields);
@@ -141,7 +141,7 @@ internal struct StreamNode
             writer.Write(fields[i]);
         }
 
-        writer.Write(HeadElements + (hasSameFields ? fields.FieldCount : 1 + (2L * fields.FieldCount)));
+        writer.Write(HeaderElements + (hasSameFields ? fields.FieldCount : 1 + (2L * fields.FieldCount)));
         writer.End();
     }
 
@@ -149,7 +149,7 @@ internal struct StreamNode
     /// Sets the deleted flag of the entry at the given offset. The flags always occupy one byte, so they can be updated in place. The
     /// caller must update the counts separately.
     /// </summary>
-    public readonly void MarkDeleted(int place) => Block.Field<byte>(place) |= (byte)StreamFlags.Deleted;
+    public readonly void MarkDeleted(int offset) => Block.Field<byte>(offset) |= (byte)StreamFlags.Deleted;
 
     /// <summary>Updates the node's counts after entries have been marked as deleted. At least one live entry must remain.</summary>
     public void CountDeleted(int count)
@@ -161,17 +161,17 @@ internal struct StreamNode
     /// <summary>Returns an upper bound for the size of an entry that is stored in a node by itself, in bytes.</summary>
     /// <param name="fieldCount">The number of fields in the entry.</param>
     /// <param name="bytes">The total length of the fields and values, in bytes.</param>
-    public static long MostBytesOf(int fieldCount, long bytes) =>
-        bytes + (((2L * fieldCount) + (2 * (HeadElements + 1))) * ListpackEntry.MaxOverheadBytes);
+    public static long GetMaxEntryBytes(int fieldCount, long bytes) =>
+        bytes + (((2L * fieldCount) + (2 * (HeaderElements + 1))) * ListpackEntry.MaxOverheadBytes);
 
     /// <summary>
     /// Returns whether an entry of the given size can be appended. The rule is the same as in Redis, so nodes have the same sizes.
     /// </summary>
     public readonly bool HasRoomFor(int fieldCount, int bytes, StoreSettings settings)
     {
-        var most = settings.StreamNodeMaxBytes is > 0 and <= MaxBytes and var wanted ? wanted : MaxBytes;
-        return Listpack.TotalBytes + (long)bytes < most
-            && Listpack.TotalBytes + MostBytesOf(fieldCount, bytes) <= settings.MaxPackedBytes
+        var maxBytes = settings.StreamNodeMaxBytes is > 0 and <= MaxBytes and var wanted ? wanted : MaxBytes;
+        return Listpack.TotalBytes + (long)bytes < maxBytes
+            && Listpack.TotalBytes + GetMaxEntryBytes(fieldCount, bytes) <= settings.MaxPackedBytes
             && (settings.StreamNodeMaxEntries == 0 || Count + Deleted < settings.StreamNodeMaxEntries);
     }
 
@@ -191,10 +191,10 @@ internal struct StreamNode
 
     private readonly void AddToCounts(int entries, int deleted)
     {
-        SetNumber(CountPlace, Count + entries);
+        SetNumber(CountOffset, Count + entries);
         if (deleted != 0)
         {
-            SetNumber(Listpack.Next(CountPlace), Deleted + deleted);
+            SetNumber(Listpack.Next(CountOffset), Deleted + deleted);
         }
     }
 
@@ -202,26 +202,26 @@ internal struct StreamNode
     /// Replaces the integer at the given offset, shifting the following bytes if its encoded size changes. The node must have enough
     /// capacity.
     /// </summary>
-    private readonly void SetNumber(int place, long number)
+    private readonly void SetNumber(int offset, long number)
     {
         var end = Listpack.TotalBytes;
-        var (old, size) = (Listpack.Next(place) - place, ListpackEntry.SizeOf(number));
+        var (old, size) = (Listpack.Next(offset) - offset, ListpackEntry.SizeOf(number));
         if (old != size)
         {
             var all = Block.Span(Math.Max(end, end + size - old));
-            all[(place + old)..end].CopyTo(all[(place + size)..]);
+            all[(offset + old)..end].CopyTo(all[(offset + size)..]);
             Block.Field<int>(0) = end + size - old;
         }
 
-        ListpackEntry.Write(Block.Span(place + size)[place..], number);
+        ListpackEntry.Write(Block.Span(offset + size)[offset..], number);
     }
 
     private readonly bool HasSameFields<TFields>(in TFields fields)
         where TFields : struct, IFieldSource
     {
         var listpack = Listpack;
-        var place = listpack.Next(listpack.Next(CountPlace));
-        if (listpack[place].Number != fields.FieldCount)
+        var offset = listpack.Next(listpack.Next(CountOffset));
+        if (listpack[offset].Number != fields.FieldCount)
         {
             return false;
         }
@@ -229,8 +229,8 @@ internal struct StreamNode
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         for (var i = 0; i < fields.FieldCount; i++)
         {
-            place = listpack.Next(place);
-            if (!listpack[place].Text(scratch).SequenceEqual(fields[2 * i]))
+            offset = listpack.Next(offset);
+            if (!listpack[offset].Text(scratch).SequenceEqual(fields[2 * i]))
             {
                 return false;
             }

@@ -10,28 +10,28 @@ namespace RaftNode.Store.Streams;
 /// </remarks>
 internal sealed class StreamNodes
 {
-    private const int FirstCapacity = 2;
+    private const int InitialCapacity = 2;
 
     /// <summary>The ratio of capacity to node count at which the ring buffer shrinks.</summary>
-    private const int SpareFactor = 8;
+    private const int ShrinkFactor = 8;
 
-    private StreamNode[] _nodes = new StreamNode[FirstCapacity];
+    private StreamNode[] _nodes = new StreamNode[InitialCapacity];
     private int _first;
     private INodeSnapshot? _snapshot;
 
     public int Count { get; private set; }
 
     /// <summary>Gets the memory used by the ring buffer in bytes, excluding the listpacks of the nodes.</summary>
-    public long BytesTaken => _nodes.Length * (long)Unsafe.SizeOf<StreamNode>();
+    public long MemoryUsage => _nodes.Length * (long)Unsafe.SizeOf<StreamNode>();
 
     /// <summary>Gets a read-only reference to the node at the given index.</summary>
     public ref readonly StreamNode this[int number] => ref NodeAt(number);
 
     /// <summary>Returns a writable reference to a node. If a snapshot still needs to read the node, the node is copied first.</summary>
-    public ref StreamNode Own(int number)
+    public ref StreamNode GetWritable(int number)
     {
         ref var node = ref NodeAt(number);
-        if (IsKept(ref node))
+        if (IsRetained(ref node))
         {
             node = node.Copy();
         }
@@ -54,7 +54,7 @@ internal sealed class StreamNodes
     public void Remove(int number)
     {
         var node = NodeAt(number);
-        if (!IsKept(ref node))
+        if (!IsRetained(ref node))
         {
             node.Free();
         }
@@ -77,9 +77,9 @@ internal sealed class StreamNodes
         }
 
         Count--;
-        if (_nodes.Length > FirstCapacity && Count <= _nodes.Length / SpareFactor)
+        if (_nodes.Length > InitialCapacity && Count <= _nodes.Length / ShrinkFactor)
         {
-            SetCapacity((int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(FirstCapacity, Count * 2)));
+            SetCapacity((int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(InitialCapacity, Count * 2)));
         }
     }
 
@@ -115,7 +115,7 @@ internal sealed class StreamNodes
         var nodes = new StreamNode[Count];
         for (var i = 0; i < Count; i++)
         {
-            NodeAt(i).SharedAs = i + 1;
+            NodeAt(i).SnapshotPosition = i + 1;
             nodes[i] = NodeAt(i);
         }
 
@@ -133,7 +133,7 @@ internal sealed class StreamNodes
         }
     }
 
-    private bool IsKept(ref StreamNode node) => node.SharedAs > 0 && _snapshot is not null && _snapshot.Keeps(node.SharedAs - 1);
+    private bool IsRetained(ref StreamNode node) => node.SnapshotPosition > 0 && _snapshot is not null && _snapshot.TryRetain(node.SnapshotPosition - 1);
 
     private ref StreamNode NodeAt(int number) => ref _nodes[(_first + number) & (_nodes.Length - 1)];
 

@@ -30,7 +30,7 @@ internal sealed class StreamProducers(ProducerLimits limits)
     /// <summary>Gets the number of records, including expired records.</summary>
     public int Count => _byName.Count;
 
-    public long BytesTaken => _recordBytes + _byName.Bytes + _byTime.Bytes + _byProducer.Bytes;
+    public long MemoryUsage => _recordBytes + _byName.Bytes + _byTime.Bytes + _byProducer.Bytes;
 
     /// <summary>Gets all records, grouped by producer and ordered from oldest to newest.</summary>
     public IEnumerable<ProducerRecord> All
@@ -51,7 +51,7 @@ internal sealed class StreamProducers(ProducerLimits limits)
         {
             for (var start = 0; start < Count;)
             {
-                var end = RankOf(At(start), byte.MaxValue);
+                var end = GetRank(At(start), byte.MaxValue);
                 yield return (At(end - 1), end - start);
                 start = end;
             }
@@ -86,10 +86,10 @@ internal sealed class StreamProducers(ProducerLimits limits)
         _byName.Add(0, record.Block);
         _byTime.Add(id.Milliseconds, record.Block);
         _byProducer.Add(0, record.Block);
-        _recordBytes += Heap.Taken(record.ByteCount);
+        _recordBytes += Heap.GetFootprint(record.ByteCount);
         Added++;
-        var oldest = RankOf(record, 0);
-        if (_byProducer.RankOf(0, record.ProducerKey) - oldest >= Limits.Size)
+        var oldest = GetRank(record, 0);
+        if (_byProducer.GetRank(0, record.ProducerKey) - oldest >= Limits.Size)
         {
             Remove(At(oldest));
         }
@@ -146,15 +146,15 @@ internal sealed class StreamProducers(ProducerLimits limits)
     /// Returns the rank at which a producer's records start or end. Pass 0x00 as <paramref name="orderByte"/> for the start, or 0xFF for
     /// the end.
     /// </summary>
-    private int RankOf(ProducerRecord record, byte orderByte)
+    private int GetRank(ProducerRecord record, byte orderByte)
     {
         var key = record.ProducerKey.ToArray();
         key.AsSpan(^sizeof(ulong)..).Fill(orderByte);
-        return _byProducer.RankOf(0, key);
+        return _byProducer.GetRank(0, key);
     }
 
     private ProducerRecord? Find(ProducerRecord probe) =>
-        _byName.At(_byName.RankOf(0, probe.NameKey)) is { IsEnd: false } at && NameLayout.KeyOf(at.Block).SequenceEqual(probe.NameKey)
+        _byName.At(_byName.GetRank(0, probe.NameKey)) is { IsEnd: false } at && NameLayout.GetKey(at.Block).SequenceEqual(probe.NameKey)
             ? new ProducerRecord(at.Block)
             : null;
 
@@ -163,17 +163,17 @@ internal sealed class StreamProducers(ProducerLimits limits)
         _byName.Remove(0, record.Block);
         _byTime.Remove(record.Id.Milliseconds, record.Block);
         _byProducer.Remove(0, record.Block);
-        _recordBytes -= Heap.Taken(record.ByteCount);
+        _recordBytes -= Heap.GetFootprint(record.ByteCount);
         record.Free();
     }
 
     private readonly struct NameLayout : IBlockLayout
     {
-        public static ReadOnlySpan<byte> KeyOf(Address block) => new ProducerRecord(block).NameKey;
+        public static ReadOnlySpan<byte> GetKey(Address block) => new ProducerRecord(block).NameKey;
     }
 
     private readonly struct ProducerLayout : IBlockLayout
     {
-        public static ReadOnlySpan<byte> KeyOf(Address block) => new ProducerRecord(block).ProducerKey;
+        public static ReadOnlySpan<byte> GetKey(Address block) => new ProducerRecord(block).ProducerKey;
     }
 }

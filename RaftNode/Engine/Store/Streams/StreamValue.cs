@@ -32,22 +32,22 @@ internal sealed class StreamValue : IExtendedValue
 
     public bool IsExtended => Producers is not null || HasReleasedEntries;
 
-    public int Pieces =>
+    public int AllocationCount =>
         (int)Math.Min(int.MaxValue, Nodes.Count + Groups.All.Sum(static group => (long)group.Pending.Count) + (Producers?.Count ?? 0));
 
     /// <summary>Returns a cursor over all entries.</summary>
-    public StreamCursor Walk() => Walk(StreamId.Zero, StreamId.Last);
+    public StreamCursor CreateCursor() => CreateCursor(StreamId.Zero, StreamId.Last);
 
     /// <summary>Returns a cursor over the entries in an inclusive range of IDs, optionally in reverse order.</summary>
-    public StreamCursor Walk(StreamId first, StreamId last, bool isReverse = false) => new(Nodes, first, last, isReverse);
+    public StreamCursor CreateCursor(StreamId first, StreamId last, bool isReverse = false) => new(Nodes, first, last, isReverse);
 
     /// <summary>Returns whether the stream contains an entry with the given ID.</summary>
-    public bool Has(StreamId id) => Walk(id, id).MoveNext();
+    public bool Contains(StreamId id) => CreateCursor(id, id).MoveNext();
 
     /// <summary>Returns the ID of the last entry that hasn't been deleted, or <c>0-0</c> if the stream is empty.</summary>
     public StreamId LastPresentId()
     {
-        var cursor = Walk(StreamId.Zero, StreamId.Last, isReverse: true);
+        var cursor = CreateCursor(StreamId.Zero, StreamId.Last, isReverse: true);
         return cursor.MoveNext() ? cursor.Id : StreamId.Zero;
     }
 
@@ -66,7 +66,7 @@ internal sealed class StreamValue : IExtendedValue
             bytes += fields[i].Length;
         }
 
-        if (StreamNode.MostBytesOf(fields.FieldCount, bytes) > settings.MaxPackedBytes)
+        if (StreamNode.GetMaxEntryBytes(fields.FieldCount, bytes) > settings.MaxPackedBytes)
         {
             return false;
         }
@@ -75,15 +75,15 @@ internal sealed class StreamValue : IExtendedValue
         {
             if (Nodes.Count > 0)
             {
-                Nodes.Own(Nodes.Count - 1).Close();
+                Nodes.GetWritable(Nodes.Count - 1).TrimExcess();
             }
 
             Nodes.Add(StreamNode.Create(id, fields));
         }
 
-        Nodes.Own(Nodes.Count - 1).Add(id, fields, (int)bytes);
+        Nodes.GetWritable(Nodes.Count - 1).Add(id, fields, (int)bytes);
         Length++;
-        EntriesAdded = CountOneMore(EntriesAdded);
+        EntriesAdded = SaturatingIncrement(EntriesAdded);
         LastId = id;
         if (Length == 1)
         {
@@ -96,7 +96,7 @@ internal sealed class StreamValue : IExtendedValue
     /// <summary>Deletes an entry. Returns <see langword="false"/> if the entry doesn't exist.</summary>
     public bool Delete(StreamId id)
     {
-        var cursor = Walk(id, id);
+        var cursor = CreateCursor(id, id);
         if (!cursor.MoveNext())
         {
             return false;
@@ -108,8 +108,8 @@ internal sealed class StreamValue : IExtendedValue
         }
         else
         {
-            ref var node = ref Nodes.Own(cursor.Node);
-            node.MarkDeleted(cursor.EntryPlace);
+            ref var node = ref Nodes.GetWritable(cursor.Node);
+            node.MarkDeleted(cursor.EntryOffset);
             node.CountDeleted(1);
         }
 
@@ -117,7 +117,7 @@ internal sealed class StreamValue : IExtendedValue
         MaxDeletedId = id > MaxDeletedId ? id : MaxDeletedId;
         if (id == FirstId || Length == 0)
         {
-            FindFirst();
+            UpdateFirstId();
         }
 
         return true;
@@ -137,7 +137,7 @@ internal sealed class StreamValue : IExtendedValue
 
             if (!Covers(trim, 0))
             {
-                removed += trim.IsRough ? 0 : TrimNode(0, trim, tryRemove: null);
+                removed += trim.IsApproximate ? 0 : TrimNode(0, trim, tryRemove: null);
                 break;
             }
 
@@ -148,7 +148,7 @@ internal sealed class StreamValue : IExtendedValue
 
         if (removed > 0)
         {
-            FindFirst();
+            UpdateFirstId();
         }
 
         return removed;
@@ -167,8 +167,8 @@ internal sealed class StreamValue : IExtendedValue
     public long Trim(in StreamTrim trim, StreamId last, Func<StreamId, bool> tryRemove)
     {
         var removed = 0L;
-        var goesOn = true;
-        for (var number = 0; goesOn && number < Nodes.Count && Nodes[number].Id <= last && !(Length <= trim.MaxLength);)
+        var shouldContinue = true;
+        for (var number = 0; shouldContinue && number < Nodes.Count && Nodes[number].Id <= last && !(Length <= trim.MaxLength);)
         {
             if (trim.Limit > 0 && removed + Nodes[number].Count > trim.Limit)
             {
@@ -176,14 +176,14 @@ internal sealed class StreamValue : IExtendedValue
             }
 
             var nodes = Nodes.Count;
-            goesOn = Covers(trim, number);
+            shouldContinue = Covers(trim, number);
             removed += TrimNode(number, trim, tryRemove);
             number += Nodes.Count == nodes ? 1 : 0;
         }
 
         if (removed > 0)
         {
-            FindFirst();
+            UpdateFirstId();
         }
 
         return removed;
@@ -207,17 +207,17 @@ internal sealed class StreamValue : IExtendedValue
     /// Returns the pending entries that <c>XREADGROUP CLAIM</c> can claim from a group, in delivery order. Deleted entries are skipped.
     /// </summary>
     public IEnumerable<PendingEntry> Claimable(StreamGroup group, long minIdle, long now) =>
-        group.ByDelivery.TakeWhile(entry => minIdle == 0 || now - entry.DeliveredAt >= minIdle).Where(entry => Has(entry.Id));
+        group.ByDelivery.TakeWhile(entry => minIdle == 0 || now - entry.DeliveredAt >= minIdle).Where(entry => Contains(entry.Id));
 
     /// <summary>
     /// Returns the ID of the first node, or the maximum ID if there are no nodes. All entries with lower IDs have been removed.
     /// </summary>
-    public StreamId FirstIdOfNodes() => Nodes.Count > 0 ? Nodes[0].Id : StreamId.Last;
+    public StreamId GetFirstNodeId() => Nodes.Count > 0 ? Nodes[0].Id : StreamId.Last;
 
     /// <summary>
     /// Returns the one-based position of an ID among all entries ever added, or <see langword="null"/> if the position can't be determined.
     /// </summary>
-    public long? PositionOf(StreamId id)
+    public long? GetPosition(StreamId id)
     {
         if (EntriesAdded == 0)
         {
@@ -242,17 +242,17 @@ internal sealed class StreamValue : IExtendedValue
     /// <summary>
     /// Returns the number of entries that a consumer group hasn't read yet, or <see langword="null"/> if the number is unknown.
     /// </summary>
-    public long? LagOf(StreamGroup group) =>
+    public long? GetLag(StreamGroup group) =>
         EntriesAdded == 0 ? 0
         : group.EntriesRead is { } read && !HasGapsFrom(group.LastId) ? EntriesAdded - read
-        : EntriesAdded - PositionOf(group.LastId);
+        : EntriesAdded - GetPosition(group.LastId);
 
     /// <summary>Advances a consumer group's last delivered ID and read counter after an entry is delivered.</summary>
     public void Advance(StreamGroup group, StreamId id)
     {
         if (id > group.LastId)
         {
-            group.EntriesRead = group.EntriesRead is { } read && !HasGapsFrom(id) ? CountOneMore(read) : PositionOf(id);
+            group.EntriesRead = group.EntriesRead is { } read && !HasGapsFrom(id) ? SaturatingIncrement(read) : GetPosition(id);
             group.LastId = id;
         }
     }
@@ -281,17 +281,17 @@ internal sealed class StreamValue : IExtendedValue
         return copy;
     }
 
-    public long BytesTaken(long samples)
+    public long GetMemoryUsage(long samples)
     {
-        var looked = (int)Math.Clamp(samples, Math.Min(1, Nodes.Count), Nodes.Count);
+        var sampled = (int)Math.Clamp(samples, Math.Min(1, Nodes.Count), Nodes.Count);
         var bytes = 0L;
-        for (var i = 0; i < looked; i++)
+        for (var i = 0; i < sampled; i++)
         {
-            bytes += Nodes[i].BytesTaken;
+            bytes += Nodes[i].MemoryUsage;
         }
 
-        return Nodes.BytesTaken + (looked == 0 ? 0 : (long)((double)bytes / looked * Nodes.Count))
-            + Groups.All.Sum(group => group.BytesTaken(samples)) + (Producers?.BytesTaken ?? 0);
+        return Nodes.MemoryUsage + (sampled == 0 ? 0 : (long)((double)bytes / sampled * Nodes.Count))
+            + Groups.All.Sum(group => group.GetMemoryUsage(samples)) + (Producers?.MemoryUsage ?? 0);
     }
 
     public void Free()
@@ -305,9 +305,9 @@ internal sealed class StreamValue : IExtendedValue
     }
 
     /// <summary>Recomputes <see cref="FirstId"/> after entries have been removed.</summary>
-    public void FindFirst()
+    public void UpdateFirstId()
     {
-        var cursor = Walk();
+        var cursor = CreateCursor();
         FirstId = cursor.MoveNext() ? cursor.Id : StreamId.Zero;
     }
 
@@ -315,7 +315,7 @@ internal sealed class StreamValue : IExtendedValue
     /// Increments a counter without overflowing. Clients can set the counter to its maximum, and a negative value would be rejected on
     /// replay.
     /// </summary>
-    private static long CountOneMore(long count) => count < long.MaxValue ? count + 1 : count;
+    private static long SaturatingIncrement(long count) => count < long.MaxValue ? count + 1 : count;
 
     /// <summary>
     /// Removes the entries of one node that the trim threshold selects and the optional callback accepts. Returns the number of entries
@@ -323,14 +323,14 @@ internal sealed class StreamValue : IExtendedValue
     /// </summary>
     private long TrimNode(int number, in StreamTrim trim, Func<StreamId, bool>? tryRemove)
     {
-        ref var node = ref Nodes.Own(number);
+        ref var node = ref Nodes.GetWritable(number);
         var removed = 0;
-        var cursor = Walk(node.Id, StreamId.Last);
-        while (cursor.MoveNext() && cursor.Node == number && (trim.MaxLength is { } most ? Length > most : cursor.Id < trim.FirstId))
+        var cursor = CreateCursor(node.Id, StreamId.Last);
+        while (cursor.MoveNext() && cursor.Node == number && (trim.MaxLength is { } maxLength ? Length > maxLength : cursor.Id < trim.FirstId))
         {
             if (tryRemove?.Invoke(cursor.Id) != false)
             {
-                node.MarkDeleted(cursor.EntryPlace);
+                node.MarkDeleted(cursor.EntryOffset);
                 Length--;
                 removed++;
             }
@@ -350,5 +350,5 @@ internal sealed class StreamValue : IExtendedValue
 
     /// <summary>Returns whether the trim threshold selects every entry in a node.</summary>
     private bool Covers(in StreamTrim trim, int number) =>
-        trim.MaxLength is { } most ? Length - Nodes[number].Count >= most : Nodes[number].LastId < trim.FirstId;
+        trim.MaxLength is { } maxLength ? Length - Nodes[number].Count >= maxLength : Nodes[number].LastId < trim.FirstId;
 }

@@ -17,27 +17,27 @@ namespace RaftNode.Store.Tables;
 internal unsafe struct Bucket
 {
     public const int Bytes = Heap.CacheLineBytes;
-    public const int Places = 7;
+    public const int Slots = 7;
 
-    private const int LinkPlace = Places - 1;
+    private const int LinkSlot = Slots - 1;
     private const ulong ChainFlag = 1UL << 56;
     private const ulong EveryTag = 0x00_01_01_01_01_01_01_01;
     private const ulong HighBits = 0x00_80_80_80_80_80_80_80;
 
     private ulong _control;
-    private fixed long _blocks[Places];
+    private fixed long _blocks[Slots];
 
     /// <summary>Returns the tag for a hash. The tag uses the high bits of the hash because the low bits select the bucket.</summary>
-    public static byte TagOf(ulong hash) => (byte)((hash >> 56) | 0x80);
+    public static byte GetTag(ulong hash) => (byte)((hash >> 56) | 0x80);
 
     public readonly bool IsChained => (_control & ChainFlag) != 0;
 
     public readonly bool IsEmpty => _control == 0;
 
     /// <summary>Gets the next bucket in the overflow chain, or <see langword="null"/> if there is none.</summary>
-    public readonly Bucket* Next => IsChained ? (Bucket*)_blocks[LinkPlace] : null;
+    public readonly Bucket* Next => IsChained ? (Bucket*)_blocks[LinkSlot] : null;
 
-    /// <summary>Gets a bit mask of the used slots. Use <see cref="TakePlace"/> to iterate over the mask.</summary>
+    /// <summary>Gets a bit mask of the used slots. Use <see cref="TakeSlot"/> to iterate over the mask.</summary>
     public readonly ulong Used => _control & HighBits;
 
     public readonly int Count => BitOperations.PopCount(Used);
@@ -54,17 +54,17 @@ internal unsafe struct Bucket
 
     /// <summary>Removes the lowest slot from a bit mask and returns the index of that slot.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int TakePlace(ref ulong places)
+    public static int TakeSlot(ref ulong slots)
     {
-        var place = BitOperations.TrailingZeroCount(places) >> 3;
-        places &= places - 1;
-        return place;
+        var slot = BitOperations.TrailingZeroCount(slots) >> 3;
+        slots &= slots - 1;
+        return slot;
     }
 
-    public readonly Address Block(int place) => new((nint)_blocks[place]);
+    public readonly Address Block(int slot) => new((nint)_blocks[slot]);
 
     /// <summary>Replaces the block in a slot with another block that has the same key.</summary>
-    public void Replace(int place, Address block) => _blocks[place] = block.Value;
+    public void Replace(int slot, Address block) => _blocks[slot] = block.Value;
 
     /// <summary>Adds a block to a free slot. Returns <see langword="false"/> if the bucket is full.</summary>
     public bool TryAdd(byte tag, Address block)
@@ -80,16 +80,16 @@ internal unsafe struct Bucket
             return false;
         }
 
-        var place = TakePlace(ref free);
-        _control |= (ulong)tag << (place * 8);
-        _blocks[place] = block.Value;
+        var slot = TakeSlot(ref free);
+        _control |= (ulong)tag << (slot * 8);
+        _blocks[slot] = block.Value;
         return true;
     }
 
-    public void Remove(int place)
+    public void Remove(int slot)
     {
-        _control &= ~(0xffUL << (place * 8));
-        _blocks[place] = 0;
+        _control &= ~(0xffUL << (slot * 8));
+        _blocks[slot] = 0;
     }
 
     /// <summary>
@@ -97,21 +97,21 @@ internal unsafe struct Bucket
     /// </summary>
     public void Chain(Bucket* next)
     {
-        var tag = (byte)(_control >> (LinkPlace * 8));
+        var tag = (byte)(_control >> (LinkSlot * 8));
         if (tag != 0)
         {
-            next->TryAdd(tag, Block(LinkPlace));
+            next->TryAdd(tag, Block(LinkSlot));
         }
 
-        _control = (_control & ~(0xffUL << (LinkPlace * 8))) | ChainFlag;
-        _blocks[LinkPlace] = (long)next;
+        _control = (_control & ~(0xffUL << (LinkSlot * 8))) | ChainFlag;
+        _blocks[LinkSlot] = (long)next;
     }
 
     /// <summary>Removes the link to the overflow bucket. The caller must free the overflow bucket.</summary>
     public void Unchain()
     {
         _control &= ~ChainFlag;
-        _blocks[LinkPlace] = 0;
+        _blocks[LinkSlot] = 0;
     }
 
     public void Clear() => this = default;

@@ -46,7 +46,7 @@ internal sealed unsafe class BucketStore
         if ((Count & SegmentMask) == 0 && Count > 0)
         {
             var segment = Count >> SegmentBits;
-            Heap.FreeLines(new Address(_segments[segment]), SegmentBuckets * Bucket.Bytes);
+            Heap.FreeAligned(new Address(_segments[segment]), SegmentBuckets * Bucket.Bytes);
             _segments[segment] = 0;
         }
         else if (Count < SegmentBuckets && Count <= _firstCapacity / 4)
@@ -60,7 +60,7 @@ internal sealed unsafe class BucketStore
         ResizeFirst(0);
         for (var i = 1; i < _segments.Length && _segments[i] != 0; i++)
         {
-            Heap.FreeLines(new Address(_segments[i]), SegmentBuckets * Bucket.Bytes);
+            Heap.FreeAligned(new Address(_segments[i]), SegmentBuckets * Bucket.Bytes);
         }
 
         _segments = new nint[1];
@@ -78,12 +78,12 @@ internal sealed unsafe class BucketStore
     private void ResizeFirst(int capacity)
     {
         var old = new Address(_segments[0]);
-        var resized = capacity == 0 ? Address.None : Heap.AllocateLines(capacity * Bucket.Bytes);
+        var resized = capacity == 0 ? Address.None : Heap.AllocateAligned(capacity * Bucket.Bytes);
         if (!old.IsNone)
         {
             var kept = Math.Min(capacity, Math.Min(Count, _firstCapacity)) * Bucket.Bytes;
             old.Span(kept).CopyTo(resized.Span(kept));
-            Heap.FreeLines(old, _firstCapacity * Bucket.Bytes);
+            Heap.FreeAligned(old, _firstCapacity * Bucket.Bytes);
         }
 
         _segments[0] = resized.Value;
@@ -98,6 +98,6 @@ internal sealed unsafe class BucketStore
             Array.Resize(ref _segments, segment * 2);
         }
 
-        _segments[segment] = Heap.AllocateLines(SegmentBuckets * Bucket.Bytes).Value;
+        _segments[segment] = Heap.AllocateAligned(SegmentBuckets * Bucket.Bytes).Value;
     }
 }

@@ -21,22 +21,22 @@ internal sealed unsafe class HashIndex<TLayout>
     /// <summary>
     /// The maximum load factor, in blocks per two buckets. A higher value makes overflow chains common, and a lower value wastes memory.
     /// </summary>
-    private const int MostInTwoBuckets = 9;
+    private const int MaxPerTwoBuckets = 9;
 
     /// <summary>
     /// The minimum load factor, in blocks per two buckets. The value is far enough below the maximum that the table doesn't alternate
     /// between growing and shrinking.
     /// </summary>
-    private const int LeastInTwoBuckets = 4;
+    private const int MinPerTwoBuckets = 4;
 
     /// <summary>
     /// The number of positions in a bucket chain that random selection considers. Nearly all chains are shorter, and blocks beyond this
     /// position can't be selected.
     /// </summary>
-    private const int MostDrawn = 2 * Bucket.Places;
+    private const int MaxPickPositions = 2 * Bucket.Slots;
 
     /// <summary>The index overhead per block at the average load factor, in bytes.</summary>
-    public const int BytesInPlace = Bucket.Bytes * 4 / (MostInTwoBuckets + LeastInTwoBuckets);
+    public const int BytesPerItem = Bucket.Bytes * 4 / (MaxPerTwoBuckets + MinPerTwoBuckets);
 
     private readonly BucketStore _buckets = new();
     private int _mask;
@@ -56,18 +56,18 @@ internal sealed unsafe class HashIndex<TLayout>
     public long Bytes => _buckets.Bytes;
 
     /// <summary>Computes the hash of a key, which the other methods of the index take as an argument.</summary>
-    public static ulong HashOf(ReadOnlySpan<byte> key) => SipHash.Of(key);
+    public static ulong ComputeHash(ReadOnlySpan<byte> key) => SipHash.Compute(key);
 
     /// <summary>Returns the block with the given key, or <see cref="Address.None"/> if there is none.</summary>
     public Address Find(ReadOnlySpan<byte> key, ulong hash)
     {
-        for (var bucket = BucketOf(hash); bucket != null; bucket = bucket->Next)
+        for (var bucket = GetBucket(hash); bucket != null; bucket = bucket->Next)
         {
-            var places = bucket->Matches(Bucket.TagOf(hash));
-            while (places != 0)
+            var slots = bucket->Matches(Bucket.GetTag(hash));
+            while (slots != 0)
             {
-                var block = bucket->Block(Bucket.TakePlace(ref places));
-                if (TLayout.KeyOf(block).SequenceEqual(key))
+                var block = bucket->Block(Bucket.TakeSlot(ref slots));
+                if (TLayout.GetKey(block).SequenceEqual(key))
                 {
                     return block;
                 }
@@ -85,16 +85,16 @@ internal sealed unsafe class HashIndex<TLayout>
     {
         foreach (var hash in hashes)
         {
-            Sse.Prefetch0(BucketOf(hash));
+            Sse.Prefetch0(GetBucket(hash));
         }
 
         foreach (var hash in hashes)
         {
-            var bucket = BucketOf(hash);
-            var places = bucket->Matches(Bucket.TagOf(hash));
+            var bucket = GetBucket(hash);
+            var slots = bucket->Matches(Bucket.GetTag(hash));
 
             // A prefetch never faults, so the address can be null or past the end of the block.
-            var next = places == 0 ? (byte*)bucket->Next : (byte*)bucket->Block(Bucket.TakePlace(ref places)).Value;
+            var next = slots == 0 ? (byte*)bucket->Next : (byte*)bucket->Block(Bucket.TakeSlot(ref slots)).Value;
             Sse.Prefetch0(next);
             Sse.Prefetch0(next + Heap.CacheLineBytes - 1);
         }
@@ -103,10 +103,10 @@ internal sealed unsafe class HashIndex<TLayout>
     /// <summary>Adds a block. The block's key must not already be in the index.</summary>
     public void Add(Address block, ulong hash)
     {
-        AddTo(BucketOf(hash), Bucket.TagOf(hash), block);
+        AddTo(GetBucket(hash), Bucket.GetTag(hash), block);
         Count++;
-        Watcher?.Entered(block, hash);
-        if (Count * 2L > _buckets.Count * (long)MostInTwoBuckets)
+        Watcher?.OnAdded(block, hash);
+        if (Count * 2L > _buckets.Count * (long)MaxPerTwoBuckets)
         {
             Grow();
         }
@@ -120,7 +120,7 @@ internal sealed unsafe class HashIndex<TLayout>
             return;
         }
 
-        while (count * 2L > _buckets.Count * (long)MostInTwoBuckets)
+        while (count * 2L > _buckets.Count * (long)MaxPerTwoBuckets)
         {
             Grow();
         }
@@ -129,8 +129,8 @@ internal sealed unsafe class HashIndex<TLayout>
     /// <summary>Replaces a block with another block that has the same key.</summary>
     public void Replace(Address old, Address block, ulong hash)
     {
-        var bucket = Locate(old, hash, out var place, out _);
-        bucket->Replace(place, block);
+        var bucket = Locate(old, hash, out var slot, out _);
+        bucket->Replace(slot, block);
     }
 
     /// <summary>
@@ -140,7 +140,7 @@ internal sealed unsafe class HashIndex<TLayout>
     {
         if (Watcher is not null)
         {
-            Watcher.Leaving(block, HashOf(TLayout.KeyOf(block)));
+            Watcher.OnRemoving(block, ComputeHash(TLayout.GetKey(block)));
         }
     }
 
@@ -149,7 +149,7 @@ internal sealed unsafe class HashIndex<TLayout>
     {
         if (Watcher is not null)
         {
-            Watcher.Entered(block, HashOf(TLayout.KeyOf(block)));
+            Watcher.OnAdded(block, ComputeHash(TLayout.GetKey(block)));
         }
     }
 
@@ -161,16 +161,16 @@ internal sealed unsafe class HashIndex<TLayout>
             Replace(old, block, hash);
         }
 
-        Watcher?.Entered(block, hash);
+        Watcher?.OnAdded(block, hash);
     }
 
     /// <summary>Removes a block, which must be in the index. The block itself isn't freed.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public void Remove(Address block, ulong hash)
     {
-        Watcher?.Leaving(block, hash);
-        var bucket = Locate(block, hash, out var place, out var previous);
-        bucket->Remove(place);
+        Watcher?.OnRemoving(block, hash);
+        var bucket = Locate(block, hash, out var slot, out var previous);
+        bucket->Remove(slot);
         if (previous != null && bucket->IsEmpty)
         {
             previous->Unchain();
@@ -178,7 +178,7 @@ internal sealed unsafe class HashIndex<TLayout>
         }
 
         Count--;
-        if (_buckets.Count > 1 && Count * 2L < _buckets.Count * (long)LeastInTwoBuckets)
+        if (_buckets.Count > 1 && Count * 2L < _buckets.Count * (long)MinPerTwoBuckets)
         {
             Shrink();
         }
@@ -237,7 +237,7 @@ internal sealed unsafe class HashIndex<TLayout>
             // The index has shrunk, so this bucket can contain both visited and unvisited blocks.
             for (var i = visited.Count - 1; i >= before; i--)
             {
-                if (ScanCursor.HasPassed(cursor, HashOf(TLayout.KeyOf(visited[i]))))
+                if (ScanCursor.HasPassed(cursor, ComputeHash(TLayout.GetKey(visited[i]))))
                 {
                     visited.RemoveAt(i);
                 }
@@ -263,7 +263,7 @@ internal sealed unsafe class HashIndex<TLayout>
     }
 
     /// <summary>Returns whether the index contains the given block, using the hash of its key to locate it.</summary>
-    public bool Has(Address block, ulong hash) => Search(block, hash, out _, out _) != null;
+    public bool Contains(Address block, ulong hash) => Search(block, hash, out _, out _) != null;
 
     /// <summary>
     /// Samples blocks by collecting consecutive buckets from a random starting point, which is cheaper than picking each block
@@ -291,29 +291,29 @@ internal sealed unsafe class HashIndex<TLayout>
         while (true)
         {
             var bucket = _buckets[random(_buckets.Count)];
-            var wanted = random(MostDrawn);
+            var wanted = random(MaxPickPositions);
             for (; bucket != null; bucket = bucket->Next)
             {
-                var places = bucket->Used;
-                var count = BitOperations.PopCount(places);
+                var slots = bucket->Used;
+                var count = BitOperations.PopCount(slots);
                 if (wanted >= count)
                 {
                     wanted -= count;
                     continue;
                 }
 
-                var place = Bucket.TakePlace(ref places);
+                var slot = Bucket.TakeSlot(ref slots);
                 while (wanted-- > 0)
                 {
-                    place = Bucket.TakePlace(ref places);
+                    slot = Bucket.TakeSlot(ref slots);
                 }
 
-                return bucket->Block(place);
+                return bucket->Block(slot);
             }
         }
     }
 
-    private Bucket* BucketOf(ulong hash)
+    private Bucket* GetBucket(ulong hash)
     {
         var number = (int)(hash & (uint)_mask);
         if (number < _split)
@@ -324,9 +324,9 @@ internal sealed unsafe class HashIndex<TLayout>
         return _buckets[number];
     }
 
-    private Bucket* Locate(Address block, ulong hash, out int place, out Bucket* previous)
+    private Bucket* Locate(Address block, ulong hash, out int slot, out Bucket* previous)
     {
-        var bucket = Search(block, hash, out place, out previous);
+        var bucket = Search(block, hash, out slot, out previous);
         if (bucket == null)
         {
             throw new InvalidOperationException("The block was not found in the hash index. This is a bug in the store.");
@@ -335,17 +335,17 @@ internal sealed unsafe class HashIndex<TLayout>
         return bucket;
     }
 
-    private Bucket* Search(Address block, ulong hash, out int place, out Bucket* previous)
+    private Bucket* Search(Address block, ulong hash, out int slot, out Bucket* previous)
     {
         previous = null;
-        place = 0;
-        for (var bucket = BucketOf(hash); bucket != null; bucket = bucket->Next)
+        slot = 0;
+        for (var bucket = GetBucket(hash); bucket != null; bucket = bucket->Next)
         {
-            var places = bucket->Matches(Bucket.TagOf(hash));
-            while (places != 0)
+            var slots = bucket->Matches(Bucket.GetTag(hash));
+            while (slots != 0)
             {
-                place = Bucket.TakePlace(ref places);
-                if (bucket->Block(place) == block)
+                slot = Bucket.TakeSlot(ref slots);
+                if (bucket->Block(slot) == block)
                 {
                     return bucket;
                 }
@@ -363,7 +363,7 @@ internal sealed unsafe class HashIndex<TLayout>
         {
             if (!bucket->IsChained)
             {
-                bucket->Chain((Bucket*)Heap.AllocateLines(Bucket.Bytes).Value);
+                bucket->Chain((Bucket*)Heap.AllocateAligned(Bucket.Bytes).Value);
             }
 
             bucket = bucket->Next;
@@ -381,7 +381,7 @@ internal sealed unsafe class HashIndex<TLayout>
             _split = 0;
         }
 
-        Distribute(_buckets[number]);
+        Rehash(_buckets[number]);
     }
 
     /// <summary>Shrinks the index by merging the last bucket into the bucket that it was split from.</summary>
@@ -394,33 +394,33 @@ internal sealed unsafe class HashIndex<TLayout>
         }
 
         _split--;
-        Distribute(_buckets[_buckets.Count - 1]);
+        Rehash(_buckets[_buckets.Count - 1]);
         _buckets.RemoveLast();
     }
 
     /// <summary>Rehashes all blocks of a bucket and its overflow chain into their new buckets.</summary>
-    private void Distribute(Bucket* bucket)
+    private void Rehash(Bucket* bucket)
     {
         var all = *bucket;
         bucket->Clear();
-        Place(&all);
+        Reinsert(&all);
         for (var next = all.Next; next != null;)
         {
-            Place(next);
+            Reinsert(next);
             var done = next;
             next = next->Next;
             FreeChained(done);
         }
     }
 
-    private void Place(Bucket* bucket)
+    private void Reinsert(Bucket* bucket)
     {
-        var places = bucket->Used;
-        while (places != 0)
+        var slots = bucket->Used;
+        while (slots != 0)
         {
-            var block = bucket->Block(Bucket.TakePlace(ref places));
-            var hash = HashOf(TLayout.KeyOf(block));
-            AddTo(BucketOf(hash), Bucket.TagOf(hash), block);
+            var block = bucket->Block(Bucket.TakeSlot(ref slots));
+            var hash = ComputeHash(TLayout.GetKey(block));
+            AddTo(GetBucket(hash), Bucket.GetTag(hash), block);
         }
     }
 
@@ -428,10 +428,10 @@ internal sealed unsafe class HashIndex<TLayout>
     {
         for (; bucket != null; bucket = bucket->Next)
         {
-            var places = bucket->Used;
-            while (places != 0)
+            var slots = bucket->Used;
+            while (slots != 0)
             {
-                visited.Add(bucket->Block(Bucket.TakePlace(ref places)));
+                visited.Add(bucket->Block(Bucket.TakeSlot(ref slots)));
             }
         }
     }
@@ -448,5 +448,5 @@ internal sealed unsafe class HashIndex<TLayout>
         bucket->Clear();
     }
 
-    private static void FreeChained(Bucket* bucket) => Heap.FreeLines(new Address((nint)bucket), Bucket.Bytes);
+    private static void FreeChained(Bucket* bucket) => Heap.FreeAligned(new Address((nint)bucket), Bucket.Bytes);
 }

@@ -6,5 +6,5 @@ namespace RaftNode.Store.Tables;
 internal interface IBlockLayout
 {
     /// <summary>Returns the key of a block, as a span over the block's own memory.</summary>
-    static abstract ReadOnlySpan<byte> KeyOf(Address block);
+    static abstract ReadOnlySpan<byte> GetKey(Address block);
 }

@@ -6,8 +6,8 @@ namespace RaftNode.Store.Tables;
 internal interface IIndexWatcher
 {
     /// <summary>Called before a block is removed or modified.</summary>
-    void Leaving(Address block, ulong hash);
+    void OnRemoving(Address block, ulong hash);
 
     /// <summary>Called after a block is added or modified.</summary>
-    void Entered(Address block, ulong hash);
+    void OnAdded(Address block, ulong hash);
 }

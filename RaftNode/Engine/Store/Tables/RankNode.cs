@@ -17,7 +17,7 @@ internal unsafe struct RankNode
     public const int Capacity = 32;
 
     /// <summary>The minimum number of items in a node. A node with fewer items is merged with a sibling or borrows items from it.</summary>
-    public const int LeastCount = Capacity / 4;
+    public const int MinCount = Capacity / 4;
 
     /// <summary>The size of a leaf node in bytes. Leaves are allocated without the trailing fields that only inner nodes use.</summary>
     private static readonly int LeafBytes = OffsetOfChildren();
@@ -57,7 +57,7 @@ internal unsafe struct RankNode
 
     public static RankNode* Create(bool isLeaf)
     {
-        var node = (RankNode*)Heap.Allocate(BytesOf(isLeaf)).Value;
+        var node = (RankNode*)Heap.Allocate(GetNodeBytes(isLeaf)).Value;
         node->Count = 0;
         node->IsLeaf = isLeaf;
         node->Next = null;
@@ -65,23 +65,23 @@ internal unsafe struct RankNode
         return node;
     }
 
-    public static void Free(RankNode* node) => Heap.Free(new Address((nint)node), BytesOf(node->IsLeaf));
+    public static void Free(RankNode* node) => Heap.Free(new Address((nint)node), GetNodeBytes(node->IsLeaf));
 
     /// <summary>
     /// Returns the memory used by a subtree, in bytes. Leaves are counted without being visited, because they all have the same size and
     /// depth.
     /// </summary>
-    public static long BytesOfAll(RankNode* node)
+    public static long GetSubtreeBytes(RankNode* node)
     {
-        long bytes = Heap.Taken(BytesOf(node->IsLeaf));
+        long bytes = Heap.GetFootprint(GetNodeBytes(node->IsLeaf));
         if (!node->IsLeaf && node->Child(0)->IsLeaf)
         {
-            return bytes + (node->Count * (long)Heap.Taken(LeafBytes));
+            return bytes + (node->Count * (long)Heap.GetFootprint(LeafBytes));
         }
 
         for (var i = 0; !node->IsLeaf && i < node->Count; i++)
         {
-            bytes += BytesOfAll(node->Child(i));
+            bytes += GetSubtreeBytes(node->Child(i));
         }
 
         return bytes;
@@ -101,14 +101,14 @@ internal unsafe struct RankNode
     /// <summary>Inserts a block at the given position in a leaf. The leaf must not be full.</summary>
     public void Insert(int position, double score, Address block)
     {
-        Open(position);
+        OpenGap(position);
         Set(position, score, block);
     }
 
     /// <summary>Inserts a child at the given position in an inner node. The node must not be full.</summary>
     public void Insert(int position, RankNode* child)
     {
-        Open(position);
+        OpenGap(position);
         Set(position, child);
     }
 
@@ -182,9 +182,9 @@ internal unsafe struct RankNode
         return (int)((byte*)node._children - (byte*)&node);
     }
 
-    private static int BytesOf(bool isLeaf) => isLeaf ? LeafBytes : sizeof(RankNode);
+    private static int GetNodeBytes(bool isLeaf) => isLeaf ? LeafBytes : sizeof(RankNode);
 
-    private void Open(int position)
+    private void OpenGap(int position)
     {
         Move(position, position + 1, Count - position);
         Count++;

@@ -19,7 +19,7 @@ internal sealed unsafe class RankTree<TLayout>
     public int Count { get; private set; }
 
     /// <summary>Gets the memory used by the tree nodes, in bytes.</summary>
-    public long Bytes => RankNode.BytesOfAll(_root);
+    public long Bytes => RankNode.GetSubtreeBytes(_root);
 
     /// <summary>Adds a block, which must not already be in the tree.</summary>
     public void Add(double score, Address block)
@@ -51,7 +51,7 @@ internal sealed unsafe class RankTree<TLayout>
     }
 
     /// <summary>Returns the number of blocks that sort before the given score and key.</summary>
-    public int RankOf(double score, ReadOnlySpan<byte> key) => Rank(score, key, passesEqual: false);
+    public int GetRank(double score, ReadOnlySpan<byte> key) => Rank(score, key, skipEqual: false);
 
     /// <summary>Returns the number of blocks whose score is less than, or optionally equal to, the given score.</summary>
     public int CountBelow(double score, bool orEqual)
@@ -127,13 +127,13 @@ internal sealed unsafe class RankTree<TLayout>
     private static int Compare(RankNode* node, int position, double score, ReadOnlySpan<byte> key)
     {
         var other = node->Scores[position];
-        return other < score ? -1 : other > score ? 1 : TLayout.KeyOf(node->Block(position)).SequenceCompareTo(key);
+        return other < score ? -1 : other > score ? 1 : TLayout.GetKey(node->Block(position)).SequenceCompareTo(key);
     }
 
     /// <summary>
     /// Returns the first position in a node whose block doesn't sort before the given score and key, optionally skipping an equal block.
     /// </summary>
-    private static int Search(RankNode* node, double score, ReadOnlySpan<byte> key, bool passesEqual)
+    private static int Search(RankNode* node, double score, ReadOnlySpan<byte> key, bool skipEqual)
     {
         var low = 0;
         var high = node->Count;
@@ -141,7 +141,7 @@ internal sealed unsafe class RankTree<TLayout>
         {
             var middle = (low + high) >>> 1;
             var order = Compare(node, middle, score, key);
-            if (order < 0 || (order == 0 && passesEqual))
+            if (order < 0 || (order == 0 && skipEqual))
             {
                 low = middle + 1;
             }
@@ -158,14 +158,14 @@ internal sealed unsafe class RankTree<TLayout>
     /// Returns the index of the child that would contain the given score and key, which is the last child that starts at or before them.
     /// </summary>
     private static int SearchChild(RankNode* node, double score, ReadOnlySpan<byte> key) =>
-        Math.Max(0, Search(node, score, key, passesEqual: true) - 1);
+        Math.Max(0, Search(node, score, key, skipEqual: true) - 1);
 
     private static RankNode* Add(RankNode* node, double score, Address block)
     {
-        var key = TLayout.KeyOf(block);
+        var key = TLayout.GetKey(block);
         if (node->IsLeaf)
         {
-            var position = Search(node, score, key, passesEqual: false);
+            var position = Search(node, score, key, skipEqual: false);
             if (node->Count < RankNode.Capacity)
             {
                 node->Insert(position, score, block);
@@ -239,10 +239,10 @@ internal sealed unsafe class RankTree<TLayout>
 
     private static void Remove(RankNode* node, double score, Address block)
     {
-        var key = TLayout.KeyOf(block);
+        var key = TLayout.GetKey(block);
         if (node->IsLeaf)
         {
-            var position = Search(node, score, key, passesEqual: false);
+            var position = Search(node, score, key, skipEqual: false);
             if (position == node->Count || node->Block(position) != block)
             {
                 throw new InvalidOperationException(
@@ -256,7 +256,7 @@ internal sealed unsafe class RankTree<TLayout>
         var at = SearchChild(node, score, key);
         var child = node->Child(at);
         Remove(child, score, block);
-        if (child->Count >= RankNode.LeastCount)
+        if (child->Count >= RankNode.MinCount)
         {
             node->Refresh(at);
         }
@@ -308,7 +308,7 @@ internal sealed unsafe class RankTree<TLayout>
         }
     }
 
-    private int Rank(double score, ReadOnlySpan<byte> key, bool passesEqual)
+    private int Rank(double score, ReadOnlySpan<byte> key, bool skipEqual)
     {
         var rank = 0;
         var node = _root;
@@ -319,6 +319,6 @@ internal sealed unsafe class RankTree<TLayout>
             node = node->Child(position);
         }
 
-        return rank + Search(node, score, key, passesEqual);
+        return rank + Search(node, score, key, skipEqual);
     }
 }

@@ -18,19 +18,19 @@ internal static class SipHash
     /// </summary>
     public const string KeyName = "RaftNode.HashKey";
 
-    private static readonly ulong Key0 = DrawKey();
-    private static readonly ulong Key1 = DrawKey();
+    private static readonly ulong Key0 = GenerateKey();
+    private static readonly ulong Key1 = GenerateKey();
 
     /// <summary>
     /// Computes a hash using the per-process key. This method isn't inlined because it would exhaust the JIT inlining budget of the calling
     /// command.
     /// </summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static ulong Of(ReadOnlySpan<byte> bytes) => Of(bytes, Key0, Key1);
+    public static ulong Compute(ReadOnlySpan<byte> bytes) => Compute(bytes, Key0, Key1);
 
     /// <summary>Computes a hash using an explicit key, which allows checking the implementation against published test vectors.</summary>
     [SkipLocalsInit]
-    public static ulong Of(ReadOnlySpan<byte> bytes, ulong key0, ulong key1)
+    public static ulong Compute(ReadOnlySpan<byte> bytes, ulong key0, ulong key1)
     {
         var v0 = key0 ^ 0x736f6d6570736575;
         var v1 = key1 ^ 0x646f72616e646f6d;
@@ -55,7 +55,7 @@ internal static class SipHash
         return v0 ^ v1 ^ v2 ^ v3;
     }
 
-    private static ulong DrawKey() =>
+    private static ulong GenerateKey() =>
         AppContext.GetData(KeyName) is ulong key
             ? key
             : BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));

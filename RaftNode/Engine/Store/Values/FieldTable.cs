@@ -6,23 +6,23 @@ namespace RaftNode.Store.Values;
 
 /// <summary>Stores the fields and values of a large hash in a hash table.</summary>
 /// <remarks>The layout of each block is <c>field length (4), value length (4), field, value</c>.</remarks>
-internal sealed class FieldTable : IStoredTable, ITimedValue
+internal sealed class FieldTable : IStoredTable, IExpiringElements
 {
     private const int HeaderBytes = 8;
 
     /// <summary>The maximum number of attempts to pick a random unexpired field before falling back to a full scan.</summary>
-    private const int MaxPicks = 100;
+    private const int MaxPickAttempts = 100;
 
     private readonly HashIndex<FieldLayout> _index = new();
 
     /// <summary>
     /// The fields that have a TTL, scored by expiration time, or <see langword="null"/> if the hash doesn't track any TTLs.
     /// </summary>
-    private RankedSet? _times;
+    private RankedSet? _expiries;
 
-    public int Count => HiddenUntil == 0 ? _index.Count : _index.Count - _times!.CountBelow(HiddenUntil, orEqual: true);
+    public int Count => HiddenUntil == 0 ? _index.Count : _index.Count - _expiries!.CountBelow(HiddenUntil, orEqual: true);
 
-    public int Pieces => _index.Count;
+    public int AllocationCount => _index.Count;
 
     public long HiddenUntil { get; set; }
 
@@ -32,16 +32,16 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
     }
 
     /// <summary>Gets a value indicating whether any field has, or recently had, a TTL.</summary>
-    public bool HasTimes => _times is not null;
+    public bool HasTtls => _expiries is not null;
 
-    public long FirstEnd => _times is { Count: > 0 } times ? (long)times.At(0).Score : long.MaxValue;
+    public long EarliestExpiry => _expiries is { Count: > 0 } times ? (long)times.At(0).Score : long.MaxValue;
 
-    public long LastEnd =>
-        _times is { Count: > 0 } times && times.Count == _index.Count ? (long)times.At(times.Count - 1).Score : long.MaxValue;
+    public long LatestExpiry =>
+        _expiries is { Count: > 0 } times && times.Count == _index.Count ? (long)times.At(times.Count - 1).Score : long.MaxValue;
 
-    public static ReadOnlySpan<byte> FieldOf(Address block) => FieldLayout.KeyOf(block);
+    public static ReadOnlySpan<byte> GetField(Address block) => FieldLayout.GetKey(block);
 
-    public static ReadOnlySpan<byte> ValueOf(Address block)
+    public static ReadOnlySpan<byte> GetValue(Address block)
     {
         var start = HeaderBytes + block.Field<int>(0);
         return block.Span(start + block.Field<int>(sizeof(int)))[start..];
@@ -52,47 +52,47 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
     /// </summary>
     public Address Find(ReadOnlySpan<byte> field)
     {
-        var block = _index.Find(field, HashIndex<FieldLayout>.HashOf(field));
+        var block = _index.Find(field, HashIndex<FieldLayout>.ComputeHash(field));
         return HiddenUntil == 0 || block.IsNone || !IsHidden(block) ? block : default;
     }
 
     /// <summary>Returns a field's expiration time in Unix milliseconds, or 0 if the field has no TTL.</summary>
-    public long EndOf(ReadOnlySpan<byte> field) =>
-        _times is { } times
+    public long GetExpiry(ReadOnlySpan<byte> field) =>
+        _expiries is { } times
             && times.Find(field, out _) is { IsNone: false } block
-            && (long)RankedSet.ScoreOf(block) is var end
+            && (long)RankedSet.GetScore(block) is var end
             && end > HiddenUntil
             ? end
             : 0;
 
     /// <summary>Sets the expiration time of an existing field, in Unix milliseconds. A value of 0 removes the TTL.</summary>
-    public void SetEnd(ReadOnlySpan<byte> field, long endsAt)
+    public void SetExpiry(ReadOnlySpan<byte> field, long expiresAt)
     {
         var block = Find(field);
         _index.BeginChange(block);
-        NoteEnd(field, endsAt);
+        UpdateExpiry(field, expiresAt);
         _index.EndChange(block);
     }
 
-    public byte[] RemoveFirst()
+    public byte[] RemoveEarliest()
     {
-        var field = RankedSet.MemberOf(_times!.At(0).Block).ToArray();
+        var field = RankedSet.GetMember(_expiries!.At(0).Block).ToArray();
         Remove(field);
         return field;
     }
 
-    public void ForgetTimes()
+    public void FreeExpiryIndex()
     {
-        _times?.Free();
-        _times = null;
+        _expiries?.Free();
+        _expiries = null;
     }
 
     /// <summary>
-    /// Sets a field and returns whether it was added. Overwriting a field clears its TTL unless <paramref name="keepsEnd"/> is set.
+    /// Sets a field and returns whether it was added. Overwriting a field clears its TTL unless <paramref name="keepTtl"/> is set.
     /// </summary>
-    public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsEnd = false)
+    public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepTtl = false)
     {
-        var hash = HashIndex<FieldLayout>.HashOf(field);
+        var hash = HashIndex<FieldLayout>.ComputeHash(field);
         var old = _index.Find(field, hash);
         if (old.IsNone)
         {
@@ -105,13 +105,13 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
         }
 
         _index.BeginChange(old);
-        var oldBytes = BytesOf(old);
+        var oldBytes = GetBlockBytes(old);
         var newBytes = checked(HeaderBytes + field.Length + value.Length);
         var changed = oldBytes == newBytes ? old : Heap.Resize(old, oldBytes, newBytes);
         SetValue(changed, value);
-        if (!keepsEnd)
+        if (!keepTtl)
         {
-            NoteEnd(field, 0);
+            UpdateExpiry(field, 0);
         }
 
         _index.EndChange(old, changed, hash);
@@ -121,7 +121,7 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
     /// <summary>Removes a field. Returns <see langword="false"/> if the field doesn't exist.</summary>
     public bool Remove(ReadOnlySpan<byte> field)
     {
-        var hash = HashIndex<FieldLayout>.HashOf(field);
+        var hash = HashIndex<FieldLayout>.ComputeHash(field);
         var block = _index.Find(field, hash);
         if (block.IsNone)
         {
@@ -129,8 +129,8 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
         }
 
         _index.Remove(block, hash);
-        NoteEnd(field, 0);
-        Heap.Free(block, BytesOf(block));
+        UpdateExpiry(field, 0);
+        Heap.Free(block, GetBlockBytes(block));
         return true;
     }
 
@@ -155,7 +155,7 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
     /// <inheritdoc cref="HashIndex{TLayout}.Pick"/>
     public Address Pick(Random random)
     {
-        for (var i = 0; i < MaxPicks; i++)
+        for (var i = 0; i < MaxPickAttempts; i++)
         {
             if (_index.Pick(random.Next) is var block && !IsHidden(block))
             {
@@ -163,56 +163,56 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
             }
         }
 
-        var shown = new List<Address>(Count);
-        Blocks.ForEach(Scan, shown.Add);
-        return shown[random.Next(shown.Count)];
+        var visible = new List<Address>(Count);
+        Blocks.ForEach(Scan, visible.Add);
+        return visible[random.Next(visible.Count)];
     }
 
     public IStoredValue Copy()
     {
         var copy = new FieldTable();
-        Blocks.ForEach(_index.Scan, block => copy.Set(FieldOf(block), ValueOf(block)));
-        copy._times = (RankedSet?)_times?.Copy();
+        Blocks.ForEach(_index.Scan, block => copy.Set(GetField(block), GetValue(block)));
+        copy._expiries = (RankedSet?)_expiries?.Copy();
         return copy;
     }
 
-    public long BytesTaken(long samples) =>
-        _index.Bytes + SampledBytes.Of(_index.Scan, Count, samples, BytesOf) + (_times?.BytesTaken(samples) ?? 0);
+    public long GetMemoryUsage(long samples) =>
+        _index.Bytes + MemorySampler.Estimate(_index.Scan, Count, samples, GetBlockBytes) + (_expiries?.GetMemoryUsage(samples) ?? 0);
 
     public void Free()
     {
-        Blocks.ForEach(_index.Scan, static block => Heap.Free(block, BytesOf(block)));
+        Blocks.ForEach(_index.Scan, static block => Heap.Free(block, GetBlockBytes(block)));
         _index.Free();
-        ForgetTimes();
+        FreeExpiryIndex();
     }
 
     private bool IsHidden(Address block) =>
-        HiddenUntil > 0 && _times!.Find(FieldOf(block), out _) is { IsNone: false } end && RankedSet.ScoreOf(end) <= HiddenUntil;
+        HiddenUntil > 0 && _expiries!.Find(GetField(block), out _) is { IsNone: false } end && RankedSet.GetScore(end) <= HiddenUntil;
 
-    private void NoteEnd(ReadOnlySpan<byte> field, long endsAt)
+    private void UpdateExpiry(ReadOnlySpan<byte> field, long expiresAt)
     {
-        if (_times is null && endsAt == 0)
+        if (_expiries is null && expiresAt == 0)
         {
             return;
         }
 
-        _times ??= new RankedSet();
-        var block = _times.Find(field, out var hash);
-        if (block.IsNone && endsAt != 0)
+        _expiries ??= new RankedSet();
+        var block = _expiries.Find(field, out var hash);
+        if (block.IsNone && expiresAt != 0)
         {
-            _times.Add(field, hash, endsAt);
+            _expiries.Add(field, hash, expiresAt);
         }
-        else if (!block.IsNone && endsAt != 0)
+        else if (!block.IsNone && expiresAt != 0)
         {
-            _times.SetScore(block, endsAt);
+            _expiries.SetScore(block, expiresAt);
         }
         else if (!block.IsNone)
         {
-            _times.Remove(block);
+            _expiries.Remove(block);
         }
     }
 
-    private static int BytesOf(Address block) => HeaderBytes + block.Field<int>(0) + block.Field<int>(sizeof(int));
+    private static int GetBlockBytes(Address block) => HeaderBytes + block.Field<int>(0) + block.Field<int>(sizeof(int));
 
     private static void SetValue(Address block, ReadOnlySpan<byte> value)
     {
@@ -223,6 +223,6 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
 
     private readonly struct FieldLayout : IBlockLayout
     {
-        public static ReadOnlySpan<byte> KeyOf(Address block) => block.Span(HeaderBytes + block.Field<int>(0))[HeaderBytes..];
+        public static ReadOnlySpan<byte> GetKey(Address block) => block.Span(HeaderBytes + block.Field<int>(0))[HeaderBytes..];
     }
 }

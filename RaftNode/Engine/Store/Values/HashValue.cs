@@ -24,7 +24,7 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
 
     private FieldTable Table => (FieldTable)objects[entry.ObjectNumber];
 
-    public static HashValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
+    public static HashValue From(Entry entry, ObjectStore objects) => new(entry, objects);
 
     /// <summary>Tries to get the value of a field.</summary>
     /// <param name="field">The name of the field.</param>
@@ -36,13 +36,13 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
         if (IsSmall)
         {
             var small = Small;
-            var place = small.Find(field, step: 2);
-            if (place < 0)
+            var offset = small.Find(field, step: 2);
+            if (offset < 0)
             {
                 return false;
             }
 
-            value = small[small.Next(place)].Text(scratch);
+            value = small[small.Next(offset)].Text(scratch);
             return true;
         }
 
@@ -52,66 +52,66 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
             return false;
         }
 
-        value = FieldTable.ValueOf(block);
+        value = FieldTable.GetValue(block);
         return true;
     }
 
     public bool Contains(ReadOnlySpan<byte> field) => IsSmall ? Small.Find(field, step: 2) >= 0 : !Table.Find(field).IsNone;
 
     /// <summary>Returns a field's expiration time in Unix milliseconds, or 0 if the field has no TTL or doesn't exist.</summary>
-    public long EndOf(ReadOnlySpan<byte> field) => IsSmall ? 0 : Table.EndOf(field);
+    public long GetExpiry(ReadOnlySpan<byte> field) => IsSmall ? 0 : Table.GetExpiry(field);
 
     /// <summary>Sets the expiration time of an existing field, in Unix milliseconds. A value of 0 removes the TTL.</summary>
-    public void SetEnd(Keyspace database, ReadOnlySpan<byte> field, long endsAt)
+    public void SetExpiry(Keyspace database, ReadOnlySpan<byte> field, long expiresAt)
     {
-        if (endsAt == 0 && EndOf(field) == 0)
+        if (expiresAt == 0 && GetExpiry(field) == 0)
         {
             return;
         }
 
         if (IsSmall)
         {
-            BecomeTable();
+            ConvertToTable();
         }
 
-        Table.SetEnd(field, endsAt);
-        database.NoteTimes(entry);
+        Table.SetExpiry(field, expiresAt);
+        database.TrackFieldTtls(entry);
     }
 
     /// <summary>
-    /// Sets a field and returns whether it was added. Overwriting a field clears its TTL unless <paramref name="keepsEnd"/> is set.
+    /// Sets a field and returns whether it was added. Overwriting a field clears its TTL unless <paramref name="keepTtl"/> is set.
     /// </summary>
-    public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, StoreSettings settings, bool keepsEnd = false)
+    public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, StoreSettings settings, bool keepTtl = false)
     {
-        if (IsSmall && !IsSmallWith(field.Length, value.Length, settings))
+        if (IsSmall && !FitsInListpack(field.Length, value.Length, settings))
         {
-            BecomeTable();
+            ConvertToTable();
         }
 
         if (!IsSmall)
         {
-            return Table.Set(field, value, keepsEnd);
+            return Table.Set(field, value, keepTtl);
         }
 
         var small = Small;
-        var place = small.Find(field, step: 2);
-        if (place >= 0)
+        var offset = small.Find(field, step: 2);
+        if (offset >= 0)
         {
-            entry.ValueBlock = small.Replace(small.Next(place), value).Block;
+            entry.ValueBlock = small.Replace(small.Next(offset), value).Block;
             return false;
         }
 
         entry.ValueBlock = small.Append(field).Append(value).Block;
-        FitInto(settings);
+        ConvertIfNeeded(settings);
         return true;
     }
 
     /// <summary>Converts the hash to a hash table if it exceeds the listpack limits.</summary>
-    public void FitInto(StoreSettings settings)
+    public void ConvertIfNeeded(StoreSettings settings)
     {
         if (IsSmall && (Count > settings.HashMaxListpackEntries || Small.TotalBytes > settings.MaxPackedBytes))
         {
-            BecomeTable();
+            ConvertToTable();
         }
     }
 
@@ -122,13 +122,13 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
             return Table.Remove(name);
         }
 
-        var place = Small.Find(name, step: 2);
-        if (place < 0)
+        var offset = Small.Find(name, step: 2);
+        if (offset < 0)
         {
             return false;
         }
 
-        entry.ValueBlock = Small.Remove(place, 2).Block;
+        entry.ValueBlock = Small.Remove(offset, 2).Block;
         return true;
     }
 
@@ -140,7 +140,7 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
         }
         else
         {
-            Blocks.ForEach(Table.Scan, block => action(FieldTable.FieldOf(block), FieldTable.ValueOf(block)));
+            Blocks.ForEach(Table.Scan, block => action(FieldTable.GetField(block), FieldTable.GetValue(block)));
         }
     }
 
@@ -154,10 +154,10 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
 
         var visited = new List<Address>();
         var table = Table;
-        var next = ScanRounds.Run(table.Scan, cursor, count, visited);
+        var next = ScanBatch.Run(table.Scan, cursor, count, visited);
         foreach (var block in visited)
         {
-            action(FieldTable.FieldOf(block), FieldTable.ValueOf(block));
+            action(FieldTable.GetField(block), FieldTable.GetValue(block));
         }
 
         return next;
@@ -172,36 +172,36 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
         }
 
         var block = Table.Pick(random);
-        action(FieldTable.FieldOf(block), FieldTable.ValueOf(block));
+        action(FieldTable.GetField(block), FieldTable.GetValue(block));
     }
 
-    private bool IsSmallWith(int fieldBytes, int valueBytes, StoreSettings settings) =>
+    private bool FitsInListpack(int fieldBytes, int valueBytes, StoreSettings settings) =>
         Math.Max(fieldBytes, valueBytes) <= settings.HashMaxListpackValue
             && (long)Small.TotalBytes + fieldBytes + valueBytes <= settings.MaxPackedBytes;
 
     private void ForEachSmall(ElementAction action)
     {
         var small = Small;
-        for (var place = Listpack.First; place < small.End; place = small.Next(small.Next(place)))
+        for (var offset = Listpack.First; offset < small.End; offset = small.Next(small.Next(offset)))
         {
-            Visit(place, action);
+            Visit(offset, action);
         }
     }
 
-    private void Visit(int place, ElementAction action)
+    private void Visit(int offset, ElementAction action)
     {
         Span<byte> field = stackalloc byte[PackedElement.ScratchBytes];
         Span<byte> value = stackalloc byte[PackedElement.ScratchBytes];
         var small = Small;
-        action(small[place].Text(field), small[small.Next(place)].Text(value));
+        action(small[offset].Text(field), small[small.Next(offset)].Text(value));
     }
 
-    private void BecomeTable()
+    private void ConvertToTable()
     {
         var table = new FieldTable();
         ForEachSmall((field, value) => table.Set(field, value));
         Listpack.Free(entry.ValueBlock);
-        entry.Become(DataType.Hash, DataEncoding.Table);
+        entry.SetEncoding(DataType.Hash, DataEncoding.Table);
         entry.ObjectNumber = objects.Add(table);
     }
 }

@@ -19,7 +19,7 @@ internal interface IElementValue<TSelf>
     int Count { get; }
 
     /// <summary>Creates a wrapper for the value of an entry. The entry must have the matching data type.</summary>
-    static abstract TSelf Of(Entry entry, ObjectStore objects);
+    static abstract TSelf From(Entry entry, ObjectStore objects);
 
     /// <summary>Removes an element. Returns <see langword="false"/> if the element doesn't exist.</summary>
     bool Remove(ReadOnlySpan<byte> name);

@@ -7,5 +7,5 @@ internal interface INodeSnapshot
     /// Called before a node is modified or freed. Returns <see langword="true"/> if the snapshot still needs the node, in which case it
     /// takes ownership and frees it later.
     /// </summary>
-    bool Keeps(int node);
+    bool TryRetain(int node);
 }

@@ -8,35 +8,35 @@ internal ref struct ListCursor
     private readonly Quicklist? _nodes;
     private ReadOnlySpan<byte> _bytes;
     private int _node;
-    private int _place;
+    private int _offset;
 
     /// <summary>Creates a cursor over a list that is stored in a single listpack.</summary>
-    public ListCursor(Listpack only, ListPosition position)
+    public ListCursor(Listpack listpack, ListPosition position)
     {
-        _bytes = only.Bytes;
-        (_node, _place) = (position.Node, position.Place);
+        _bytes = listpack.Bytes;
+        (_node, _offset) = (position.Node, position.Offset);
     }
 
     public ListCursor(Quicklist nodes, ListPosition position)
     {
         _nodes = nodes;
-        (_node, _place) = (position.Node, position.Place);
+        (_node, _offset) = (position.Node, position.Offset);
         _bytes = IsEnd ? default : nodes[_node].Bytes;
     }
 
     /// <summary>Gets a value indicating whether the cursor has moved past either end of the list.</summary>
     public readonly bool IsEnd => _node < 0;
 
-    public readonly ListPosition Position => new(_node, _place);
+    public readonly ListPosition Position => new(_node, _offset);
 
-    public readonly PackedElement Current => ListpackEntry.Read(_bytes[_place..]);
+    public readonly PackedElement Current => ListpackEntry.Read(_bytes[_offset..]);
 
     /// <summary>Moves to the next element.</summary>
     public void Next()
     {
-        var length = ListpackEntry.Length(_bytes[_place..]);
-        _place += length + ListpackEntry.BackLengthBytes(length);
-        if (_place < _bytes.Length - 1)
+        var length = ListpackEntry.Length(_bytes[_offset..]);
+        _offset += length + ListpackEntry.BackLengthBytes(length);
+        if (_offset < _bytes.Length - 1)
         {
             return;
         }
@@ -44,7 +44,7 @@ internal ref struct ListCursor
         if (_node + 1 < (_nodes?.NodeCount ?? 1))
         {
             _bytes = _nodes![++_node].Bytes;
-            _place = Listpack.First;
+            _offset = Listpack.First;
         }
         else
         {
@@ -55,21 +55,21 @@ internal ref struct ListCursor
     /// <summary>Moves to the previous element.</summary>
     public void Previous()
     {
-        if (_place > Listpack.First)
+        if (_offset > Listpack.First)
         {
             StepBack();
         }
         else if (_node-- > 0)
         {
             _bytes = _nodes![_node].Bytes;
-            _place = _bytes.Length - 1;
+            _offset = _bytes.Length - 1;
             StepBack();
         }
     }
 
     private void StepBack()
     {
-        var length = ListpackEntry.ReadBackLength(_bytes, _place);
-        _place -= length + ListpackEntry.BackLengthBytes(length);
+        var length = ListpackEntry.ReadBackLength(_bytes, _offset);
+        _offset -= length + ListpackEntry.BackLengthBytes(length);
     }
 }

@@ -43,7 +43,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
     private Quicklist Large => (Quicklist)objects[entry.ObjectNumber];
 
     /// <summary>Creates an empty list under a key, replacing any existing value. The caller must add at least one element.</summary>
-    public static ListValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
+    public static ListValue Create(Keyspace database, in KeyLookup place, ReadOnlySpan<byte> key, ObjectStore objects) =>
         new(database.SetBlock(place, key, DataType.List, DataEncoding.Listpack, Listpack.Create().Block), objects);
 
     public void Push(ListEnd end, ReadOnlySpan<byte> value, StoreSettings settings)
@@ -57,7 +57,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
                 return;
             }
 
-            BecomeLarge();
+            ConvertToQuicklist();
         }
 
         if (end == ListEnd.Left)
@@ -92,7 +92,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
     public ListCursor CursorAt(ListPosition position) => IsSmall ? new ListCursor(Small, position) : new ListCursor(Large, position);
 
     /// <summary>Returns the element at the given position.</summary>
-    public PackedElement ElementAt(ListPosition position) => IsSmall ? Small[position.Place] : Large.ElementAt(position);
+    public PackedElement ElementAt(ListPosition position) => IsSmall ? Small[position.Offset] : Large.ElementAt(position);
 
     /// <summary>Inserts a value before or after an element and returns the position of the new element.</summary>
     public ListPosition Insert(ListPosition position, ReadOnlySpan<byte> value, bool isAfter, StoreSettings settings)
@@ -102,12 +102,12 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
             var small = Small;
             if (HasRoom(small, value.Length, settings))
             {
-                var place = isAfter ? small.Next(position.Place) : position.Place;
+                var place = isAfter ? small.Next(position.Offset) : position.Offset;
                 entry.ValueBlock = small.Insert(place, value).Block;
                 return new ListPosition(0, place);
             }
 
-            BecomeLarge();
+            ConvertToQuicklist();
         }
 
         return Large.Insert(position, value, isAfter, settings.ListMaxListpackSize);
@@ -118,11 +118,11 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
     {
         var listpack = IsSmall ? Small : Large[position.Node];
         var others = listpack.Count - 1;
-        if (others == 0 || Quicklist.Allows(listpack.TotalBytes, others, value.Length, settings.ListMaxListpackSize))
+        if (others == 0 || Quicklist.CanFit(listpack.TotalBytes, others, value.Length, settings.ListMaxListpackSize))
         {
             if (IsSmall)
             {
-                entry.ValueBlock = listpack.Replace(position.Place, value).Block;
+                entry.ValueBlock = listpack.Replace(position.Offset, value).Block;
             }
             else
             {
@@ -146,9 +146,9 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
             return Large.Remove(position);
         }
 
-        var shrunk = Small.Remove(position.Place);
+        var shrunk = Small.Remove(position.Offset);
         entry.ValueBlock = shrunk.Block;
-        return position.Place < shrunk.End ? position : ListPosition.End;
+        return position.Offset < shrunk.End ? position : ListPosition.End;
     }
 
     /// <summary>Removes a range of elements, all of which must exist.</summary>
@@ -166,14 +166,14 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
     }
 
     /// <summary>Converts a quicklist that has only one node to the listpack encoding.</summary>
-    public void BecomeSmall()
+    public void ConvertToListpack()
     {
         if (!IsSmall && Large.NodeCount == 1)
         {
             var node = Large[0];
             Large.Release();
             objects.Remove(entry.ObjectNumber);
-            entry.Become(DataType.List, DataEncoding.Listpack);
+            entry.SetEncoding(DataType.List, DataEncoding.Listpack);
             entry.ValueBlock = node.Block;
         }
     }
@@ -181,14 +181,14 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
     private static bool HasRoom(Listpack listpack, int added, StoreSettings settings)
     {
         var count = listpack.Count;
-        return count == 0 || Quicklist.Allows(listpack.TotalBytes, count, added, settings.ListMaxListpackSize);
+        return count == 0 || Quicklist.CanFit(listpack.TotalBytes, count, added, settings.ListMaxListpackSize);
     }
 
-    private void BecomeLarge()
+    private void ConvertToQuicklist()
     {
         var large = new Quicklist();
         large.Append(Small);
-        entry.Become(DataType.List, DataEncoding.Quicklist);
+        entry.SetEncoding(DataType.List, DataEncoding.Quicklist);
         entry.ObjectNumber = objects.Add(large);
     }
 }

@@ -14,21 +14,21 @@ internal sealed class MemberTable : IStoredTable
 
     public int Count => _index.Count;
 
-    public int Pieces => Count;
+    public int AllocationCount => Count;
 
     public IIndexWatcher? Watcher
     {
         set => _index.Watcher = value;
     }
 
-    public static ReadOnlySpan<byte> MemberOf(Address block) => MemberLayout.KeyOf(block);
+    public static ReadOnlySpan<byte> GetMember(Address block) => MemberLayout.GetKey(block);
 
-    public bool Contains(ReadOnlySpan<byte> member) => !_index.Find(member, HashIndex<MemberLayout>.HashOf(member)).IsNone;
+    public bool Contains(ReadOnlySpan<byte> member) => !_index.Find(member, HashIndex<MemberLayout>.ComputeHash(member)).IsNone;
 
     /// <summary>Adds a member. Returns <see langword="false"/> if the member already exists.</summary>
     public bool Add(ReadOnlySpan<byte> member)
     {
-        var hash = HashIndex<MemberLayout>.HashOf(member);
+        var hash = HashIndex<MemberLayout>.ComputeHash(member);
         if (!_index.Find(member, hash).IsNone)
         {
             return false;
@@ -44,7 +44,7 @@ internal sealed class MemberTable : IStoredTable
     /// <summary>Removes a member. Returns <see langword="false"/> if the member doesn't exist.</summary>
     public bool Remove(ReadOnlySpan<byte> member)
     {
-        var hash = HashIndex<MemberLayout>.HashOf(member);
+        var hash = HashIndex<MemberLayout>.ComputeHash(member);
         var block = _index.Find(member, hash);
         if (block.IsNone)
         {
@@ -67,11 +67,11 @@ internal sealed class MemberTable : IStoredTable
     public IStoredValue Copy()
     {
         var copy = new MemberTable();
-        Blocks.ForEach(_index.Scan, block => copy.Add(MemberOf(block)));
+        Blocks.ForEach(_index.Scan, block => copy.Add(GetMember(block)));
         return copy;
     }
 
-    public long BytesTaken(long samples) => _index.Bytes + SampledBytes.Of(_index.Scan, Count, samples, BytesOf);
+    public long GetMemoryUsage(long samples) => _index.Bytes + MemorySampler.Estimate(_index.Scan, Count, samples, GetBlockBytes);
 
     public void Free()
     {
@@ -79,12 +79,12 @@ internal sealed class MemberTable : IStoredTable
         _index.Free();
     }
 
-    private static void Free(Address block) => Heap.Free(block, BytesOf(block));
+    private static void Free(Address block) => Heap.Free(block, GetBlockBytes(block));
 
-    private static int BytesOf(Address block) => HeaderBytes + block.Field<int>(0);
+    private static int GetBlockBytes(Address block) => HeaderBytes + block.Field<int>(0);
 
     private readonly struct MemberLayout : IBlockLayout
     {
-        public static ReadOnlySpan<byte> KeyOf(Address block) => block.Span(HeaderBytes + block.Field<int>(0))[HeaderBytes..];
+        public static ReadOnlySpan<byte> GetKey(Address block) => block.Span(HeaderBytes + block.Field<int>(0))[HeaderBytes..];
     }
 }

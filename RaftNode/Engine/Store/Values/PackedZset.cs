@@ -15,41 +15,41 @@ internal readonly record struct PackedZset(Listpack Members)
     public int Find(ReadOnlySpan<byte> member) => Members.Find(member, step: 2);
 
     /// <summary>Returns the offset that follows a member and its score.</summary>
-    public int Next(int place) => Members.Next(Members.Next(place));
+    public int Next(int offset) => Members.Next(Members.Next(offset));
 
     /// <summary>Returns the offset of the previous member. The given offset must not be that of the first member.</summary>
-    public int Previous(int place) => Members.Previous(Members.Previous(place));
+    public int Previous(int offset) => Members.Previous(Members.Previous(offset));
 
     /// <summary>Returns the score of the member at the given offset.</summary>
-    public double ScoreAt(int place)
+    public double ScoreAt(int offset)
     {
-        var element = Members[Members.Next(place)];
+        var element = Members[Members.Next(offset)];
         return element.IsNumber ? element.Number : DoubleText.Parse(element.Text(default));
     }
 
     /// <summary>Inserts a new member in sorted order. The member must not already exist.</summary>
     public PackedZset Add(ReadOnlySpan<byte> member, double score)
     {
-        var place = Listpack.First;
-        while (place < Members.End && ComesBefore(place, score, member))
+        var offset = Listpack.First;
+        while (offset < Members.End && ComesBefore(offset, score, member))
         {
-            place = Next(place);
+            offset = Next(offset);
         }
 
-        return Insert(place, member, score);
+        return Insert(offset, member, score);
     }
 
     /// <summary>Appends a member, which must sort after all existing members.</summary>
     public PackedZset Append(ReadOnlySpan<byte> member, double score) => Insert(Members.End, member, score);
 
     /// <summary>Removes <paramref name="count"/> members and their scores, starting at the given offset.</summary>
-    public PackedZset Remove(int place, int count = 1) => new(Members.Remove(place, 2 * count));
+    public PackedZset Remove(int offset, int count = 1) => new(Members.Remove(offset, 2 * count));
 
     /// <summary>Returns the zero-based rank of the member at the given offset.</summary>
-    public int RankOf(int place)
+    public int GetRank(int offset)
     {
         var rank = 0;
-        for (var before = Listpack.First; before < place; before = Next(before))
+        for (var before = Listpack.First; before < offset; before = Next(before))
         {
             rank++;
         }
@@ -60,13 +60,13 @@ internal readonly record struct PackedZset(Listpack Members)
     /// <summary>Returns the number of members whose score is less than, or optionally equal to, the given score.</summary>
     public int CountBelow(double score, bool orEqual)
     {
-        var place = Listpack.First;
-        while (place < Members.End && (orEqual ? ScoreAt(place) <= score : ScoreAt(place) < score))
+        var offset = Listpack.First;
+        while (offset < Members.End && (orEqual ? ScoreAt(offset) <= score : ScoreAt(offset) < score))
         {
-            place = Next(place);
+            offset = Next(offset);
         }
 
-        return RankOf(place);
+        return GetRank(offset);
     }
 
     /// <summary>
@@ -75,37 +75,37 @@ internal readonly record struct PackedZset(Listpack Members)
     /// </summary>
     public int CountBelow(ReadOnlySpan<byte> member, bool orEqual)
     {
-        var place = Listpack.First;
-        while (place < Members.End && Compare(place, member) is var order && (order < 0 || (orEqual && order == 0)))
+        var offset = Listpack.First;
+        while (offset < Members.End && Compare(offset, member) is var order && (order < 0 || (orEqual && order == 0)))
         {
-            place = Next(place);
+            offset = Next(offset);
         }
 
-        return RankOf(place);
+        return GetRank(offset);
     }
 
     /// <summary>Returns the offset of the member with the given rank.</summary>
     public int At(int rank) => Members.Seek(2L * rank);
 
-    private PackedZset Insert(int place, ReadOnlySpan<byte> member, double score)
+    private PackedZset Insert(int offset, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> text = stackalloc byte[DoubleText.MaxBytes];
         text = text[..DoubleText.FormatPacked(score, text)];
-        return new PackedZset(Members.Insert(place, text).Insert(place, member));
+        return new PackedZset(Members.Insert(offset, text).Insert(offset, member));
     }
 
-    private bool ComesBefore(int place, double score, ReadOnlySpan<byte> member)
+    private bool ComesBefore(int offset, double score, ReadOnlySpan<byte> member)
     {
-        var other = ScoreAt(place);
-        return other < score || (other == score && Compare(place, member) < 0);
+        var other = ScoreAt(offset);
+        return other < score || (other == score && Compare(offset, member) < 0);
     }
 
     /// <summary>
     /// Lexicographically compares the member at an offset with another member. Returns a negative value if the stored member sorts first.
     /// </summary>
-    private int Compare(int place, ReadOnlySpan<byte> member)
+    private int Compare(int offset, ReadOnlySpan<byte> member)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-        return Members[place].Text(scratch).SequenceCompareTo(member);
+        return Members[offset].Text(scratch).SequenceCompareTo(member);
     }
 }

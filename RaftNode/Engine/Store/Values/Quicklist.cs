@@ -13,10 +13,10 @@ namespace RaftNode.Store.Values;
 /// </remarks>
 internal sealed class Quicklist : IStoredValue
 {
-    private const int FirstCapacity = 4;
+    private const int InitialCapacity = 4;
 
     /// <summary>The ratio of capacity to node count at which the ring buffer shrinks.</summary>
-    private const int SpareFactor = 8;
+    private const int ShrinkFactor = 8;
 
     /// <summary>The node size limits, in bytes, for the <c>list-max-listpack-size</c> values -1 through -5.</summary>
     private static readonly int[] NodeBytes = [4096, 8192, 16_384, 32_768, 65_536];
@@ -24,7 +24,7 @@ internal sealed class Quicklist : IStoredValue
     /// <summary>The maximum size of a node, in bytes, when <c>list-max-listpack-size</c> specifies an element count.</summary>
     private const int MaxBytesByCount = 8192;
 
-    private Node[] _nodes = new Node[FirstCapacity];
+    private Node[] _nodes = new Node[InitialCapacity];
     private int _first;
     private INodeSnapshot? _snapshot;
 
@@ -33,21 +33,21 @@ internal sealed class Quicklist : IStoredValue
     /// <summary>Gets the number of listpack nodes.</summary>
     public int NodeCount { get; private set; }
 
-    public int Pieces => NodeCount;
+    public int AllocationCount => NodeCount;
 
     /// <summary>Gets the listpack of the node at the given index.</summary>
     public Listpack this[int node] => NodeAt(node).Listpack;
 
-    public long BytesTaken(long samples)
+    public long GetMemoryUsage(long samples)
     {
-        var looked = (int)Math.Clamp(samples, Math.Min(1, NodeCount), NodeCount);
+        var sampled = (int)Math.Clamp(samples, Math.Min(1, NodeCount), NodeCount);
         var bytes = 0L;
-        for (var i = 0; i < looked; i++)
+        for (var i = 0; i < sampled; i++)
         {
-            bytes += Heap.Taken(this[i].TotalBytes);
+            bytes += Heap.GetFootprint(this[i].TotalBytes);
         }
 
-        return (_nodes.Length * (long)Unsafe.SizeOf<Node>()) + (looked == 0 ? 0 : (long)((double)bytes / looked * NodeCount));
+        return (_nodes.Length * (long)Unsafe.SizeOf<Node>()) + (sampled == 0 ? 0 : (long)((double)bytes / sampled * NodeCount));
     }
 
     /// <summary>Appends a listpack as a new node and takes ownership of it.</summary>
@@ -68,7 +68,7 @@ internal sealed class Quicklist : IStoredValue
         for (var i = 0; i < NodeCount; i++)
         {
             ref var node = ref NodeAt(i);
-            node = node with { SharedAs = i + 1 };
+            node = node with { SnapshotPosition = i + 1 };
             blocks[i] = node.Block;
         }
 
@@ -93,7 +93,7 @@ internal sealed class Quicklist : IStoredValue
         }
 
         ref var node = ref NodeAt(0);
-        node = new Node(Own(node).Insert(Listpack.First, value).Block, node.Count + 1);
+        node = new Node(GetWritable(node).Insert(Listpack.First, value).Block, node.Count + 1);
         Count++;
     }
 
@@ -105,7 +105,7 @@ internal sealed class Quicklist : IStoredValue
         }
 
         ref var node = ref NodeAt(NodeCount - 1);
-        node = new Node(Own(node).Append(value).Block, node.Count + 1);
+        node = new Node(GetWritable(node).Append(value).Block, node.Count + 1);
         Count++;
     }
 
@@ -143,15 +143,15 @@ internal sealed class Quicklist : IStoredValue
     }
 
     /// <summary>Returns the element at the given position. The element is valid until the list is modified.</summary>
-    public PackedElement ElementAt(ListPosition position) => this[position.Node][position.Place];
+    public PackedElement ElementAt(ListPosition position) => this[position.Node][position.Offset];
 
     public ListPosition Next(ListPosition position)
     {
         var listpack = this[position.Node];
-        var place = listpack.Next(position.Place);
-        if (place < listpack.End)
+        var offset = listpack.Next(position.Offset);
+        if (offset < listpack.End)
         {
-            return new ListPosition(position.Node, place);
+            return new ListPosition(position.Node, offset);
         }
 
         return position.Node + 1 < NodeCount ? new ListPosition(position.Node + 1, Listpack.First) : ListPosition.End;
@@ -159,10 +159,10 @@ internal sealed class Quicklist : IStoredValue
 
     public ListPosition Previous(ListPosition position)
     {
-        var place = this[position.Node].Previous(position.Place);
-        if (place >= 0)
+        var offset = this[position.Node].Previous(position.Offset);
+        if (offset >= 0)
         {
-            return new ListPosition(position.Node, place);
+            return new ListPosition(position.Node, offset);
         }
 
         if (position.Node == 0)
@@ -178,11 +178,11 @@ internal sealed class Quicklist : IStoredValue
     public ListPosition Insert(ListPosition position, ReadOnlySpan<byte> value, bool isAfter, int nodeSize)
     {
         ref var node = ref NodeAt(position.Node);
-        var place = isAfter ? node.Listpack.Next(position.Place) : position.Place;
+        var offset = isAfter ? node.Listpack.Next(position.Offset) : position.Offset;
         if (!HasRoom(node, value.Length, nodeSize))
         {
-            SplitNode(position.Node, place);
-            if (place == Listpack.First)
+            SplitNode(position.Node, offset);
+            if (offset == Listpack.First)
             {
                 InsertNode(position.Node, new Node(Listpack.Create().Block, 0));
             }
@@ -190,34 +190,34 @@ internal sealed class Quicklist : IStoredValue
             {
                 InsertNode(position.Node + 1, new Node(Listpack.Create().Block, 0));
                 position = new ListPosition(position.Node + 1, Listpack.First);
-                place = Listpack.First;
+                offset = Listpack.First;
             }
 
             node = ref NodeAt(position.Node);
         }
 
-        node = new Node(Own(node).Insert(place, value).Block, node.Count + 1);
+        node = new Node(GetWritable(node).Insert(offset, value).Block, node.Count + 1);
         Count++;
-        return new ListPosition(position.Node, place);
+        return new ListPosition(position.Node, offset);
     }
 
     public void Replace(ListPosition position, ReadOnlySpan<byte> value)
     {
         ref var node = ref NodeAt(position.Node);
-        node = new Node(Own(node).Replace(position.Place, value).Block, node.Count);
+        node = new Node(GetWritable(node).Replace(position.Offset, value).Block, node.Count);
     }
 
     /// <summary>Removes an element and returns the position of the next element.</summary>
     public ListPosition Remove(ListPosition position)
     {
-        RemoveFrom(position.Node, position.Place, 1);
+        RemoveFrom(position.Node, position.Offset, 1);
         if (position.Node == NodeCount)
         {
             return ListPosition.End;
         }
 
         var listpack = this[position.Node];
-        if (position.Place < listpack.End)
+        if (position.Offset < listpack.End)
         {
             return position;
         }
@@ -237,11 +237,11 @@ internal sealed class Quicklist : IStoredValue
         // Remove the tail of the first node, then any whole nodes, and then the head of the last node.
         var position = Seek(start);
         var first = position.Node;
-        if (position.Place > Listpack.First)
+        if (position.Offset > Listpack.First)
         {
             var node = NodeAt(first);
-            var removed = (int)Math.Min(count, node.Count - CountBefore(node.Listpack, position.Place));
-            RemoveFrom(first, position.Place, removed);
+            var removed = (int)Math.Min(count, node.Count - CountBefore(node.Listpack, position.Offset));
+            RemoveFrom(first, position.Offset, removed);
             count -= removed;
             first++;
         }
@@ -279,7 +279,7 @@ internal sealed class Quicklist : IStoredValue
     }
 
     /// <summary>Returns whether a node can hold one more value without exceeding the <c>list-max-listpack-size</c> limit.</summary>
-    public static bool Allows(int bytes, int count, int added, int nodeSize)
+    public static bool CanFit(int bytes, int count, int added, int nodeSize)
     {
         var longest = (long)bytes + added + ListpackEntry.MaxOverheadBytes;
         return nodeSize < 0
@@ -287,10 +287,10 @@ internal sealed class Quicklist : IStoredValue
             : longest <= MaxBytesByCount && count < nodeSize;
     }
 
-    private static int CountBefore(Listpack listpack, int place)
+    private static int CountBefore(Listpack listpack, int offset)
     {
         var count = 0;
-        for (var at = Listpack.First; at < place; at = listpack.Next(at))
+        for (var at = Listpack.First; at < offset; at = listpack.Next(at))
         {
             count++;
         }
@@ -299,24 +299,24 @@ internal sealed class Quicklist : IStoredValue
     }
 
     private static bool HasRoom(Node node, int added, int nodeSize) =>
-        node.Count == 0 || Allows(node.Listpack.TotalBytes, node.Count, added, nodeSize);
+        node.Count == 0 || CanFit(node.Listpack.TotalBytes, node.Count, added, nodeSize);
 
     /// <summary>Returns a node's listpack for modification. If a snapshot still needs to read the listpack, a copy is returned.</summary>
-    private Listpack Own(Node node) => IsKept(node) ? Listpack.From(node.Listpack.Bytes) : node.Listpack;
+    private Listpack GetWritable(Node node) => IsRetained(node) ? Listpack.From(node.Listpack.Bytes) : node.Listpack;
 
     private void Free(Node node)
     {
-        if (!IsKept(node))
+        if (!IsRetained(node))
         {
             Listpack.Free(node.Block);
         }
     }
 
-    private bool IsKept(Node node) => node.SharedAs > 0 && _snapshot is not null && _snapshot.Keeps(node.SharedAs - 1);
+    private bool IsRetained(Node node) => node.SnapshotPosition > 0 && _snapshot is not null && _snapshot.TryRetain(node.SnapshotPosition - 1);
 
     private ref Node NodeAt(int number) => ref _nodes[(_first + number) & (_nodes.Length - 1)];
 
-    private void RemoveFrom(int number, int place, int count)
+    private void RemoveFrom(int number, int offset, int count)
     {
         ref var node = ref NodeAt(number);
         if (count == node.Count)
@@ -325,7 +325,7 @@ internal sealed class Quicklist : IStoredValue
             return;
         }
 
-        node = new Node(Own(node).Remove(place, count).Block, node.Count - count);
+        node = new Node(GetWritable(node).Remove(offset, count).Block, node.Count - count);
         Count -= count;
     }
 
@@ -333,17 +333,17 @@ internal sealed class Quicklist : IStoredValue
     /// Splits a node at the given offset, moving the remaining elements to a new node. Does nothing if the offset is at either end of the
     /// node.
     /// </summary>
-    private void SplitNode(int number, int place)
+    private void SplitNode(int number, int offset)
     {
         var node = NodeAt(number);
-        if (place == Listpack.First || place == node.Listpack.End)
+        if (offset == Listpack.First || offset == node.Listpack.End)
         {
             return;
         }
 
-        var before = CountBefore(node.Listpack, place);
+        var before = CountBefore(node.Listpack, offset);
         var right = Listpack.From(node.Listpack.Bytes).Remove(Listpack.First, before);
-        var left = Own(node).Remove(place, node.Count - before);
+        var left = GetWritable(node).Remove(offset, node.Count - before);
         NodeAt(number) = new Node(left.Block, before);
         InsertNode(number + 1, new Node(right.Block, node.Count - before));
     }
@@ -405,9 +405,9 @@ internal sealed class Quicklist : IStoredValue
         }
 
         NodeCount -= count;
-        if (_nodes.Length > FirstCapacity && NodeCount <= _nodes.Length / SpareFactor)
+        if (_nodes.Length > InitialCapacity && NodeCount <= _nodes.Length / ShrinkFactor)
         {
-            SetCapacity((int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(FirstCapacity, NodeCount * 2)));
+            SetCapacity((int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(InitialCapacity, NodeCount * 2)));
         }
     }
 
@@ -426,10 +426,10 @@ internal sealed class Quicklist : IStoredValue
     /// <summary>Represents one node of the quicklist.</summary>
     /// <param name="Block">The address of the node's listpack.</param>
     /// <param name="Count">The number of elements in the node.</param>
-    /// <param name="SharedAs">
+    /// <param name="SnapshotPosition">
     /// The one-based index of the node among the nodes shared with the last snapshot, or 0 if the node is newer.
     /// </param>
-    private readonly record struct Node(Address Block, int Count, int SharedAs = 0)
+    private readonly record struct Node(Address Block, int Count, int SnapshotPosition = 0)
     {
         public Listpack Listpack => new(Block);
     }
@@ -437,8 +437,8 @@ internal sealed class Quicklist : IStoredValue
 
 /// <summary>Represents the position of an element in a list.</summary>
 /// <param name="Node">The index of the listpack node.</param>
-/// <param name="Place">The byte offset within the listpack.</param>
-internal readonly record struct ListPosition(int Node, int Place)
+/// <param name="Offset">The byte offset within the listpack.</param>
+internal readonly record struct ListPosition(int Node, int Offset)
 {
     /// <summary>Gets the sentinel position that is past either end of the list.</summary>
     public static ListPosition End { get; } = new(-1, -1);

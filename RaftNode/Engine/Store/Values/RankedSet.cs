@@ -15,28 +15,28 @@ internal sealed class RankedSet : IStoredTable
 
     public int Count => _members.Count;
 
-    public int Pieces => Count;
+    public int AllocationCount => Count;
 
     public IIndexWatcher? Watcher
     {
         set => _members.Watcher = value;
     }
 
-    public static ReadOnlySpan<byte> MemberOf(Address block) => ScoredLayout.KeyOf(block);
+    public static ReadOnlySpan<byte> GetMember(Address block) => ScoredLayout.GetKey(block);
 
-    public static double ScoreOf(Address block) => block.Field<double>(0);
+    public static double GetScore(Address block) => block.Field<double>(0);
 
     /// <summary>
     /// Returns the block that holds a member, or <see cref="Address.None"/> if there is none. Also outputs the member's hash.
     /// </summary>
     public Address Find(ReadOnlySpan<byte> member, out ulong hash)
     {
-        hash = HashIndex<ScoredLayout>.HashOf(member);
+        hash = HashIndex<ScoredLayout>.ComputeHash(member);
         return _members.Find(member, hash);
     }
 
     /// <summary>Adds a member, which must not already exist.</summary>
-    public void Add(ReadOnlySpan<byte> member, double score) => Add(member, HashIndex<ScoredLayout>.HashOf(member), score);
+    public void Add(ReadOnlySpan<byte> member, double score) => Add(member, HashIndex<ScoredLayout>.ComputeHash(member), score);
 
     /// <summary>Adds a new member, reusing the hash that a previous lookup computed.</summary>
     public void Add(ReadOnlySpan<byte> member, ulong hash, double score)
@@ -53,7 +53,7 @@ internal sealed class RankedSet : IStoredTable
     public void SetScore(Address block, double score)
     {
         _members.BeginChange(block);
-        _order.Remove(ScoreOf(block), block);
+        _order.Remove(GetScore(block), block);
         block.Field<double>(0) = score;
         _order.Add(score, block);
         _members.EndChange(block);
@@ -61,13 +61,13 @@ internal sealed class RankedSet : IStoredTable
 
     public void Remove(Address block)
     {
-        _order.Remove(ScoreOf(block), block);
-        _members.Remove(block, HashIndex<ScoredLayout>.HashOf(MemberOf(block)));
+        _order.Remove(GetScore(block), block);
+        _members.Remove(block, HashIndex<ScoredLayout>.ComputeHash(GetMember(block)));
         Free(block);
     }
 
     /// <summary>Returns the zero-based rank of a member.</summary>
-    public int RankOf(Address block) => _order.RankOf(ScoreOf(block), MemberOf(block));
+    public int GetRank(Address block) => _order.GetRank(GetScore(block), GetMember(block));
 
     /// <inheritdoc cref="RankTree{TLayout}.CountBelow(double, bool)"/>
     public int CountBelow(double score, bool orEqual) => _order.CountBelow(score, orEqual);
@@ -86,11 +86,11 @@ internal sealed class RankedSet : IStoredTable
     public IStoredValue Copy()
     {
         var copy = new RankedSet();
-        Blocks.ForEach(_members.Scan, block => copy.Add(MemberOf(block), ScoreOf(block)));
+        Blocks.ForEach(_members.Scan, block => copy.Add(GetMember(block), GetScore(block)));
         return copy;
     }
 
-    public long BytesTaken(long samples) => _members.Bytes + _order.Bytes + SampledBytes.Of(_members.Scan, Count, samples, BytesOf);
+    public long GetMemoryUsage(long samples) => _members.Bytes + _order.Bytes + MemorySampler.Estimate(_members.Scan, Count, samples, GetBlockBytes);
 
     public void Free()
     {
@@ -99,13 +99,13 @@ internal sealed class RankedSet : IStoredTable
         _order.Free();
     }
 
-    private static void Free(Address block) => Heap.Free(block, BytesOf(block));
+    private static void Free(Address block) => Heap.Free(block, GetBlockBytes(block));
 
-    private static int BytesOf(Address block) => HeaderBytes + block.Field<int>(sizeof(double));
+    private static int GetBlockBytes(Address block) => HeaderBytes + block.Field<int>(sizeof(double));
 
     private readonly struct ScoredLayout : IBlockLayout
     {
-        public static ReadOnlySpan<byte> KeyOf(Address block) =>
+        public static ReadOnlySpan<byte> GetKey(Address block) =>
             block.Span(HeaderBytes + block.Field<int>(sizeof(double)))[HeaderBytes..];
     }
 }

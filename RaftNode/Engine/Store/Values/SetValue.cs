@@ -26,11 +26,11 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
 
     private MemberTable Table => (MemberTable)objects[entry.ObjectNumber];
 
-    public static SetValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
+    public static SetValue From(Entry entry, ObjectStore objects) => new(entry, objects);
 
     /// <summary>Creates an empty set under a key, replacing any existing value. The caller must add at least one member.</summary>
-    public static SetValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
-        new(database.SetBlock(place, key, DataType.Set, DataEncoding.Intset, Intset.Create().Block), objects);
+    public static SetValue Create(Keyspace database, in KeyLookup lookup, ReadOnlySpan<byte> key, ObjectStore objects) =>
+        new(database.SetBlock(lookup, key, DataType.Set, DataEncoding.Intset, Intset.Create().Block), objects);
 
     public bool Contains(ReadOnlySpan<byte> member) =>
         IsSmall ? IntegerText.TryParse(member, out var number) && Small.Contains(number) : Table.Contains(member);
@@ -41,7 +41,7 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         var isNumber = IntegerText.TryParse(member, out var number);
         if (IsSmall && !isNumber)
         {
-            BecomeTable();
+            ConvertToTable();
         }
 
         if (!IsSmall)
@@ -55,18 +55,18 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         }
 
         entry.ValueBlock = grown.Block;
-        FitInto(settings);
+        ConvertIfNeeded(settings);
         return true;
     }
 
     /// <summary>
     /// Converts the set to a hash table if it exceeds the intset limits. The size check assumes that every member could widen to 64 bits.
     /// </summary>
-    public void FitInto(StoreSettings settings)
+    public void ConvertIfNeeded(StoreSettings settings)
     {
         if (IsSmall && Count > Math.Min(settings.SetMaxIntsetEntries, settings.MaxPackedBytes / sizeof(long)))
         {
-            BecomeTable();
+            ConvertToTable();
         }
     }
 
@@ -97,7 +97,7 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         }
         else
         {
-            Blocks.ForEach(Table.Scan, block => action(MemberTable.MemberOf(block), default));
+            Blocks.ForEach(Table.Scan, block => action(MemberTable.GetMember(block), default));
         }
     }
 
@@ -110,10 +110,10 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         }
 
         var visited = new List<Address>();
-        var next = ScanRounds.Run(Table.Scan, cursor, count, visited);
+        var next = ScanBatch.Run(Table.Scan, cursor, count, visited);
         foreach (var block in visited)
         {
-            action(MemberTable.MemberOf(block), default);
+            action(MemberTable.GetMember(block), default);
         }
 
         return next;
@@ -127,7 +127,7 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         }
         else
         {
-            action(MemberTable.MemberOf(Table.Pick(random)), default);
+            action(MemberTable.GetMember(Table.Pick(random)), default);
         }
     }
 
@@ -138,12 +138,12 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         action(digits[..length], default);
     }
 
-    private void BecomeTable()
+    private void ConvertToTable()
     {
         var table = new MemberTable();
         ForEach((member, _) => table.Add(member));
         Intset.Free(entry.ValueBlock);
-        entry.Become(DataType.Set, DataEncoding.Table);
+        entry.SetEncoding(DataType.Set, DataEncoding.Table);
         entry.ObjectNumber = objects.Add(table);
     }
 }

@@ -9,7 +9,7 @@ internal struct ZsetCursor
     private readonly bool _isReverse;
     private readonly PackedZset _small;
     private RankCursor _large;
-    private int _place;
+    private int _offset;
     private int _left;
 
     /// <summary>Creates a cursor over <paramref name="count"/> members of a large sorted set.</summary>
@@ -21,10 +21,10 @@ internal struct ZsetCursor
     }
 
     /// <summary>Creates a cursor over <paramref name="count"/> members of a listpack-encoded sorted set.</summary>
-    public ZsetCursor(PackedZset small, int place, int count, bool isReverse)
+    public ZsetCursor(PackedZset small, int offset, int count, bool isReverse)
     {
         _small = small;
-        _place = place;
+        _offset = offset;
         _left = count;
         _isReverse = isReverse;
     }
@@ -32,7 +32,7 @@ internal struct ZsetCursor
     /// <summary>Gets a value indicating whether the cursor has reached the end of the range.</summary>
     public readonly bool IsEnd => _left == 0;
 
-    public readonly double Score => IsSmall ? _small.ScoreAt(_place) : _large.Score;
+    public readonly double Score => IsSmall ? _small.ScoreAt(_offset) : _large.Score;
 
     private readonly bool IsSmall => !_small.Members.Block.IsNone;
 
@@ -41,7 +41,7 @@ internal struct ZsetCursor
     /// </summary>
     /// <param name="scratch">A buffer of <see cref="PackedElement.ScratchBytes"/> bytes.</param>
     public readonly ReadOnlySpan<byte> Member(Span<byte> scratch) =>
-        IsSmall ? _small.Members[_place].Text(scratch) : RankedSet.MemberOf(_large.Block);
+        IsSmall ? _small.Members[_offset].Text(scratch) : RankedSet.GetMember(_large.Block);
 
     public void MoveNext()
     {
@@ -52,7 +52,7 @@ internal struct ZsetCursor
 
         if (IsSmall)
         {
-            _place = _isReverse ? _small.Previous(_place) : _small.Next(_place);
+            _offset = _isReverse ? _small.Previous(_offset) : _small.Next(_offset);
         }
         else if (_isReverse)
         {

@@ -24,96 +24,96 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
 
     private RankedSet Large => (RankedSet)objects[entry.ObjectNumber];
 
-    public static ZsetValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
+    public static ZsetValue From(Entry entry, ObjectStore objects) => new(entry, objects);
 
     /// <summary>Creates an empty sorted set under a key, replacing any existing value. The caller must add at least one member.</summary>
-    public static ZsetValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
-        new(database.SetBlock(place, key, DataType.SortedSet, DataEncoding.Listpack, Listpack.Create().Block), objects);
+    public static ZsetValue Create(Keyspace database, in KeyLookup lookup, ReadOnlySpan<byte> key, ObjectStore objects) =>
+        new(database.SetBlock(lookup, key, DataType.SortedSet, DataEncoding.Listpack, Listpack.Create().Block), objects);
 
     /// <summary>
     /// Stores a sorted set under a key, replacing any existing value, and takes ownership of <paramref name="members"/>. A small set is
     /// converted to a listpack.
     /// </summary>
-    public static void Store(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, RankedSet members, StoreSettings settings)
+    public static void Store(Keyspace database, in KeyLookup lookup, ReadOnlySpan<byte> key, RankedSet members, StoreSettings settings)
     {
         if (!IsSmallEnough(members, settings))
         {
-            database.SetObject(place, key, DataType.SortedSet, DataEncoding.Skiplist, members);
+            database.SetObject(lookup, key, DataType.SortedSet, DataEncoding.Skiplist, members);
             return;
         }
 
         var small = new PackedZset(Listpack.Create());
         for (var cursor = members.At(0); !cursor.IsEnd; cursor.MoveNext())
         {
-            small = small.Append(RankedSet.MemberOf(cursor.Block), cursor.Score);
+            small = small.Append(RankedSet.GetMember(cursor.Block), cursor.Score);
         }
 
         members.Free();
-        database.SetBlock(place, key, DataType.SortedSet, DataEncoding.Listpack, small.Members.Block);
+        database.SetBlock(lookup, key, DataType.SortedSet, DataEncoding.Listpack, small.Members.Block);
     }
 
-    public ZsetPlace Find(ReadOnlySpan<byte> member)
+    public ZsetLookup Find(ReadOnlySpan<byte> member)
     {
         if (IsSmall)
         {
             var small = Small;
             var offset = small.Find(member);
-            return offset < 0 ? default : new ZsetPlace(IsFound: true, small.ScoreAt(offset), offset, Address.None, Hash: 0);
+            return offset < 0 ? default : new ZsetLookup(IsFound: true, small.ScoreAt(offset), offset, Address.None, Hash: 0);
         }
 
         var block = Large.Find(member, out var hash);
         return block.IsNone
-            ? new ZsetPlace(IsFound: false, Score: 0, Offset: 0, block, hash)
-            : new ZsetPlace(IsFound: true, RankedSet.ScoreOf(block), Offset: 0, block, hash);
+            ? new ZsetLookup(IsFound: false, Score: 0, Offset: 0, block, hash)
+            : new ZsetLookup(IsFound: true, RankedSet.GetScore(block), Offset: 0, block, hash);
     }
 
     /// <summary>Adds a member that a previous lookup didn't find.</summary>
-    public void Add(in ZsetPlace place, ReadOnlySpan<byte> member, double score, StoreSettings settings)
+    public void Add(in ZsetLookup lookup, ReadOnlySpan<byte> member, double score, StoreSettings settings)
     {
         if (!IsSmall)
         {
-            Large.Add(member, place.Hash, score);
+            Large.Add(member, lookup.Hash, score);
         }
         else if (Count < settings.ZsetMaxListpackEntries && member.Length <= settings.ZsetMaxListpackValue
             && (long)Small.Members.TotalBytes + member.Length <= settings.MaxPackedBytes)
         {
-            Become(Small.Add(member, score));
+            SetListpack(Small.Add(member, score));
         }
         else
         {
-            BecomeLarge();
+            ConvertToLarge();
             Large.Add(member, score);
         }
     }
 
     /// <summary>Changes the score of a member that a previous lookup found.</summary>
-    public void SetScore(in ZsetPlace place, ReadOnlySpan<byte> member, double score)
+    public void SetScore(in ZsetLookup lookup, ReadOnlySpan<byte> member, double score)
     {
         if (IsSmall)
         {
-            Become(Small.Remove(place.Offset).Add(member, score));
+            SetListpack(Small.Remove(lookup.Offset).Add(member, score));
         }
         else
         {
-            Large.SetScore(place.Block, score);
+            Large.SetScore(lookup.Block, score);
         }
     }
 
     public bool Remove(ReadOnlySpan<byte> name)
     {
-        var place = Find(name);
-        if (!place.IsFound)
+        var lookup = Find(name);
+        if (!lookup.IsFound)
         {
             return false;
         }
 
         if (IsSmall)
         {
-            Become(Small.Remove(place.Offset));
+            SetListpack(Small.Remove(lookup.Offset));
         }
         else
         {
-            Large.Remove(place.Block);
+            Large.Remove(lookup.Block);
         }
 
         return true;
@@ -124,7 +124,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
     {
         if (IsSmall)
         {
-            Become(Small.Remove(Small.At(range.First), range.Count));
+            SetListpack(Small.Remove(Small.At(range.First), range.Count));
             return;
         }
 
@@ -135,7 +135,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
     }
 
     /// <summary>Converts the sorted set from the listpack encoding to the large encoding, unless it has already been converted.</summary>
-    public void BecomeLarge()
+    public void ConvertToLarge()
     {
         if (!IsSmall)
         {
@@ -144,18 +144,18 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
 
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         var large = new RankedSet();
-        for (var cursor = Walk(); !cursor.IsEnd; cursor.MoveNext())
+        for (var cursor = CreateCursor(); !cursor.IsEnd; cursor.MoveNext())
         {
             large.Add(cursor.Member(scratch), cursor.Score);
         }
 
         Listpack.Free(entry.ValueBlock);
-        entry.Become(DataType.SortedSet, DataEncoding.Skiplist);
+        entry.SetEncoding(DataType.SortedSet, DataEncoding.Skiplist);
         entry.ObjectNumber = objects.Add(large);
     }
 
     /// <summary>Returns the zero-based rank of a member that a previous lookup found.</summary>
-    public int RankOf(in ZsetPlace place) => IsSmall ? Small.RankOf(place.Offset) : Large.RankOf(place.Block);
+    public int GetRank(in ZsetLookup lookup) => IsSmall ? Small.GetRank(lookup.Offset) : Large.GetRank(lookup.Block);
 
     /// <summary>Returns the number of members whose score is less than, or optionally equal to, the given score.</summary>
     public int CountBelow(double score, bool orEqual) => IsSmall ? Small.CountBelow(score, orEqual) : Large.CountBelow(score, orEqual);
@@ -168,10 +168,10 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         IsSmall ? Small.CountBelow(member, orEqual) : Large.CountBelow(member, orEqual);
 
     /// <summary>Returns a cursor over all members in ascending order.</summary>
-    public ZsetCursor Walk() => Walk(new RankRange(0, Count));
+    public ZsetCursor CreateCursor() => CreateCursor(new RankRange(0, Count));
 
     /// <summary>Returns a cursor over the members in a range of ranks, optionally in descending order.</summary>
-    public ZsetCursor Walk(RankRange range, bool isReverse = false)
+    public ZsetCursor CreateCursor(RankRange range, bool isReverse = false)
     {
         var first = isReverse ? range.Last : range.First;
         return IsSmall
@@ -182,7 +182,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
     /// <summary>Invokes an action for each member and its formatted score, in ascending order.</summary>
     public void ForEach(ElementAction action)
     {
-        for (var cursor = Walk(); !cursor.IsEnd; cursor.MoveNext())
+        for (var cursor = CreateCursor(); !cursor.IsEnd; cursor.MoveNext())
         {
             Visit(cursor, action);
         }
@@ -197,16 +197,16 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         }
 
         var visited = new List<Address>();
-        var next = ScanRounds.Run(Large.Scan, cursor, count, visited);
+        var next = ScanBatch.Run(Large.Scan, cursor, count, visited);
         foreach (var block in visited)
         {
-            Visit(RankedSet.MemberOf(block), RankedSet.ScoreOf(block), action);
+            Visit(RankedSet.GetMember(block), RankedSet.GetScore(block), action);
         }
 
         return next;
     }
 
-    public void Pick(Random random, ElementAction action) => Visit(Walk(new RankRange(random.Next(Count), 1)), action);
+    public void Pick(Random random, ElementAction action) => Visit(CreateCursor(new RankRange(random.Next(Count), 1)), action);
 
     private static bool IsSmallEnough(RankedSet members, StoreSettings settings)
     {
@@ -214,7 +214,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         var bytes = 0L;
         for (var cursor = members.At(0); isSmall && !cursor.IsEnd; cursor.MoveNext())
         {
-            var length = RankedSet.MemberOf(cursor.Block).Length;
+            var length = RankedSet.GetMember(cursor.Block).Length;
             bytes += length + DoubleText.MaxBytes + (2 * ListpackEntry.MaxOverheadBytes);
             isSmall = length <= settings.ZsetMaxListpackValue && bytes <= settings.MaxPackedBytes;
         }
@@ -236,5 +236,5 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         action(member, text[..length]);
     }
 
-    private void Become(PackedZset small) => entry.ValueBlock = small.Members.Block;
+    private void SetListpack(PackedZset small) => entry.ValueBlock = small.Members.Block;
 }

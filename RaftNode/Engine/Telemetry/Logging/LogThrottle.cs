@@ -4,31 +4,31 @@ namespace RaftNode.Telemetry.Logging;
 internal sealed class LogThrottle
 {
     /// <summary>The minimum interval between two identical messages.</summary>
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     /// <summary>The maximum number of distinct messages per interval. Additional messages are suppressed.</summary>
     private const int MaxLines = 256;
 
-    private readonly Dictionary<string, TimeSpan> _saidAt = [];
+    private readonly Dictionary<string, TimeSpan> _loggedAt = [];
 
-    public bool Admits(string line, TimeSpan now)
+    public bool ShouldLog(string line, TimeSpan now)
     {
-        if (_saidAt.TryGetValue(line, out var saidAt) && now - saidAt < Silence)
+        if (_loggedAt.TryGetValue(line, out var loggedAt) && now - loggedAt < Interval)
         {
             return false;
         }
 
-        if (_saidAt.Count >= MaxLines)
+        if (_loggedAt.Count >= MaxLines)
         {
-            _saidAt.Keys.Where(key => now - _saidAt[key] >= Silence).ToList().ForEach(key => _saidAt.Remove(key));
+            _loggedAt.Keys.Where(key => now - _loggedAt[key] >= Interval).ToList().ForEach(key => _loggedAt.Remove(key));
         }
 
-        if (_saidAt.Count >= MaxLines && !_saidAt.ContainsKey(line))
+        if (_loggedAt.Count >= MaxLines && !_loggedAt.ContainsKey(line))
         {
             return false;
         }
 
-        _saidAt[line] = now;
+        _loggedAt[line] = now;
         return true;
     }
 }

@@ -3,10 +3,10 @@ namespace RaftNode.Telemetry.Metrics;
 /// <summary>Holds a histogram of durations.</summary>
 /// <param name="Count">The number of measurements.</param>
 /// <param name="Seconds">The sum of all durations, in seconds.</param>
-/// <param name="CountsUpTo">
+/// <param name="CumulativeCounts">
 /// The cumulative number of measurements that are less than or equal to each value in <see cref="Bounds"/>.
 /// </param>
-internal sealed record DurationMetrics(long Count, double Seconds, IReadOnlyList<long> CountsUpTo)
+internal sealed record DurationMetrics(long Count, double Seconds, IReadOnlyList<long> CumulativeCounts)
 {
     private const double NanosecondsInSecond = 1e9;
 
@@ -23,19 +23,19 @@ internal sealed record DurationMetrics(long Count, double Seconds, IReadOnlyList
     /// <summary>Gets the upper bounds of the histogram buckets, in seconds.</summary>
     public static IReadOnlyList<double> Bounds { get; } = [.. NanosecondBounds.Select(bound => bound / NanosecondsInSecond)];
 
-    public static DurationMetrics Of(LatencyHistogram histogram) =>
+    public static DurationMetrics From(LatencyHistogram histogram) =>
         new(histogram.Count, histogram.SumNanoseconds / NanosecondsInSecond, histogram.CountsUpTo(NanosecondBounds));
 
     /// <summary>
     /// Estimates a quantile, such as 0.99. Returns the upper bound of the bucket that contains the quantile, or the largest bound if it is
     /// beyond all buckets.
     /// </summary>
-    public double Quantile(double share)
+    public double Quantile(double quantile)
     {
-        var wanted = share * Count;
-        for (var i = 0; i < CountsUpTo.Count; i++)
+        var rank = quantile * Count;
+        for (var i = 0; i < CumulativeCounts.Count; i++)
         {
-            if (CountsUpTo[i] >= wanted)
+            if (CumulativeCounts[i] >= rank)
             {
                 return Bounds[i];
             }

@@ -10,10 +10,10 @@ internal sealed class LatencyHistogram
 {
     private const int HalfRangeBits = 7;
     private const int HalfRange = 1 << HalfRangeBits;
-    private const long MostNanoseconds = 1_000_000_000;
+    private const long MaxNanoseconds = 1_000_000_000;
     private const int RangeCount = 24;
 
-    /// <summary>The first bucket boundary used by <see cref="Doublings"/>, in nanoseconds (about one microsecond).</summary>
+    /// <summary>The first bucket boundary used by <see cref="GetPowerOfTwoBuckets"/>, in nanoseconds (about one microsecond).</summary>
     private const long FirstLevel = 1024;
 
     private readonly long[] _counts = new long[RangeCount * HalfRange];
@@ -25,7 +25,7 @@ internal sealed class LatencyHistogram
 
     public void Add(long nanoseconds)
     {
-        _counts[IndexOf(Math.Clamp(nanoseconds, 1, MostNanoseconds))]++;
+        _counts[GetBucketIndex(Math.Clamp(nanoseconds, 1, MaxNanoseconds))]++;
         Count++;
         SumNanoseconds += nanoseconds;
     }
@@ -40,7 +40,7 @@ internal sealed class LatencyHistogram
             seen += _counts[i];
             if (seen >= wanted && seen > 0)
             {
-                return HighestOf(i);
+                return GetUpperBound(i);
             }
         }
 
@@ -53,7 +53,7 @@ internal sealed class LatencyHistogram
     public long CountUpTo(long nanoseconds)
     {
         var count = 0L;
-        for (var i = 0; i <= IndexOf(Math.Clamp(nanoseconds, 1, MostNanoseconds)); i++)
+        for (var i = 0; i <= GetBucketIndex(Math.Clamp(nanoseconds, 1, MaxNanoseconds)); i++)
         {
             count += _counts[i];
         }
@@ -70,7 +70,7 @@ internal sealed class LatencyHistogram
         var (next, count) = (0, 0L);
         for (var i = 0; i < nanoseconds.Length; i++)
         {
-            for (var last = IndexOf(Math.Clamp(nanoseconds[i], 1, MostNanoseconds)); next <= last; next++)
+            for (var last = GetBucketIndex(Math.Clamp(nanoseconds[i], 1, MaxNanoseconds)); next <= last; next++)
             {
                 count += _counts[next];
             }
@@ -85,7 +85,7 @@ internal sealed class LatencyHistogram
     /// Returns cumulative counts at power-of-two boundaries (about 1, 2, 4, ... microseconds). Boundaries at which the count doesn't
     /// increase are skipped.
     /// </summary>
-    public IEnumerable<(long Nanoseconds, long Count)> Doublings()
+    public IEnumerable<(long Nanoseconds, long Count)> GetPowerOfTwoBuckets()
     {
         var seen = 0L;
         for (var level = FirstLevel; seen < Count; level *= 2)
@@ -94,19 +94,19 @@ internal sealed class LatencyHistogram
             if (count > seen)
             {
                 seen = count;
-                yield return (HighestOf(IndexOf(level)), count);
+                yield return (GetUpperBound(GetBucketIndex(level)), count);
             }
         }
     }
 
-    private static int IndexOf(long value)
+    private static int GetBucketIndex(long value)
     {
         var doubling = Math.Max(0, BitOperations.Log2((ulong)value) - HalfRangeBits);
         return (doubling << HalfRangeBits) + (int)(value >> doubling);
     }
 
     /// <summary>Returns the highest value that falls into the bucket at the given index.</summary>
-    private static long HighestOf(int index)
+    private static long GetUpperBound(int index)
     {
         var doubling = Math.Max(0, (index >> HalfRangeBits) - 1);
         return (((long)index - ((long)doubling << HalfRangeBits) + 1) << doubling) - 1;

@@ -23,9 +23,9 @@ internal sealed record MetricUnit(string Suffix, string Symbol)
     public static MetricUnit Bytes { get; } = new("_bytes", "By");
 
     /// <summary>Gets the unit for a Boolean value that is reported as 1 or 0.</summary>
-    public static MetricUnit Truth { get; } = new("", "1");
+    public static MetricUnit Flag { get; } = new("", "1");
 
-    public static MetricUnit Of(string things) => new("", $"{{{things}}}");
+    public static MetricUnit Count(string noun) => new("", $"{{{noun}}}");
 }
 
 /// <summary>Defines a metric that is exported to both Prometheus and OpenTelemetry.</summary>

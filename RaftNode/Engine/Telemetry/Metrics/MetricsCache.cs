@@ -9,14 +9,14 @@ namespace RaftNode.Telemetry.Metrics;
 internal sealed class MetricsCache(TimeProvider time, Action wake)
 {
     /// <summary>How long collected metrics are reused, so that frequent scraping can't overload the server.</summary>
-    private static readonly TimeSpan Freshness = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(100);
 
     private volatile Action? _published;
-    private volatile Dated? _latest;
-    private volatile bool _isWanted;
+    private volatile TimestampedMetrics? _latest;
+    private volatile bool _isRequested;
     private volatile ServerPhase _phase = ServerPhase.Loading;
 
-    private sealed record Dated(ServerMetrics Metrics, long Timestamp);
+    private sealed record TimestampedMetrics(ServerMetrics Metrics, long Timestamp);
 
     /// <summary>Gets or sets the startup phase of the server.</summary>
     public ServerPhase Phase
@@ -29,19 +29,19 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
     public ServerMetrics? Latest => _latest?.Metrics;
 
     /// <summary>Gets a value indicating whether a reader is waiting for new metrics.</summary>
-    public bool IsWanted => _isWanted;
+    public bool IsRequested => _isRequested;
 
     /// <summary>
     /// Returns the latest metrics if they were collected after, or shortly before, the specified time. Otherwise, returns null.
     /// </summary>
     /// <param name="timestamp">A timestamp from the time provider.</param>
-    public ServerMetrics? Since(long timestamp) =>
-        _latest is { } latest && time.GetElapsedTime(latest.Timestamp, timestamp) <= Freshness ? latest.Metrics : null;
+    public ServerMetrics? GetIfFresh(long timestamp) =>
+        _latest is { } latest && time.GetElapsedTime(latest.Timestamp, timestamp) <= MaxAge ? latest.Metrics : null;
 
     /// <summary>Asks the event loop to collect metrics as soon as possible.</summary>
-    public void Want()
+    public void Request()
     {
-        _isWanted = true;
+        _isRequested = true;
         wake();
     }
 
@@ -49,18 +49,18 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
     /// Registers a callback that runs on the event loop when new metrics are published. This method must be called before the event loop
     /// starts.
     /// </summary>
-    public void Follow(Action published) => _published += published;
+    public void Subscribe(Action published) => _published += published;
 
     /// <summary>
-    /// Removes a callback registered with <see cref="Follow"/>. This method must be called after the event loop has stopped.
+    /// Removes a callback registered with <see cref="Subscribe"/>. This method must be called after the event loop has stopped.
     /// </summary>
-    public void Unfollow(Action published) => _published -= published;
+    public void Unsubscribe(Action published) => _published -= published;
 
     /// <summary>Makes new metrics available to readers.</summary>
     public void Publish(ServerMetrics metrics)
     {
-        _isWanted = false;
-        _latest = new Dated(metrics, time.GetTimestamp());
+        _isRequested = false;
+        _latest = new TimestampedMetrics(metrics, time.GetTimestamp());
         _published?.Invoke();
     }
 }

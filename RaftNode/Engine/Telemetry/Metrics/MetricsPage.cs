@@ -15,7 +15,7 @@ internal sealed class MetricsPage(MetricsCache cache, TimeProvider time, Func<lo
     /// Renders metrics in the Prometheus text format. If <paramref name="metrics"/> is null, only the process, loading and logging metrics
     /// are included.
     /// </summary>
-    public string Of(ServerMetrics? metrics)
+    public string Render(ServerMetrics? metrics)
     {
         var text = new PrometheusText();
         AddProcess(text);

@@ -30,16 +30,16 @@ internal sealed class PrometheusText
     /// <summary>Adds a metric that has a single value.</summary>
     public void Add(string name, MetricKind kind, string help, double value)
     {
-        AddHead(name, kind, help);
+        AddHeader(name, kind, help);
         AddLine(name, null, null, null, value);
     }
 
     private void Add(NumberMetric metric, ServerMetrics metrics)
     {
-        var hasHead = false;
+        var hasHeader = false;
         foreach (var (label, value) in metric.Read(metrics))
         {
-            AddHeadOnce(ref hasHead, metric);
+            AddHeaderOnce(ref hasHeader, metric);
             AddLine(metric.PrometheusName, metric.Label, label, null, value);
         }
     }
@@ -47,13 +47,13 @@ internal sealed class PrometheusText
     private void Add(DurationMetric metric, ServerMetrics metrics)
     {
         var name = metric.PrometheusName;
-        var hasHead = false;
+        var hasHeader = false;
         foreach (var (label, durations) in metric.Read(metrics))
         {
-            AddHeadOnce(ref hasHead, metric);
-            for (var i = 0; i < durations.CountsUpTo.Count; i++)
+            AddHeaderOnce(ref hasHeader, metric);
+            for (var i = 0; i < durations.CumulativeCounts.Count; i++)
             {
-                AddLine($"{name}_bucket", metric.Label, label, BoundText(DurationMetrics.Bounds[i]), durations.CountsUpTo[i]);
+                AddLine($"{name}_bucket", metric.Label, label, FormatBound(DurationMetrics.Bounds[i]), durations.CumulativeCounts[i]);
             }
 
             AddLine($"{name}_bucket", metric.Label, label, "+Inf", durations.Count);
@@ -62,16 +62,16 @@ internal sealed class PrometheusText
         }
     }
 
-    private void AddHeadOnce(ref bool hasHead, Metric metric)
+    private void AddHeaderOnce(ref bool hasHeader, Metric metric)
     {
-        if (!hasHead)
+        if (!hasHeader)
         {
-            AddHead(metric.PrometheusName, metric.Kind, metric.Help);
-            hasHead = true;
+            AddHeader(metric.PrometheusName, metric.Kind, metric.Help);
+            hasHeader = true;
         }
     }
 
-    private void AddHead(string name, MetricKind kind, string help)
+    private void AddHeader(string name, MetricKind kind, string help)
     {
         var type = kind switch
         {
@@ -95,22 +95,22 @@ internal sealed class PrometheusText
             _text.Append('}');
         }
 
-        _text.Append(' ').Append(Text(value)).Append('\n');
+        _text.Append(' ').Append(FormatValue(value)).Append('\n');
     }
 
     private void AddLabel(string? name, string? value)
     {
         if (value is not null)
         {
-            _text.Append(name).Append("=\"").Append(Escaped(value)).Append('"');
+            _text.Append(name).Append("=\"").Append(Escape(value)).Append('"');
         }
     }
 
-    private static string Escaped(string value) =>
+    private static string Escape(string value) =>
         value.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", "\\n");
 
     /// <summary>Formats a bucket bound without an exponent, so that its label matches the same bound from other services.</summary>
-    private static string BoundText(double bound) => bound.ToString("0.##########", CultureInfo.InvariantCulture);
+    private static string FormatBound(double bound) => bound.ToString("0.##########", CultureInfo.InvariantCulture);
 
-    private static string Text(double value) => value.ToString("R", CultureInfo.InvariantCulture);
+    private static string FormatValue(double value) => value.ToString("R", CultureInfo.InvariantCulture);
 }

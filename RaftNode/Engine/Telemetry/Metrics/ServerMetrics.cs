@@ -4,7 +4,7 @@ namespace RaftNode.Telemetry.Metrics;
 internal sealed record ServerMetrics
 {
     /// <summary>Gets the reason why writes are being rejected, or null if writes are accepted.</summary>
-    public required string? WriteProblem { get; init; }
+    public required string? WriteError { get; init; }
 
     public required ClientMetrics Clients { get; init; }
 
@@ -14,7 +14,7 @@ internal sealed record ServerMetrics
 
     public required SaveMetrics Saves { get; init; }
 
-    public required AofStatus Log { get; init; }
+    public required AofStatus Aof { get; init; }
 
     /// <summary>Gets the metrics for database 0 and for every other database that contains keys.</summary>
     public required IReadOnlyList<DatabaseMetrics> Databases { get; init; }
@@ -26,22 +26,22 @@ internal sealed record ServerMetrics
     public required IReadOnlyList<(string Code, long Count)> Errors { get; init; }
 
     /// <summary>Gets the Raft metrics, or null if the server isn't a node of a Raft group.</summary>
-    public required GroupMetrics? Group { get; init; }
+    public required RaftMetrics? Group { get; init; }
 
     /// <summary>Gets the backup metrics, or null unless the server is the leader of a Raft group with backups enabled.</summary>
     public BackupMetrics? Backup { get; init; }
 
     /// <summary>Gets a histogram of event loop iteration durations, excluding idle time.</summary>
-    public required DurationMetrics Rounds { get; init; }
+    public required DurationMetrics LoopIterations { get; init; }
 }
 
 /// <summary>Holds the client connection and pub/sub metrics.</summary>
 /// <param name="Connected">The number of connected clients.</param>
 /// <param name="Blocked">The number of clients that are blocked on a key.</param>
-/// <param name="Most">The maximum number of clients.</param>
+/// <param name="Max">The maximum number of clients.</param>
 /// <param name="Channels">The number of channels that have subscribers.</param>
 /// <param name="Patterns">The number of patterns that have subscribers.</param>
-internal sealed record ClientMetrics(int Connected, int Blocked, long Most, int Channels, int Patterns);
+internal sealed record ClientMetrics(int Connected, int Blocked, long Max, int Channels, int Patterns);
 
 /// <summary>Holds the memory usage metrics, in bytes.</summary>
 /// <param name="Data">The memory used by keys and values.</param>

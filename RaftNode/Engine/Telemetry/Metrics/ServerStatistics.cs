@@ -27,7 +27,7 @@ internal sealed class ServerStatistics
     /// <summary>
     /// Gets or sets the number of partial resynchronization requests that were rejected and required a full resynchronization.
     /// </summary>
-    public long RefusedPartialSyncs { get; set; }
+    public long RejectedPartialSyncs { get; set; }
 
     public long ExpiredKeys { get; set; }
 
@@ -46,7 +46,7 @@ internal sealed class ServerStatistics
     public TimeSpan ExpiryTime { get; set; }
 
     /// <summary>Gets or sets the number of active expiration cycles that stopped early because they reached their time limit.</summary>
-    public long ExpiryCuts { get; set; }
+    public long ExpiryTimeCapReached { get; set; }
 
     /// <summary>Gets or sets the number of reads from client connections.</summary>
     public long Reads { get; set; }
@@ -59,7 +59,7 @@ internal sealed class ServerStatistics
     public long OutputBufferDisconnections { get; set; }
 
     /// <summary>Records whether memory usage currently exceeds the limit.</summary>
-    public void NoteMemory(bool isExceeded, long now)
+    public void RecordMemoryState(bool isExceeded, long now)
     {
         if (isExceeded)
         {
@@ -77,8 +77,8 @@ internal sealed class ServerStatistics
         EvictedKeys = MemoryExceededMilliseconds = 0;
         MemoryExceededSince = null;
         Connections = RejectedConnections = Commands = InputBytes = OutputBytes = ExpiredKeys = 0;
-        ReplicaOutputBytes = FullSyncs = PartialSyncs = RefusedPartialSyncs = 0;
-        Reads = Writes = ExpiryCuts = 0;
+        ReplicaOutputBytes = FullSyncs = PartialSyncs = RejectedPartialSyncs = 0;
+        Reads = Writes = ExpiryTimeCapReached = 0;
         ExpiryTime = TimeSpan.Zero;
         QueryBufferDisconnections = OutputBufferDisconnections = 0;
     }

@@ -14,7 +14,7 @@ internal static class Spans
     private static readonly ActivitySource Source = new(SourceName);
 
     /// <summary>Gets a value indicating whether the activity source has any listeners.</summary>
-    public static bool AreWanted => Source.HasListeners();
+    public static bool IsEnabled => Source.HasListeners();
 
     /// <summary>Starts a span.</summary>
     /// <param name="name">The operation name.</param>

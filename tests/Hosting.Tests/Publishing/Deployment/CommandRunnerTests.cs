@@ -9,7 +9,7 @@ public sealed class CommandRunnerTests
         new(false, "out", "error"), await RunAsync(TimeSpan.FromMinutes(1), "sh", "-c", "cat; echo out; echo error >&2; exit 3"));
 
     [Fact]
-    public async Task A_missing_tool_is_named() => Assert.StartsWith(
+    public async Task The_error_for_a_missing_tool_includes_its_name() => Assert.StartsWith(
         "no-such-tool couldn't", (await RunAsync(TimeSpan.FromMinutes(1), "no-such-tool")).Error, StringComparison.Ordinal);
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class ComposeDeploymentTests : DeploymentTest
 
         Assert.Empty(await DeployAsync(Compose, "--Images:given=given:1.0"));
 
-        var services = await File.ReadAllTextAsync(Run.PathOf("compose/docker-compose.yaml"));
+        var services = await File.ReadAllTextAsync(Run.GetPath("compose/docker-compose.yaml"));
         Assert.Equal(["build Built"], Tools.Commands.Where(command => command.StartsWith("build", StringComparison.Ordinal)));
         AssertContains("built:latest", services);
         AssertContains("given:1.0", services);
@@ -81,11 +81,11 @@ public sealed class ComposeDeploymentTests : DeploymentTest
     }
 
     [Fact]
-    public async Task Another_environment_has_its_own_folder_and_project()
+    public async Task Each_environment_has_its_own_directory_and_Compose_project()
     {
         Assert.Empty(await DeployAsync(Compose, "--environment=Staging"));
 
-        Assert.EndsWith("-staging\n", await File.ReadAllTextAsync(Run.PathOf("compose-staging/.env")), StringComparison.Ordinal);
+        Assert.EndsWith("-staging\n", await File.ReadAllTextAsync(Run.GetPath("compose-staging/.env")), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ namespace Hosting.Tests.Publishing.Deployment;
 /// <summary>Tests the parameter values that <c>aspire deploy</c> writes to <c>.env</c> files.</summary>
 public sealed class DeploymentValueTests : DeploymentTest
 {
-    private string EnvFile => Run.PathOf("compose/.env");
+    private string EnvFile => Run.GetPath("compose/.env");
 
     [Fact]
     public async Task Generated_secrets_survive_the_loss_of_either_copy_and_are_never_regenerated()
@@ -12,9 +12,9 @@ public sealed class DeploymentValueTests : DeploymentTest
         Assert.Empty(await DeployAsync(Compose));
         var first = await File.ReadAllTextAsync(EnvFile);
         Assert.Matches("GROUP_PASSWORD=[A-Za-z0-9]{20,}\nGROUP_RAFT_SECRET=[A-Za-z0-9]{20,}\n", first);
-        AssertContains("*.env", await File.ReadAllTextAsync(Run.PathOf("compose/.gitignore")));
+        AssertContains("*.env", await File.ReadAllTextAsync(Run.GetPath("compose/.gitignore")));
 
-        Run.ForgetState();
+        Run.DeleteState();
         Assert.Empty(await DeployAsync(Compose));
         Assert.Equal(first, await File.ReadAllTextAsync(EnvFile));
 
@@ -22,23 +22,23 @@ public sealed class DeploymentValueTests : DeploymentTest
         Assert.Empty(await DeployAsync(Compose));
         Assert.Equal(first, await File.ReadAllTextAsync(EnvFile));
 
-        Run.ForgetState();
+        Run.DeleteState();
         Assert.Empty(await DeployAsync(Compose, "--Parameters:group-password=Another"));
         Assert.Equal(first, await File.ReadAllTextAsync(EnvFile));
 
-        Run.ForgetState();
+        Run.DeleteState();
         File.Delete(EnvFile);
         AssertContains("group is already deployed", await DeployAsync(Compose));
         Assert.Empty(Tools.Started);
     }
 
     [Fact]
-    public async Task The_users_lines_stay_and_filled_lines_follow_the_configuration()
+    public async Task User_edits_are_preserved_and_generated_lines_follow_the_configuration()
     {
         const string own = "# Mine\r\nexport OWN='a b'\r\nCACHE_PASSWORD=Mine\r\n";
         Application += builder => builder.AddContainer("web", "web")
             .WithEnvironment("OWN", builder.AddParameter("own")).WithEnvironment("KEY", builder.AddParameter("key", secret: true));
-        Directory.CreateDirectory(Run.PathOf("compose"));
+        Directory.CreateDirectory(Run.GetPath("compose"));
         await File.WriteAllTextAsync(EnvFile, $"{own}KEY=\"\"\r\n");
 
         Assert.Empty(await DeployAsync(Compose, "--Parameters:key=first", "--Parameters:cache-password=Other"));

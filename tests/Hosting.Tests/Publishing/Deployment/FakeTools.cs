@@ -26,7 +26,7 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
 
     /// <summary>Gets the services that were started, with one entry for each <c>up</c> command.</summary>
     public IEnumerable<string> Started => Commands.Where(command => command.Contains(" up ", StringComparison.Ordinal))
-        .Select(command => string.Join(' ', ServicesOf(command)));
+        .Select(command => string.Join(' ', ParseServices(command)));
 
     public static CommandResult Success(string output = "") => new(true, output, string.Empty);
 
@@ -53,7 +53,7 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
 
     public Task PushImageAsync(IResource resource, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    private static IEnumerable<string> ServicesOf(string up) => up.Split(" up ")[1].Split(' ').Where(word => word[0] != '-');
+    private static IEnumerable<string> ParseServices(string up) => up.Split(" up ")[1].Split(' ').Where(word => word[0] != '-');
 
     private CommandResult Simulate(string line)
     {
@@ -71,7 +71,7 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
                 Containers.Clear();
                 break;
             case var words when words.Contains("up"):
-                foreach (var service in ServicesOf(line))
+                foreach (var service in ParseServices(line))
                 {
                     Containers[service] = StateAfterStart(service);
                 }

@@ -17,7 +17,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         string[] expected =
         [
             "get statefulsets --output=name",
-            $"apply --kustomize {Run.PathOf("kubernetes")}",
+            $"apply --kustomize {Run.GetPath("kubernetes")}",
             "rollout status statefulset/cache --timeout=600s",
             "rollout status statefulset/cache-sentinel --timeout=600s",
             "rollout status deployment/app --timeout=600s",
@@ -27,7 +27,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
             expected.Select(command => $"kubectl --context={context} {command}"),
             Tools.Commands.Where(command => command != "kubectl config current-context"),
             strict: true);
-        Assert.Matches("CACHE_PASSWORD=[A-Za-z0-9]{20}", await File.ReadAllTextAsync(Run.PathOf("kubernetes/cache.env")));
+        Assert.Matches("CACHE_PASSWORD=[A-Za-z0-9]{20}", await File.ReadAllTextAsync(Run.GetPath("kubernetes/cache.env")));
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         Assert.Equal(
             ["build api", "docker image inspect --format {{.Id}} api:latest", $"docker tag api:latest {image}", $"docker push {image}"],
             Tools.Commands.Where(command => !command.StartsWith("kubectl", StringComparison.Ordinal)));
-        AssertContains(image, await File.ReadAllTextAsync(Run.PathOf("kubernetes/api.yaml")));
+        AssertContains(image, await File.ReadAllTextAsync(Run.GetPath("kubernetes/api.yaml")));
     }
 
     [Fact]

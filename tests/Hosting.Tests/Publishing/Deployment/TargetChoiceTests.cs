@@ -26,7 +26,7 @@ public sealed class TargetChoiceTests : DeploymentTest
     [Fact]
     public async Task The_prompt_names_the_context_and_is_shown_once()
     {
-        var service = DispatchProxy.Create<IInteractionService, ChoosingUser>();
+        var service = DispatchProxy.Create<IInteractionService, FakeInteractionService>();
         Application += builder =>
         {
             // Set the backchannel path only while the pipeline runs. Otherwise, the AppHost would wait for a real CLI to connect.
@@ -38,7 +38,7 @@ public sealed class TargetChoiceTests : DeploymentTest
 
         Assert.Empty(await DeployAsync());
 
-        Assert.Equal(["Docker Compose", "Kubernetes, context 'current'"], ((ChoosingUser)service).Options);
+        Assert.Equal(["Docker Compose", "Kubernetes, context 'current'"], ((FakeInteractionService)service).Options);
         Assert.Contains(Tools.Commands, command => command.StartsWith("kubectl --context=current apply", StringComparison.Ordinal));
     }
 
@@ -79,7 +79,7 @@ public sealed class TargetChoiceTests : DeploymentTest
     }
 
     /// <summary>A fake interaction service that selects the last option in each prompt.</summary>
-    public class ChoosingUser : DispatchProxy
+    public class FakeInteractionService : DispatchProxy
     {
         public List<string> Options { get; } = [];
 

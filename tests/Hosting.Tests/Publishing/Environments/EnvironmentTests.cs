@@ -15,7 +15,7 @@ public sealed class EnvironmentTests : IDisposable
     [InlineData("compose", "publish", true)]
     [InlineData("kubernetes", "publish", false)]
     [InlineData("other", "deploy", false)]
-    public async Task An_environment_publishes_the_application_alone(string name, string step, bool isAddedFirst)
+    public async Task A_compute_environment_suppresses_the_built_in_publishers(string name, string step, bool isAddedFirst)
     {
         var environment = new StandInEnvironment(name);
 
@@ -31,7 +31,7 @@ public sealed class EnvironmentTests : IDisposable
         }));
 
         Assert.Equal(["app", "cache-1"], environment.Workloads.Keys);
-        Assert.False(Directory.Exists(_run.PathOf("")));
+        Assert.False(Directory.Exists(_run.GetPath("")));
     }
 
     [Theory]
@@ -103,7 +103,7 @@ public sealed class EnvironmentTests : IDisposable
     [InlineData(false, null, "<cache-connectionstring>")]
     [InlineData(true, null, "cache-1-service:6379,cache-2-service:6379,password=<cache-password>")]
     [InlineData(true, "redis.example:6379", "<cache-connectionstring>")]
-    public async Task Only_an_upgraded_topology_without_known_servers_gets_nodes_by_default(bool isUpgraded, string? known, string expected)
+    public async Task Only_an_upgraded_topology_without_a_connection_string_gets_nodes_by_default(bool isUpgraded, string? known, string expected)
     {
         IResourceCollection? resources = null;
 
@@ -188,7 +188,7 @@ public sealed class EnvironmentTests : IDisposable
             builder => AddApp(builder.AddResource(environment).ApplicationBuilder.AddRedisServer("cache").PublishAsContainer()),
             "--publisher=compose"));
 
-        Assert.Equal(isWritten, File.Exists(_run.PathOf("compose/cache.sh")));
+        Assert.Equal(isWritten, File.Exists(_run.GetPath("compose/cache.sh")));
         Assert.Equal(!isWritten, environment.Workloads.ContainsKey("cache-1"));
     }
 

@@ -9,7 +9,7 @@ public sealed class RedisClusterResourceTests
     private static readonly TopologyDescription Degraded = new(RedisMode.Cluster, TopologyHealth.Degraded, ["a problem"], [], [], []);
 
     [Fact]
-    public void A_cluster_that_hands_slots_over_is_formed_anew_only_when_a_node_has_a_problem()
+    public void A_cluster_that_is_migrating_slots_is_repaired_only_if_a_node_has_a_problem()
     {
         var cluster = new RedisClusterResource("cache", masters: 3, replicasPerMaster: 1);
 

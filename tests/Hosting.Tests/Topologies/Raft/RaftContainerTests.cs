@@ -1,7 +1,7 @@
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Statistics;
 using RedisTopologies.Hosting.Topologies.Raft;
 
 namespace Hosting.Tests.Topologies.Raft;
@@ -10,7 +10,7 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftContainerTests
 {
     [RaftNodeContainerFact]
-    public async Task A_group_of_containers_is_reached_from_the_host_and_from_containers_and_replaces_a_killed_leader()
+    public async Task A_container_group_is_reachable_from_the_host_and_containers_and_replaces_a_killed_leader()
     {
         await using var application = await StartAsync();
         await application.RunAsync("cache-1", "SET", "key", "value");
@@ -28,38 +28,38 @@ public sealed class RaftContainerTests
     }
 
     [RaftNodeContainerFact]
-    public async Task A_container_is_removed_from_the_group_and_comes_back_as_another_member()
+    public async Task A_container_can_be_removed_from_the_group_and_added_again()
     {
         await using var application = await StartAsync(spareNodes: 1);
         await application.RunAsync("cache-1", "SET", "key", "value");
 
-        await application.ExecuteAsync("cache", MemberCommands.AddNode);
-        await application.ExecuteAsync("cache-2", MemberCommands.RemoveNode);
+        await application.ExecuteAsync("cache", MembershipCommands.AddNode);
+        await application.ExecuteAsync("cache-2", MembershipCommands.RemoveNode);
         await application.WaitForPropertyAsync(
             "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
-        await application.ExecuteAsync("cache", MemberCommands.AddNode);
+        await application.ExecuteAsync("cache", MembershipCommands.AddNode);
 
         await application.ExecuteAsync("cache-2", "transfer-leader-to-this");
         Assert.Equal("value", (await application.RunAsync("cache-2", "GET", "key")).AsString());
     }
 
     [RaftNodeContainerFact]
-    public async Task A_group_that_keeps_its_data_in_volumes_is_the_same_one_in_the_next_run()
+    public async Task A_group_with_data_volumes_keeps_its_identity_and_data_across_runs()
     {
         string? state = null;
         try
         {
             string group;
-            await using (var first = await StartAsync(name: "group", keep: topology => topology.WithDataVolume()))
+            await using (var first = await StartAsync(name: "group", persist: topology => topology.WithDataVolume()))
             {
                 state = first.Resource<RedisTopologyResource>("group").Settings.DataDirectory;
                 await first.RunAsync("group-1", "SET", "key", "value");
-                group = await GroupAsync(first);
+                group = await GetGroupIdAsync(first);
             }
 
-            await using var second = await StartAsync(name: "group", keep: topology => topology.WithDataVolume());
+            await using var second = await StartAsync(name: "group", persist: topology => topology.WithDataVolume());
 
-            Assert.Equal(group, await GroupAsync(second));
+            Assert.Equal(group, await GetGroupIdAsync(second));
             Assert.Equal("value", (await second.RunAsync(await TestTopologies.LeaderAsync(second, "group"), "GET", "key")).AsString());
         }
         finally
@@ -78,8 +78,8 @@ public sealed class RaftContainerTests
         }
     }
 
-    private static async Task<string> GroupAsync(TestApplication application) =>
-        ReplyFields.OfInfo(await application.RunAsync("group-1", "RAFT.INFO"))["raft_dbid"];
+    private static async Task<string> GetGroupIdAsync(TestApplication application) =>
+        ReplyFields.ParseInfo(await application.RunAsync("group-1", "RAFT.INFO"))["raft_dbid"];
 
     private static async Task AssertReachedFromContainersAsync(TestApplication application)
     {
@@ -96,13 +96,13 @@ public sealed class RaftContainerTests
         string name = "cache",
         int spareNodes = 0,
         Func<IResourceBuilder<RedisRaftResource>,
-        IResourceBuilder<RedisRaftResource>>? keep = null) => TestApplication.StartAsync(
+        IResourceBuilder<RedisRaftResource>>? persist = null) => TestApplication.StartAsync(
             builder =>
             {
                 var group = builder.AddRedisRaft(name, nodes: 3, spareNodes)
                     .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true))
                     .WithImage(ContainerEngine.RaftNodeImage, ContainerEngine.RaftNodeTag);
-                return keep?.Invoke(group) ?? group;
+                return persist?.Invoke(group) ?? group;
             },
             RedisRuntime.Container);
 }

@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Topologies.Raft;
-using static Hosting.Tests.Topologies.Raft.RaftRuns;
+using static Hosting.Tests.Topologies.Raft.RaftTestHelpers;
 
 namespace Hosting.Tests.Topologies.Raft;
 
@@ -10,14 +10,14 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftMemberRunTests
 {
     [Fact]
-    public async Task A_spare_node_is_no_illness_until_it_is_added_and_votes()
+    public async Task A_spare_node_does_not_affect_health_and_can_be_added_as_a_voter()
     {
         await using var application = await StartAsync(spareNodes: 1);
         Assert.Equal(KnownResourceStates.NotStarted, await application.StateAsync("cache-4"));
         Assert.StartsWith("3 of 3 up", await application.PropertyAsync("cache", NodeStatus.TopologyProperty), StringComparison.Ordinal);
         await application.RunAsync(await LeaderAsync(application), "SET", "key", "value");
 
-        var added = await application.ExecuteAsync("cache", MemberCommands.AddNode);
+        var added = await application.ExecuteAsync("cache", MembershipCommands.AddNode);
 
         Assert.Equal("cache-4 joined cache, which now has 4 nodes", added.Message);
         await application.WaitForRoleAsync("cache-4", "follower");
@@ -26,19 +26,19 @@ public sealed class RaftMemberRunTests
         await application.WaitUntilHealthyAsync("cache");
         await application.ExecuteAsync("cache-4", "transfer-leader-to-this");
         Assert.Equal("value", (await application.RunAsync("cache-4", "GET", "key")).AsString());
-        var refused = await application.TryExecuteAsync("cache", MemberCommands.AddNode);
-        Assert.StartsWith("cache has no spare nodes. Declare some", refused.Message, StringComparison.Ordinal);
+        var rejected = await application.TryExecuteAsync("cache", MembershipCommands.AddNode);
+        Assert.StartsWith("cache has no spare nodes. Declare some", rejected.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_leader_that_is_removed_hands_over_and_can_be_added_again_as_another_member()
+    public async Task A_removed_leader_transfers_leadership_and_can_rejoin_with_a_new_ID()
     {
         await using var application = await StartAsync();
         var removed = await LeaderAsync(application);
         await application.RunAsync(removed, "SET", "key", "value");
         var id = await IdAsync(application, removed);
 
-        await application.ExecuteAsync(removed, MemberCommands.RemoveNode);
+        await application.ExecuteAsync(removed, MembershipCommands.RemoveNode);
 
         Assert.Equal(KnownResourceStates.Finished, await application.StateAsync(removed));
         Assert.Null(await application.PropertyAsync(removed, NodeStatus.RoleProperty));
@@ -48,9 +48,9 @@ public sealed class RaftMemberRunTests
         Assert.DoesNotContain(Port(application, removed), (await application.ConnectionStringAsync("cache"))!, StringComparison.Ordinal);
         Assert.Equal(
             $"{removed} isn't part of the Raft group cache.",
-            (await application.TryExecuteAsync(removed, MemberCommands.RemoveNode)).Message);
+            (await application.TryExecuteAsync(removed, MembershipCommands.RemoveNode)).Message);
 
-        await application.ExecuteAsync("cache", MemberCommands.AddNode);
+        await application.ExecuteAsync("cache", MembershipCommands.AddNode);
 
         await application.WaitForRoleAsync(removed, "follower");
         Assert.True(await IdAsync(application, removed) > id);
@@ -59,7 +59,7 @@ public sealed class RaftMemberRunTests
     }
 
     [Fact]
-    public async Task A_dead_node_is_replaced_by_a_spare_one_which_its_own_start_adds_too()
+    public async Task Starting_a_spare_node_adds_it_to_the_group_so_that_it_can_replace_a_dead_node()
     {
         await using var application = await StartAsync(spareNodes: 1);
         var dead = (await FollowersAsync(application))[0];
@@ -67,23 +67,23 @@ public sealed class RaftMemberRunTests
         var other = (await FollowersAsync(application)).First(node => node != dead);
         Assert.Contains(
             "which is not a quorum",
-            (await application.TryExecuteAsync(other, MemberCommands.RemoveNode)).Message,
+            (await application.TryExecuteAsync(other, MembershipCommands.RemoveNode)).Message,
             StringComparison.Ordinal);
 
         await application.ExecuteAsync("cache-4", KnownResourceCommands.StartCommand);
         await application.WaitForRoleAsync("cache-4", "follower");
-        await application.ExecuteAsync(dead, MemberCommands.RemoveNode);
+        await application.ExecuteAsync(dead, MembershipCommands.RemoveNode);
 
         await application.WaitForPropertyAsync(
             "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
         await application.WaitUntilHealthyAsync("cache");
-        await application.ExecuteAsync("cache", MemberCommands.AddNode);
+        await application.ExecuteAsync("cache", MembershipCommands.AddNode);
         await application.WaitForRoleAsync(dead, "follower");
     }
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_group_that_keeps_its_data_has_the_members_that_it_had()
+    public async Task A_persistent_group_keeps_its_membership_across_runs()
     {
         var folder = Directory.CreateTempSubdirectory("hosting-tests-");
         try
@@ -91,8 +91,8 @@ public sealed class RaftMemberRunTests
             await using (var first = await StartAsync(folder.FullName, spareNodes: 1))
             {
                 await first.RunAsync(await LeaderAsync(first), "SET", "key", "value");
-                await first.ExecuteAsync("cache", MemberCommands.AddNode);
-                await first.ExecuteAsync("cache-1", MemberCommands.RemoveNode);
+                await first.ExecuteAsync("cache", MembershipCommands.AddNode);
+                await first.ExecuteAsync("cache-1", MembershipCommands.RemoveNode);
             }
 
             await using var second = await StartAsync(folder.FullName, spareNodes: 1);
@@ -100,7 +100,7 @@ public sealed class RaftMemberRunTests
             Assert.Equal(KnownResourceStates.NotStarted, await second.StateAsync("cache-1"));
             await second.WaitForPropertyAsync(
                 "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
-            await second.ExecuteAsync("cache", MemberCommands.AddNode);
+            await second.ExecuteAsync("cache", MembershipCommands.AddNode);
             await second.ExecuteAsync("cache-1", "transfer-leader-to-this");
             Assert.Equal("value", (await second.RunAsync("cache-1", "GET", "key")).AsString());
         }
@@ -131,7 +131,7 @@ public sealed class RaftMemberRunTests
     [Fact]
     [UnsupportedOSPlatform("windows")]
     [Trait("Duration", "Long")]
-    public async Task A_group_that_keeps_its_data_is_the_same_one_in_the_next_run()
+    public async Task A_persistent_group_keeps_its_identity_and_data_across_runs()
     {
         var folder = Directory.CreateTempSubdirectory("hosting-tests-");
         try
@@ -141,12 +141,12 @@ public sealed class RaftMemberRunTests
             {
                 await first.ExecuteAsync("cache", "transfer-leader");
                 await first.RunAsync(await LeaderAsync(first), "SET", "key", "value");
-                group = await GroupAsync(first);
+                group = await GetIdentityAsync(first);
             }
 
             await using var second = await StartAsync(folder.FullName);
 
-            Assert.Equal(group, await GroupAsync(second));
+            Assert.Equal(group, await GetIdentityAsync(second));
             Assert.Equal("value", (await second.RunAsync(await LeaderAsync(second), "GET", "key")).AsString());
             Assert.Equal(
                 UnixFileMode.UserRead | UnixFileMode.UserWrite,

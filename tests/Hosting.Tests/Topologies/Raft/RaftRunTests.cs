@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Figures;
+using RedisTopologies.Hosting.Statistics;
 using RedisTopologies.Hosting.Topologies.Raft;
-using static Hosting.Tests.Topologies.Raft.RaftRuns;
+using static Hosting.Tests.Topologies.Raft.RaftTestHelpers;
 
 namespace Hosting.Tests.Topologies.Raft;
 
@@ -11,9 +11,9 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftRunTests
 {
     [Fact]
-    public async Task A_group_forms_is_healthy_and_tells_roles_terms_and_how_far_each_node_is()
+    public async Task A_group_forms_becomes_healthy_and_reports_roles_terms_and_lag()
     {
-        await using var application = await StartSteadyAsync();
+        await using var application = await StartStableAsync();
         var leader = await LeaderAsync(application);
         Assert.StartsWith(
             $"3 of 3 up, leader {leader}, term ",
@@ -36,9 +36,9 @@ public sealed class RaftRunTests
     }
 
     [Fact]
-    public async Task The_transfer_command_is_done_when_the_roles_have_moved_and_all_writes_are_there()
+    public async Task The_transfer_command_changes_the_leader_without_losing_writes()
     {
-        await using var application = await StartSteadyAsync();
+        await using var application = await StartStableAsync();
         var before = await LeaderAsync(application);
         await application.RunAsync(before, "SET", "key", "value");
 
@@ -52,15 +52,15 @@ public sealed class RaftRunTests
     }
 
     [Fact]
-    public async Task A_follower_that_is_told_to_take_over_does_and_the_leader_refuses()
+    public async Task Leadership_can_be_transferred_to_a_follower_but_not_to_the_current_leader()
     {
-        await using var application = await StartSteadyAsync();
+        await using var application = await StartStableAsync();
         var follower = (await FollowersAsync(application))[^1];
         await application.ExecuteAsync(follower, "transfer-leader-to-this");
         Assert.Equal(follower, await LeaderAsync(application));
-        var refused = await application.TryExecuteAsync(follower, "transfer-leader-to-this");
-        Assert.False(refused.Success);
-        Assert.Equal($"{follower} can't be promoted because it isn't currently a follower.", refused.Message);
+        var rejected = await application.TryExecuteAsync(follower, "transfer-leader-to-this");
+        Assert.False(rejected.Success);
+        Assert.Equal($"{follower} can't be promoted because it isn't currently a follower.", rejected.Message);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
-    public async Task A_paused_leader_is_replaced_and_goes_on_as_a_follower()
+    public async Task A_paused_leader_is_replaced_and_resumes_as_a_follower()
     {
         await using var application = await StartAsync();
         var paused = await LeaderAsync(application);
@@ -95,7 +95,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
-    public async Task A_leader_that_is_cut_off_from_its_peers_is_replaced_until_it_hears_them_again()
+    public async Task A_partitioned_leader_is_replaced_and_rejoins_as_a_follower()
     {
         await using var application = await StartAsync();
         var partitioned = await LeaderAsync(application);
@@ -127,9 +127,9 @@ public sealed class RaftRunTests
     }
 
     [Fact]
-    public async Task Every_node_takes_a_snapshot_and_the_group_can_be_looked_at()
+    public async Task Every_node_takes_a_snapshot_and_the_show_command_lists_all_nodes()
     {
-        await using var application = await StartSteadyAsync();
+        await using var application = await StartStableAsync();
         await application.RunAsync(await LeaderAsync(application), "SET", "key", "value");
 
         var taken = await application.ExecuteAsync("cache", RaftCommands.TakeSnapshot);
@@ -137,7 +137,7 @@ public sealed class RaftRunTests
         Assert.Equal("3 nodes took a snapshot", taken.Message);
         foreach (var node in Nodes)
         {
-            var info = ReplyFields.OfInfo(await application.RunAsync(node, "RAFT.INFO"));
+            var info = ReplyFields.ParseInfo(await application.RunAsync(node, "RAFT.INFO"));
             Assert.True(long.Parse(info["raft_snapshot_last_idx"]) > 0);
         }
 

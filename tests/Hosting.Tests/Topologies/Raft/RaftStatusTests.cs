@@ -24,32 +24,32 @@ public sealed class RaftStatusTests
     [InlineData("loading", "(none)", true, NodeRole.Replica, "loading")]
     [InlineData("joining", "(none)", false, NodeRole.Replica, "joining")]
     [InlineData("uninitialized", "(none)", false, NodeRole.Replica, "no member")]
-    public void A_member_shows_its_role_in_the_group(string state, string role, bool isVoting, NodeRole seenAs, string text) =>
+    public void A_node_shows_its_Raft_role(string state, string role, bool isVoting, NodeRole seenAs, string text) =>
         Assert.Equal(
-            text, NodeStatus.RoleText(Group, Node(seenAs, Up with { State = state, Role = role, IsVoting = isVoting })));
+            text, NodeStatus.GetRoleText(Group, Node(seenAs, Up with { State = state, Role = role, IsVoting = isVoting })));
 
     [Fact]
-    public void A_member_that_was_cut_off_shows_that_instead() => Assert.Equal(
+    public void A_partitioned_node_is_shown_as_partitioned() => Assert.Equal(
         "partitioned 127.0.0.1:2",
-        NodeStatus.LinkText(Group, Node(NodeRole.Replica, Up), new NodeHindrance(IsPaused: false, IsPartitioned: true)));
+        NodeStatus.GetLinkText(Group, Node(NodeRole.Replica, Up), new InjectedFaults(IsPaused: false, IsPartitioned: true)));
 
     [Fact]
     public void A_follower_shows_the_name_of_its_leader() => Assert.Equal(
         new Dictionary<string, string> { ["redis.leader"] = "cache-1", ["redis.role"] = "follower" },
-        NodeStatus.Properties(Group, Node(NodeRole.Replica, Up), default, Names));
+        NodeStatus.GetProperties(Group, Node(NodeRole.Replica, Up), default, Names));
 
     [Fact]
-    public void A_member_shows_its_term_and_how_far_it_is() => Assert.Equal(
+    public void A_node_shows_its_term_commit_index_and_lag() => Assert.Equal(
         new Dictionary<string, string> { ["redis.commit-index"] = "40", ["redis.lag"] = "1", ["redis.term"] = "3" },
-        RaftStatus.Figures(Node(NodeRole.Replica, Up)));
+        RaftStatus.GetStatistics(Node(NodeRole.Replica, Up)));
 
     [Fact]
-    public void While_nobody_leads_there_is_no_lag() =>
-        Assert.DoesNotContain("redis.lag", RaftStatus.Figures(Node(NodeRole.Replica, Up with { Lag = null })).Keys);
+    public void Lag_is_not_shown_when_there_is_no_leader() =>
+        Assert.DoesNotContain("redis.lag", RaftStatus.GetStatistics(Node(NodeRole.Replica, Up with { Lag = null })).Keys);
 
     [Fact]
-    public void A_server_that_is_no_member_shows_no_figures() =>
-        Assert.Empty(RaftStatus.Figures(Node(NodeRole.Replica, Up with { Id = 0, State = "uninitialized" })));
+    public void An_uninitialized_node_shows_no_Raft_statistics() =>
+        Assert.Empty(RaftStatus.GetStatistics(Node(NodeRole.Replica, Up with { Id = 0, State = "uninitialized" })));
 
     [Fact]
     public void The_summary_names_the_leader_and_its_term()
@@ -57,9 +57,9 @@ public sealed class RaftStatusTests
         var leader = new NodeDescription(First, NodeRole.Master, null, [], null) { Raft = Up with { Id = 1, Role = "leader" } };
         var group = new TopologyDescription(
             RedisMode.Raft, TopologyHealth.Healthy, [], [First], [Second], [leader, Node(NodeRole.Replica, Up)]);
-        Assert.Equal("2 of 2 up, leader cache-1, term 3", NodeStatus.Summary(Group, group, Names));
+        Assert.Equal("2 of 2 up, leader cache-1, term 3", NodeStatus.GetSummary(Group, group, Names));
         Assert.Equal(
-            "1 of 1 up, no leader", NodeStatus.Summary(Group, group with { Masters = [], Nodes = [Node(NodeRole.Replica, Up)] }, Names));
+            "1 of 1 up, no leader", NodeStatus.GetSummary(Group, group with { Masters = [], Nodes = [Node(NodeRole.Replica, Up)] }, Names));
     }
 
     private static NodeDescription Node(NodeRole role, RaftMemberState member) => new(Second, role, First, [], null) { Raft = member };

@@ -9,10 +9,10 @@ namespace Hosting.Tests.Topologies.Replication;
 [Trait("Duration", "Long")]
 public sealed class RaftNodeReplicationTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public async Task The_data_lives_through_both_kinds_of_failover_a_restart_and_a_change_to_redis_server()
+    public async Task Data_survives_planned_and_forced_failovers_a_restart_and_a_switch_to_Redis()
     {
         using var data = new TemporaryDirectory();
         Task<Kit> StartAsync(bool onRaftNode) => Kit.StartAsync(builder => builder.AddRedisReplication("cache")
@@ -37,7 +37,7 @@ public sealed class RaftNodeReplicationTests
             await application.ExecuteAsync(cache.Resource, "show-replication");
             await AddKeyAsync(cache, 4);
             await cache.WaitUntilAsync(_ => cache.Nodes.All(node =>
-                application.StateOf(node.Resource)!.Properties.Any(figure => figure is { Name: "redis.keys", Value: "4" })));
+                application.GetState(node.Resource)!.Properties.Any(property => property is { Name: "redis.keys", Value: "4" })));
         }
 
         await using var onRedis = await StartAsync(onRaftNode: false);
@@ -47,11 +47,11 @@ public sealed class RaftNodeReplicationTests
     /// <summary>Writes the next numbered key and waits until every node has all the keys written so far.</summary>
     private static async Task AddKeyAsync(TestTopology cache, int number)
     {
-        await using var redis = RedisConnection.Create(cache.Options with { OperationTimeout = Patience, CommandTimeout = Patience });
+        await using var redis = RedisConnection.Create(cache.Options with { OperationTimeout = WaitTimeout, CommandTimeout = WaitTimeout });
         await redis.WriteAsync($"key-{number}", "value"u8.ToArray());
         foreach (var node in cache.Nodes)
         {
-            await Eventually.Is(async () => (await node.AskAsync("DBSIZE")).AsInt64() == number, Patience, $"{node} has {number} keys");
+            await Eventually.Is(async () => (await node.AskAsync("DBSIZE")).AsInt64() == number, WaitTimeout, $"{node} has {number} keys");
         }
 
         await cache.WaitUntilHealthyAsync();

@@ -42,7 +42,7 @@ public sealed class CredentialTests : IAsyncLifetime
         $"AZURE_CLIENT_SECRET={MockIdentity.PlatformToken}")]
     [InlineData("azure", "SharedKey account:", "AZURE_STORAGE_ACCOUNT=account", "AZURE_STORAGE_KEY=hunter2A")]
     [InlineData("azure", "sig=hunter2", "AZURE_STORAGE_SAS_TOKEN=?sv=1&sig=hunter2")]
-    public async Task The_store_gets_the_credentials_of_the_environment(string scheme, string authorization, params string[] variables)
+    public async Task Requests_use_the_credentials_from_the_environment(string scheme, string authorization, params string[] variables)
     {
         var token = _cloud.WriteFile("token", MockIdentity.PlatformToken);
         _cloud.WriteFile(".aws/config", $"""

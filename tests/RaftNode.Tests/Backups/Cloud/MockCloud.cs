@@ -108,8 +108,8 @@ internal sealed class MockCloud : IAsyncDisposable
         var server = await RaftNodeProcess.StartAsync(environment, [
             "--raft.enabled", "yes", "--raft.port", $"{FreePorts.Next()}", "--busy-wait-microseconds", "0",
             "--raft.backup", $"{scheme}://backups/shop", "--raft.backup-interval", "1h", .. settings]);
-        await RaftGroupServers.AskAsync(server, "RAFT.CLUSTER", "INIT");
-        await Eventually.Is(async () => !(await RaftGroupServers.AskAsync(server, "SET", "key", "value")).IsError);
+        await RaftGroupServers.SendAsync(server, "RAFT.CLUSTER", "INIT");
+        await Eventually.Is(async () => !(await RaftGroupServers.SendAsync(server, "SET", "key", "value")).IsError);
         return server;
     }
 

@@ -47,7 +47,7 @@ public sealed class ProviderTests : IAsyncLifetime
     [Theory]
     [InlineData("PathStyleDomainForbidden", "")]
     [InlineData("AccessDenied", "false")]
-    public async Task A_provider_that_requires_virtual_hosted_requests_gets_them(string code, string forcePathStyle)
+    public async Task Virtual_hosted_requests_are_used_if_the_provider_requires_them(string code, string forcePathStyle)
     {
         _cloud.Set($"AWS_ENDPOINT_URL=http://{MockCloud.StoreHost}", $"AWS_S3_FORCE_PATH_STYLE={forcePathStyle}");
         Store.Rule = request => request.Host.Host == MockCloud.StoreHost ? (403, code) : null;
@@ -105,7 +105,7 @@ public sealed class ProviderTests : IAsyncLifetime
 
         Store.Corrupts = "snapshot-";
         Array.ForEach([.. Store.Objects.Keys], Store.Corrupt);
-        await RaftGroupServers.AskAsync(leader, "RAFT.BACKUP");
+        await RaftGroupServers.SendAsync(leader, "RAFT.BACKUP");
         Assert.Matches("(?s)backup_status:failing.*backup_problem:The object .* is corrupt", await InfoAsync(leader));
 
         Store.Corrupts = null;
@@ -143,10 +143,10 @@ public sealed class ProviderTests : IAsyncLifetime
     }
 
     private static async Task BackUpAsync(RaftNodeProcess leader) =>
-        Assert.EndsWith("Z", (await RaftGroupServers.AskAsync(leader, "RAFT.BACKUP")).AsString());
+        Assert.EndsWith("Z", (await RaftGroupServers.SendAsync(leader, "RAFT.BACKUP")).AsString());
 
     private static async Task<string> InfoAsync(RaftNodeProcess leader) =>
-        (await RaftGroupServers.AskAsync(leader, "INFO", "backup")).AsString();
+        (await RaftGroupServers.SendAsync(leader, "INFO", "backup")).AsString();
 
     private static async Task<bool> IsHealthyAfterBackupAsync(RaftNodeProcess leader)
     {

@@ -28,7 +28,7 @@ public sealed class BitopTests
     [InlineData("DIFF1", "\0b")]
     [InlineData("ANDOR", "\0\0")]
     [InlineData("ONE", "Ab")]
-    public void What_is_shorter_goes_on_with_zeros(string operation, string expected)
+    public void Shorter_strings_are_padded_with_zeros(string operation, string expected)
     {
         _runner.Run("SET x A");
         _runner.Run("SETRANGE y 1 b");
@@ -52,7 +52,7 @@ public sealed class BitopTests
     }
 
     [Fact]
-    public void What_the_others_have_needs_others()
+    public void DIFF1_requires_at_least_two_source_keys()
     {
         Assert.Equal("ERR BITOP DIFF1 must be called with at least two source keys.", _runner.Run("BITOP diff1 d x").AsString());
     }

@@ -7,7 +7,7 @@ public sealed class BitsTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Bits_are_counted_and_found_as_one_by_one(int seed)
+    public void Count_and_IndexOf_match_a_bit_by_bit_scan(int seed)
     {
         var random = new Random(seed);
         for (var round = 0; round < 2000; round++)
@@ -23,7 +23,7 @@ public sealed class BitsTests
     }
 
     [Fact]
-    public void A_range_without_bits_has_none()
+    public void An_empty_range_has_no_set_bits()
     {
         var none = new BitRange(0, -1);
 

@@ -10,7 +10,7 @@ public sealed class HyperLogLogTests
     [InlineData(100)]
     [InlineData(10_000)]
     [InlineData(200_000)]
-    public void Elements_are_counted_about_right(int count)
+    public void The_estimate_is_within_three_percent(int count)
     {
         for (var i = 0; i < count; i++)
         {
@@ -22,7 +22,7 @@ public sealed class HyperLogLogTests
     }
 
     [Fact]
-    public void A_small_one_is_sparse_up_to_the_setting()
+    public void The_encoding_is_sparse_up_to_the_configured_size()
     {
         _runner.Settings.HllSparseMaxBytes = 100;
         _runner.Run("PFADD h a b c");
@@ -38,7 +38,7 @@ public sealed class HyperLogLogTests
     }
 
     [Fact]
-    public void One_whose_runs_are_as_long_as_can_be_becomes_dense()
+    public void The_largest_sparse_encoding_converts_to_dense()
     {
         // Registers alternate between the values 1 and 2, so each register needs its own run.
         var runs = Enumerable.Range(0, 1 << 14).Select(register => (byte)(register % 2 == 0 ? 0x80 : 0x84));
@@ -52,7 +52,7 @@ public sealed class HyperLogLogTests
     }
 
     [Fact]
-    public void One_whose_last_run_lacks_a_byte_is_damaged()
+    public void A_truncated_last_run_is_reported_as_corrupt()
     {
         _runner.Run("SET"u8.ToArray(), "h"u8.ToArray(), [.. "HYLL\x01\0\0\0\0\0\0\0\0\0\0\0"u8, 0x7f]);
 
@@ -60,7 +60,7 @@ public sealed class HyperLogLogTests
     }
 
     [Fact]
-    public void No_more_than_a_million_runs_are_shown()
+    public void PFDEBUG_DECODE_shows_at_most_a_million_runs()
     {
         _runner.Run("SET"u8.ToArray(), "h"u8.ToArray(), [.. "HYLL\x01\0\0\0\0\0\0\0\0\0\0\0"u8, .. Enumerable.Repeat((byte)0x80, 1_100_000)]);
 
@@ -68,5 +68,5 @@ public sealed class HyperLogLogTests
     }
 
     [Fact]
-    public void The_server_finds_its_own_registers_in_order() => Assert.Equal("OK", _runner.Run("PFSELFTEST").AsString());
+    public void PFSELFTEST_passes() => Assert.Equal("OK", _runner.Run("PFSELFTEST").AsString());
 }

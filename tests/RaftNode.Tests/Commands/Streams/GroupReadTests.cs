@@ -7,7 +7,7 @@ public sealed class GroupReadTests
     [Theory]
     [InlineData("XREADGROUP GROUP g c COUNT 1 STREAMS s s > >", 2)]
     [InlineData("XREADGROUP GROUP g c STREAMS s s > >", 1)]
-    public void A_stream_that_is_named_twice_is_answered_as_often_as_it_has_something_new(string request, int times)
+    public void A_stream_listed_twice_is_returned_each_time_it_has_new_entries(string request, int times)
     {
         _runner.Run("XADD s 1 a 1");
         _runner.Run("XADD s 2 a 1");

@@ -33,11 +33,11 @@ public sealed class ProducerTests
             Add($"p{i}", message);
         }
 
-        Assert.InRange(Stream.BytesTaken(5), Count * message.Length, 2 * Count * message.Length);
+        Assert.InRange(Stream.GetMemoryUsage(5), Count * message.Length, 2 * Count * message.Length);
         _runner.State.Now += 100_000;
         _runner.Run("XADD s * a 1");
 
-        Assert.InRange(Stream.BytesTaken(5), 1, Count * message.Length / 10);
+        Assert.InRange(Stream.GetMemoryUsage(5), 1, Count * message.Length / 10);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class ProducerTests
     }
 
     [Fact]
-    public void A_log_of_Redis_adds_exactly_the_entries_that_Redis_added()
+    public void Replaying_a_Redis_log_adds_exactly_the_entries_that_Redis_added()
     {
         _runner.State.Role = new() { IsApplyingLog = true };
 

@@ -8,7 +8,7 @@ public sealed class ComparisonTests
     [Theory]
     [InlineData("Hello world", "b6acb9d84a38ff74")]
     [InlineData("v8lf0c11xh8ymlqztfd3eeq16kfn4sspw7fqmnuuq3k3t75em5wdizgcdw7uc26nnf961u2jkfzkjytls2kwlj7626sd", "00006c38adf31777")]
-    public void A_digest_is_that_of_Redis(string value, string digest)
+    public void DIGEST_matches_Redis(string value, string digest)
     {
         _runner.Run($"SET k \"{value}\"");
 
@@ -25,7 +25,7 @@ public sealed class ComparisonTests
     [InlineData("IFDEQ 0000000000000000", false)]
     [InlineData("IFDNE {digest}", false)]
     [InlineData("IFDNE 0000000000000000", true)]
-    public void A_value_is_replaced_or_removed_only_if_it_is_what_is_expected(string condition, bool isMet)
+    public void A_value_is_replaced_or_deleted_only_if_the_condition_is_met(string condition, bool isMet)
     {
         _runner.Run("SET k old");
         condition = condition.Replace("{digest}", _runner.Run("DIGEST k").AsString().ToUpperInvariant());
@@ -42,7 +42,7 @@ public sealed class ComparisonTests
     [InlineData("IFDEQ x", false)]
     [InlineData("IFNE x", true)]
     [InlineData("IFDNE x", true)]
-    public void What_is_not_there_is_no_value_but_not_that_one(string condition, bool isSet)
+    public void A_missing_key_satisfies_only_the_not_equal_conditions_of_SET(string condition, bool isSet)
     {
         Assert.Equal(0, _runner.Run($"DELEX k {condition}").AsInt64());
         Assert.Equal(isSet, !_runner.Run($"SET k v {condition}").IsNull);
@@ -60,7 +60,7 @@ public sealed class ComparisonTests
     [InlineData("DELEX k nosuch v", "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE")]
     [InlineData("DELEX k IFDNE 123", "ERR must be exactly 16 hexadecimal characters")]
     [InlineData("DELEX l IFEQ a", "ERR Key should be of string type if conditions are specified")]
-    public void What_is_no_comparison_is_refused(string request, string error)
+    public void An_invalid_condition_is_rejected(string request, string error)
     {
         _runner.Run("SET k old");
         _runner.Run("LPUSH l a");

@@ -17,31 +17,31 @@ public sealed class IncrexTests
     [InlineData("BYFLOAT 0.25", "10.25 0.25")]
     [InlineData("BYFLOAT 10 UBOUND 15.5", "10 0")]
     [InlineData("BYFLOAT 10 UBOUND 15.5 SATURATE", "15.5 5.5")]
-    public void It_answers_the_number_and_what_was_added(string words, string expected)
+    public void INCREX_returns_the_new_value_and_the_applied_increment(string words, string expected)
     {
         _runner.Run("SET k 10");
 
-        Assert.Equal(expected, Answer($"INCREX k {words}"));
+        Assert.Equal(expected, GetReply($"INCREX k {words}"));
         Assert.Equal(expected.Split(' ')[0], _runner.Run("GET k").AsString());
     }
 
     [Fact]
-    public void A_counter_that_is_refused_is_not_made()
+    public void A_rejected_increment_does_not_create_the_key()
     {
-        Assert.Equal("0 0", Answer("INCREX k BYINT 5 UBOUND 3 EX 10"));
+        Assert.Equal("0 0", GetReply("INCREX k BYINT 5 UBOUND 3 EX 10"));
         Assert.Equal(0, _runner.Run("EXISTS k").AsInt64());
     }
 
     [Fact]
-    public void A_limit_for_a_time_begins_with_the_first_and_is_kept_by_the_next()
+    public void With_ENX_the_first_increment_sets_the_TTL_and_later_ones_keep_it()
     {
-        Assert.Equal("1 1", Answer("INCREX k UBOUND 2 EX 10 ENX"));
+        Assert.Equal("1 1", GetReply("INCREX k UBOUND 2 EX 10 ENX"));
         _runner.State.Now += 4000;
-        Assert.Equal("2 1", Answer("INCREX k UBOUND 2 EX 10 ENX"));
-        Assert.Equal("2 0", Answer("INCREX k UBOUND 2 EX 10 ENX"));
+        Assert.Equal("2 1", GetReply("INCREX k UBOUND 2 EX 10 ENX"));
+        Assert.Equal("2 0", GetReply("INCREX k UBOUND 2 EX 10 ENX"));
         Assert.Equal(6000, _runner.Run("PTTL k").AsInt64());
         _runner.State.Now += 6000;
-        Assert.Equal("1 1", Answer("INCREX k UBOUND 2 EX 10 ENX"));
+        Assert.Equal("1 1", GetReply("INCREX k UBOUND 2 EX 10 ENX"));
     }
 
     [Theory]
@@ -50,11 +50,11 @@ public sealed class IncrexTests
     [InlineData("PERSIST", -1)]
     [InlineData("PXAT 1", -2)]
     [InlineData("PXAT 1 ENX", 5000)]
-    public void The_time_to_live_stays_unless_something_is_said(string words, long expected)
+    public void The_TTL_is_kept_unless_an_option_changes_it(string words, long expected)
     {
         _runner.Run("SET k 1 PX 5000");
 
-        Assert.Equal("2 1", Answer($"INCREX k {words}"));
+        Assert.Equal("2 1", GetReply($"INCREX k {words}"));
 
         Assert.Equal(expected, _runner.Run("PTTL k").AsInt64());
     }
@@ -74,7 +74,7 @@ public sealed class IncrexTests
     [InlineData("LBOUND 1.5", "ERR LBOUND is not an integer or out of range")]
     [InlineData("EX 0", "ERR invalid expire time in 'increx' command")]
     [InlineData("SATURATE UBOUND -9223372036854775808", "ERR applied increment would overflow")]
-    public void What_is_no_increment_is_refused(string words, string error)
+    public void Invalid_arguments_are_rejected(string words, string error)
     {
         _runner.Run("SET k 10");
 
@@ -83,7 +83,7 @@ public sealed class IncrexTests
     }
 
     [Fact]
-    public void What_is_no_number_is_not_counted()
+    public void A_non_numeric_value_cannot_be_incremented()
     {
         _runner.Run("SET k text");
         _runner.Run("LPUSH l 1");
@@ -93,5 +93,5 @@ public sealed class IncrexTests
         Assert.StartsWith("WRONGTYPE", _runner.Run("INCREX l").AsString());
     }
 
-    private string Answer(string request) => string.Join(' ', _runner.Run(request).AsArray().Select(part => part.ToString()));
+    private string GetReply(string request) => string.Join(' ', _runner.Run(request).AsArray().Select(part => part.ToString()));
 }

@@ -6,7 +6,7 @@ namespace RaftNode.Tests.Commands.Strings;
 public sealed class LongestCommonSubsequenceTests
 {
     [Fact]
-    public void It_is_as_long_as_any_and_its_matches_are_in_both_strings()
+    public void The_result_has_the_maximum_length_and_its_matches_are_in_both_strings()
     {
         var random = new Random(11);
         for (var i = 0; i < 2_000; i++)
@@ -15,7 +15,7 @@ public sealed class LongestCommonSubsequenceTests
 
             var common = new LongestCommonSubsequence(Bytes(first), Bytes(second), findsMatches: true);
 
-            Assert.Equal(LengthOf(first, second), common.Length);
+            Assert.Equal(ReferenceLength(first, second), common.Length);
             Assert.Equal(common.Length, common.Matches.Sum(match => match.Length));
             var (firstEnd, secondEnd) = (first.Length, second.Length);
             foreach (var match in common.Matches)
@@ -28,7 +28,7 @@ public sealed class LongestCommonSubsequenceTests
     }
 
     [Fact]
-    public void Its_length_alone_takes_no_way_back()
+    public void Computing_only_the_length_returns_no_matches()
     {
         var first = new string('a', 5_000);
 
@@ -44,7 +44,7 @@ public sealed class LongestCommonSubsequenceTests
         string.Concat(Enumerable.Range(0, random.Next(30)).Select(_ => (char)('a' + random.Next(4))));
 
     /// <summary>Computes the LCS length with the textbook algorithm, as a reference.</summary>
-    private static int LengthOf(string first, string second)
+    private static int ReferenceLength(string first, string second)
     {
         var lengths = new int[first.Length + 1, second.Length + 1];
         for (var i = 1; i <= first.Length; i++)

@@ -6,7 +6,7 @@ public sealed class MsetexTests
     private readonly CommandRunner _runner = new();
 
     [Fact]
-    public void Keys_get_their_values_and_one_time_to_live()
+    public void MSETEX_sets_all_keys_with_the_same_TTL()
     {
         Assert.Equal(1, _runner.Run("MSETEX 2 a 1 b 2 EX 10").AsInt64());
 
@@ -20,7 +20,7 @@ public sealed class MsetexTests
     }
 
     [Fact]
-    public void All_are_set_or_none()
+    public void NX_and_XX_set_all_keys_or_none()
     {
         _runner.Run("SET a 1");
 
@@ -41,5 +41,5 @@ public sealed class MsetexTests
     [InlineData("MSETEX 1 a 1 IFEQ 1", "ERR syntax error")]
     [InlineData("MSETEX 1 a 1 NX XX", "ERR syntax error")]
     [InlineData("MSETEX 1 a 1 EX 1 KEEPTTL", "ERR syntax error")]
-    public void What_is_no_pair_is_refused(string request, string error) => Assert.Equal(error, _runner.Run(request).AsString());
+    public void Invalid_arguments_are_rejected(string request, string error) => Assert.Equal(error, _runner.Run(request).AsString());
 }

@@ -7,7 +7,7 @@ public sealed class StringLimitTests
     [InlineData("BITFIELD k SET u8 80000 1")]
     [InlineData("SETRANGE k 10000 x")]
     [InlineData("APPEND long x")]
-    public void What_a_log_has_is_executed_whatever_the_limit_is_by_now(string request)
+    public void Log_replay_ignores_the_string_size_limit(string request)
     {
         var runner = new CommandRunner();
         runner.Run($"SET long {new string('x', 1000)}");

@@ -49,7 +49,7 @@ public sealed class TlsFilesTests : IDisposable
     [InlineData("old.pem", "old.key", "old.pem expired at")]
     [InlineData("cut", "server.key", "contains a corrupt certificate")]
     [InlineData("server.pem", "-----BEGIN PRIVATE KEY", "tls-key-file must be a file path")]
-    public void An_unusable_file_is_named_with_the_cause(string certificate, string key, string cause)
+    public void An_unusable_file_is_reported_with_the_cause(string certificate, string key, string cause)
     {
         _certificates.Issue("old", "localhost", hasExpired: true);
         var whole = File.ReadAllText(_certificates.ServerFile);
@@ -59,14 +59,14 @@ public sealed class TlsFilesTests : IDisposable
     }
 
     [Fact]
-    public void A_folder_of_authorities_counts_by_its_hashed_names_only()
+    public void Only_files_with_hashed_names_are_loaded_from_a_CA_directory()
     {
-        var settings = new TlsSettings { Server = new("tls", "server.pem", "server.key"), AuthorityFolder = "." };
+        var settings = new TlsSettings { Server = new("tls", "server.pem", "server.key"), CaCertDirectory = "." };
         Assert.Contains("openssl rehash", Assert.Throws<TlsException>(() => Load(settings)).Message);
 
         File.CreateSymbolicLink(Path.Combine(Folder, "0123abcd.0"), _certificates.AuthorityFile);
 
-        Assert.Equal("CN=Test authority", Assert.Single(Load(settings).Authorities).Subject);
+        Assert.Equal("CN=Test authority", Assert.Single(Load(settings).CaCertificates).Subject);
     }
 
     [Theory]
@@ -78,14 +78,14 @@ public sealed class TlsFilesTests : IDisposable
     public async Task An_unusable_entry_of_a_ca_directory_is_an_error_only_if_no_ca_is_left(string command, string cause)
     {
         await Tool.RunAsync("sh", ["-c", $"mkdir broken intact && cp authority.pem intact/0123abcd.0 && cd broken && {command}"], Folder);
-        var settings = new TlsSettings { Server = new("tls", "server.pem", "server.key"), AuthorityFolder = "broken" };
+        var settings = new TlsSettings { Server = new("tls", "server.pem", "server.key"), CaCertDirectory = "broken" };
 
         Assert.Contains(cause, Assert.Throws<TlsException>(() => Load(settings)).Message);
         Assert.All(
-            [Load(settings with { AuthorityFile = "authority.pem" }), Load(settings with { AuthorityFolder = "broken:intact" })],
+            [Load(settings with { CaCertFile = "authority.pem" }), Load(settings with { CaCertDirectory = "broken:intact" })],
             loaded =>
             {
-                Assert.Single(loaded.Authorities);
+                Assert.Single(loaded.CaCertificates);
                 Assert.Contains(cause, Assert.Single(loaded.Skipped));
             });
     }
@@ -95,7 +95,7 @@ public sealed class TlsFilesTests : IDisposable
     {
         using var certificate = X509CertificateLoader.LoadCertificateFromFile(_certificates.Issue("alice", "spiffe://shop/cart").File);
 
-        var names = CertificateNames.Of(certificate);
+        var names = CertificateNames.FromCertificate(certificate);
 
         Assert.Equal(("alice", "spiffe://shop/cart"), (names.CommonName, Assert.Single(names.Uris)));
     }

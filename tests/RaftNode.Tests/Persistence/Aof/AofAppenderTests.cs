@@ -22,7 +22,7 @@ public sealed class AofAppenderTests : IDisposable
     {
         _appender = new AofAppender(_settings, _worker, _time, NullLogger.Instance);
         _appender.Open(_file);
-        _runner.Propagation.Follow(new AofFollower(_appender));
+        _runner.Propagation.Subscribe(new AofEffectConsumer(_appender));
     }
 
     public void Dispose()
@@ -34,7 +34,7 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void A_round_is_written_at_once_and_brought_to_the_disk_once()
+    public void A_batch_uses_one_write_and_one_fsync()
     {
         _runner.Run("SET a 1");
         _runner.Run("GET a");
@@ -49,7 +49,7 @@ public sealed class AofAppenderTests : IDisposable
 
     /// <summary>Writing in chunks keeps the pending data small, so a large batch doesn't need an equally large buffer.</summary>
     [Fact]
-    public void A_round_that_changes_much_is_written_in_parts_and_brought_to_the_disk_once()
+    public void A_large_batch_is_written_in_chunks()
     {
         _settings.Sync = AofSync.EverySecond;
         var value = new string('x', 100_000);
@@ -67,7 +67,7 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_is_one_with_the_databases_in_it()
+    public void A_transaction_is_written_as_MULTI_and_EXEC_after_SELECT()
     {
         _runner.Run("SET a 1");
         _runner.Database = 2;
@@ -80,7 +80,7 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void The_time_is_noted_where_it_is_wanted()
+    public void Timestamps_are_written_when_enabled()
     {
         _settings.HasTimestamps = true;
         _runner.Run("SET a 1");
@@ -93,7 +93,7 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_that_changed_leaves_the_disk_alone()
+    public void A_read_causes_no_write_or_fsync()
     {
         _runner.Run("GET a");
         _appender.Flush();
@@ -102,7 +102,7 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_second_the_disk_is_asked_in_the_background()
+    public async Task The_everysec_policy_fsyncs_in_the_background_after_a_second()
     {
         _settings.Sync = AofSync.EverySecond;
         _runner.Run("SET a 1");
@@ -119,9 +119,9 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void What_comes_while_the_disk_is_busy_is_written_all_the_same()
+    public void Writes_continue_during_a_background_fsync()
     {
-        BeBusy();
+        StartSlowFsync();
         _runner.Run("SET a 2");
         _appender.Flush();
 
@@ -129,11 +129,11 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_that_was_held_up_it_waits_for_the_disk_two_seconds()
+    public async Task After_a_slow_write_the_next_write_waits_up_to_two_seconds_for_the_fsync()
     {
-        _file.Appending = () => _time.Advance(TimeSpan.FromMilliseconds(101));
-        BeBusy();
-        _file.Appending = () => { };
+        _file.OnAppend = () => _time.Advance(TimeSpan.FromMilliseconds(101));
+        StartSlowFsync();
+        _file.OnAppend = () => { };
         _runner.Run("SET a 2");
         _appender.Flush();
         _time.Advance(TimeSpan.FromSeconds(1.9));
@@ -152,7 +152,7 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void Never_means_that_the_system_does_it()
+    public void The_no_policy_writes_without_fsync()
     {
         _settings.Sync = AofSync.Never;
         _runner.Run("SET a 1");
@@ -163,9 +163,9 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void The_disk_is_left_to_a_snapshot_where_that_is_wanted()
+    public void No_appendfsync_on_rewrite_defers_fsync_during_a_snapshot()
     {
-        _settings.HasNoSyncOnRewrite = true;
+        _settings.NoSyncOnRewrite = true;
         _appender.IsSnapshotting = true;
         _runner.Run("SET a 1");
         _appender.Flush();
@@ -177,69 +177,69 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void A_write_that_fails_stops_the_server_where_answers_are_promises()
+    public void A_failed_write_is_fatal_with_appendfsync_always()
     {
-        _file.AppendProblem = "No space left on device";
+        _file.AppendError = "No space left on device";
         _runner.Run("SET a 1");
 
-        var problem = Assert.Throws<AofException>(_appender.Flush);
+        var error = Assert.Throws<AofException>(_appender.Flush);
 
-        Assert.Equal("Can't recover from AOF write error when the AOF fsync policy is 'always': No space left on device", problem.Message);
+        Assert.Equal("Can't recover from AOF write error when the AOF fsync policy is 'always': No space left on device", error.Message);
     }
 
     [Fact]
-    public void A_write_that_fails_is_repeated_and_writes_are_refused_until_it_succeeds()
+    public void A_failed_write_is_retried_and_reported_until_it_succeeds()
     {
         _settings.Sync = AofSync.EverySecond;
-        _file.AppendProblem = "No space left on device";
+        _file.AppendError = "No space left on device";
         _runner.Run("SET a 1");
         _appender.Flush();
-        Assert.Equal("No space left on device", _appender.Problem);
+        Assert.Equal("No space left on device", _appender.Error);
 
-        _file.AppendProblem = null;
+        _file.AppendError = null;
         _appender.Flush();
 
-        Assert.Null(_appender.Problem);
+        Assert.Null(_appender.Error);
         Assert.Equal("*2|$6|SELECT|$1|0|*3|$3|SET|$1|a|$1|1|", _file.Text);
     }
 
     [Fact]
-    public void A_disk_that_fails_stops_the_server_where_answers_are_promises()
+    public void A_failed_fsync_is_fatal_with_appendfsync_always()
     {
-        _file.FlushProblem = "Input/output error";
+        _file.FlushError = "Input/output error";
         _runner.Run("SET a 1");
 
-        var problem = Assert.Throws<AofException>(_appender.Flush);
+        var error = Assert.Throws<AofException>(_appender.Flush);
 
-        Assert.Equal("Can't persist AOF for fsync error when the AOF fsync policy is 'always': Input/output error", problem.Message);
+        Assert.Equal("Can't persist AOF for fsync error when the AOF fsync policy is 'always': Input/output error", error.Message);
     }
 
     [Fact]
-    public async Task A_disk_that_fails_once_is_not_believed_again_without_a_new_base()
+    public async Task An_fsync_error_persists_until_the_AOF_is_rewritten()
     {
         _settings.Sync = AofSync.EverySecond;
-        _file.FlushProblem = "Input/output error";
-        BeBusy();
+        _file.FlushError = "Input/output error";
+        StartSlowFsync();
         _file.MayFlush.Set();
-        await Eventually.Is(() => _appender.HasLostSync && !_appender.IsSyncing);
-        Assert.Equal("Input/output error", _appender.Problem);
+        await Eventually.Is(() => _appender.HasSyncError && !_appender.IsSyncing);
+        Assert.Equal("Input/output error", _appender.Error);
 
-        _file.FlushProblem = null;
+        _file.FlushError = null;
         _runner.Run("SET a 2");
         _time.Advance(TimeSpan.FromSeconds(1));
         _appender.Flush();
         await Eventually.Is(() => !_appender.IsSyncing);
-        Assert.Equal("Input/output error", _appender.Problem);
+        Assert.Equal("Input/output error", _appender.Error);
 
-        _appender.ForgetLostSync();
-        Assert.Equal("Input/output error", _appender.Problem);
+        _appender.ClearSyncError();
+        Assert.Equal("Input/output error", _appender.Error);
         Assert.True(_appender.TrySwitch(() => new MemoryFile()));
-        _appender.ForgetLostSync();
-        Assert.Null(_appender.Problem);
+        _appender.ClearSyncError();
+        Assert.Null(_appender.Error);
     }
 
     [Fact]
-    public async Task Another_file_begins_anew_and_the_one_before_is_brought_to_the_disk_and_closed()
+    public async Task Switching_files_repeats_SELECT_and_fsyncs_and_closes_the_old_file()
     {
         _settings.Sync = AofSync.EverySecond;
         var next = new MemoryFile();
@@ -255,15 +255,15 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void A_file_is_not_left_while_something_that_belongs_to_it_cannot_be_written()
+    public void Switching_files_fails_while_pending_data_cannot_be_written()
     {
         _settings.Sync = AofSync.EverySecond;
-        _file.AppendProblem = "No space left on device";
+        _file.AppendError = "No space left on device";
         var next = new MemoryFile();
         _runner.Run("SET a 1");
 
         Assert.False(_appender.TrySwitch(() => next));
-        _file.AppendProblem = null;
+        _file.AppendError = null;
         _appender.Flush();
 
         Assert.Equal("*2|$6|SELECT|$1|0|*3|$3|SET|$1|a|$1|1|", _file.Text);
@@ -271,9 +271,9 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void Where_answers_are_promises_a_round_in_which_the_file_changes_is_on_the_disk_before_its_replies()
+    public void With_appendfsync_always_a_batch_that_spans_two_files_fsyncs_both()
     {
-        HoldWorker();
+        BlockWorker();
         var next = new MemoryFile();
         _runner.Run("SET a 1");
         Assert.True(_appender.TrySwitch(() => next));
@@ -286,16 +286,16 @@ public sealed class AofAppenderTests : IDisposable
     }
 
     [Fact]
-    public void Where_answers_are_promises_a_file_that_does_not_come_to_the_disk_is_not_left()
+    public void With_appendfsync_always_switching_files_throws_if_fsync_fails()
     {
-        _file.FlushProblem = "Input/output error";
+        _file.FlushError = "Input/output error";
         _runner.Run("SET a 1");
 
         Assert.Throws<AofException>(() => _appender.TrySwitch(() => new MemoryFile()));
     }
 
     [Fact]
-    public async Task The_end_brings_all_to_the_disk()
+    public async Task Close_fsyncs_all_data()
     {
         _settings.Sync = AofSync.Never;
         _runner.Run("SET a 1");
@@ -309,33 +309,33 @@ public sealed class AofAppenderTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_file_is_there_until_it_was_brought_to_the_disk_as_was_asked_for(bool counts)
+    public async Task A_file_stays_open_until_its_pending_fsync_completes(bool isClosed)
     {
         _settings.Sync = AofSync.EverySecond;
-        HoldWorker();
+        BlockWorker();
         _time.Advance(TimeSpan.FromSeconds(1));
         _runner.Run("SET a 1");
         _appender.Flush();
         Assert.True(_appender.IsSyncing);
 
-        (counts ? (Action)_appender.Close : _appender.Abandon)();
+        (isClosed ? (Action)_appender.Close : _appender.Abandon)();
 
         Assert.False(_file.IsDisposed);
         _mayWork.Set();
         await Eventually.Is(() => _file.IsDisposed);
         Assert.False(_appender.IsSyncing);
-        Assert.Equal(counts ? 2 : 1, _file.Flushes);
+        Assert.Equal(isClosed ? 2 : 1, _file.Flushes);
     }
 
     /// <summary>Blocks the background worker until the test releases it.</summary>
-    private void HoldWorker()
+    private void BlockWorker()
     {
         _mayWork.Reset();
         _worker.Post(_mayWork.Wait);
     }
 
     /// <summary>Writes one command and starts a background fsync that blocks until the test releases it.</summary>
-    private void BeBusy()
+    private void StartSlowFsync()
     {
         _settings.Sync = AofSync.EverySecond;
         _file.MayFlush.Reset();

@@ -8,7 +8,7 @@ public sealed class AofManifestTests
     private const string Name = "appendonly.aof";
 
     [Fact]
-    public void What_is_written_is_read_again()
+    public void A_manifest_round_trips()
     {
         const string Text = """
             file appendonly.aof.2.base.rdb seq 2 type b
@@ -29,7 +29,7 @@ public sealed class AofManifestTests
     [InlineData("with \"quotes\" and \\.aof")]
     [InlineData("ünïcödé.aof")]
     [InlineData("it's.aof")]
-    public void Names_of_all_kinds_are_read_again(string name)
+    public void File_names_with_special_characters_round_trip(string name)
     {
         var manifest = Empty(name).WithIncrement(name);
 
@@ -64,19 +64,19 @@ public sealed class AofManifestTests
     [InlineData(
         "file a seq 1 type i\nfile b seq 2 typ",
         "The AOF manifest file contains too long line, or its last line is not terminated: line 2")]
-    public void A_defect_is_told_with_its_line(string text, string expected)
+    public void A_format_error_is_reported_with_its_line_number(string text, string expected)
     {
-        var problem = Assert.Throws<AofException>(() => AofManifest.Parse(text));
+        var error = Assert.Throws<AofException>(() => AofManifest.Parse(text));
 
-        Assert.StartsWith(expected, problem.Message, StringComparison.Ordinal);
+        Assert.StartsWith(expected, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_line_of_more_than_a_kilobyte_is_refused() =>
+    public void A_line_longer_than_a_kilobyte_is_rejected() =>
         Assert.Throws<AofException>(() => AofManifest.Parse($"file {new string('a', 2000)} seq 1 type i\n"));
 
     [Fact]
-    public void A_rewrite_leaves_its_base_and_the_increments_since()
+    public void A_rewrite_keeps_the_new_base_and_the_later_incremental_files()
     {
         var before = Empty(Name).WithIncrement(Name).WithIncrement(Name);
 
@@ -90,7 +90,7 @@ public sealed class AofManifestTests
     }
 
     [Fact]
-    public void A_number_that_a_file_of_the_history_has_is_not_given_again()
+    public void The_sequence_number_of_a_history_file_is_not_reused()
     {
         var before = Empty(Name).WithIncrement(Name);
 

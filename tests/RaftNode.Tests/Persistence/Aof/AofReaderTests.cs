@@ -7,24 +7,24 @@ namespace RaftNode.Tests.Persistence.Aof;
 public sealed class AofReaderTests
 {
     [Fact]
-    public void Requests_are_read_in_order_with_their_places_whatever_their_length()
+    public void Requests_of_any_length_are_read_in_order_with_their_offsets()
     {
         var random = new Random(1);
         var values = Enumerable.Range(0, 200).Select(i => new string((char)('a' + (i % 26)), i == 100 ? 3_000_000 : random.Next(10_000))).ToArray();
         var file = new MemoryStream();
-        var places = new List<long>();
+        var offsets = new List<long>();
         foreach (var value in values)
         {
-            places.Add(file.Position);
+            offsets.Add(file.Position);
             file.Write(Encoding.ASCII.GetBytes($"*2\r\n$4\r\nECHO\r\n${value.Length}\r\n{value}\r\n"));
         }
 
         var length = file.Position;
         file.Position = 0;
         var reader = new AofReader(file, "log", start: 0);
-        foreach (var (value, place) in values.Zip(places))
+        foreach (var (value, offset) in values.Zip(offsets))
         {
-            Assert.Equal(place, reader.Offset);
+            Assert.Equal(offset, reader.Offset);
             Assert.True(reader.TryRead(out var request));
             Assert.Equal(value, Encoding.ASCII.GetString(request[1]));
         }
@@ -35,7 +35,7 @@ public sealed class AofReaderTests
     }
 
     [Fact]
-    public void A_file_that_ends_within_a_request_is_told_apart_from_one_that_does_not()
+    public void A_file_is_reported_as_truncated_only_if_it_ends_inside_a_request()
     {
         var bytes = "*1\r\n$4\r\nPING\r\n#TS:1\r\n*1\r\n$4\r\nPING\r\n"u8.ToArray();
         for (var length = 0; length <= bytes.Length; length++)
@@ -54,13 +54,13 @@ public sealed class AofReaderTests
     }
 
     [Fact]
-    public void Corruption_is_told_with_file_and_offset()
+    public void Corruption_is_reported_with_the_file_name_and_offset()
     {
         var reader = new AofReader(new MemoryStream("*1\r\n$4\r\nPING\r\n*1\r\n$5\r\nPING\r\n*"u8.ToArray()), "the.log", start: 0);
         Assert.True(reader.TryRead(out _));
 
-        var problem = Assert.Throws<AofException>(() => reader.TryRead(out _));
+        var error = Assert.Throws<AofException>(() => reader.TryRead(out _));
 
-        Assert.Contains("the.log at offset 27", problem.Message, StringComparison.Ordinal);
+        Assert.Contains("the.log at offset 27", error.Message, StringComparison.Ordinal);
     }
 }

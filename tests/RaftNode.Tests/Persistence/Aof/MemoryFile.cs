@@ -16,15 +16,15 @@ internal sealed class MemoryFile : IAppendFile
 
     public int Appends { get; private set; }
 
-    public string? AppendProblem { get; set; }
+    public string? AppendError { get; set; }
 
-    public string? FlushProblem { get; set; }
+    public string? FlushError { get; set; }
 
     /// <summary>Gets the event that <see cref="Flush"/> waits on. Reset it to simulate a slow fsync.</summary>
     public ManualResetEventSlim MayFlush { get; } = new(initialState: true);
 
     /// <summary>Gets or sets a callback that runs during each append.</summary>
-    public Action Appending { get; set; } = () => { };
+    public Action OnAppend { get; set; } = () => { };
 
     public bool IsDisposed { get; private set; }
 
@@ -33,10 +33,10 @@ internal sealed class MemoryFile : IAppendFile
     public void Append(ReadOnlySpan<byte> bytes)
     {
         Appends++;
-        Appending();
-        if (AppendProblem is not null)
+        OnAppend();
+        if (AppendError is not null)
         {
-            throw new IOException(AppendProblem);
+            throw new IOException(AppendError);
         }
 
         _bytes.Write(bytes);
@@ -47,9 +47,9 @@ internal sealed class MemoryFile : IAppendFile
         var length = Length;
         MayFlush.Wait();
         Flushes++;
-        if (FlushProblem is not null)
+        if (FlushError is not null)
         {
-            throw new IOException(FlushProblem);
+            throw new IOException(FlushError);
         }
 
         FlushedLength = length;

@@ -13,23 +13,23 @@ public sealed class DataFilesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void What_is_not_allowed_is_an_input_or_output_error()
+    public void Access_denied_is_reported_as_an_IOException()
     {
         Assert.ThrowsAny<IOException>(() => DataFiles.OpenRead(_folder.Path));
         Assert.ThrowsAny<IOException>(() => DataFiles.OpenAppend(_folder.Path));
         Assert.ThrowsAny<IOException>(() => DataFiles.ReadText(_folder.Path));
-        Assert.ThrowsAny<IOException>(() => DataFiles.Cut(_folder.Path, 0));
+        Assert.ThrowsAny<IOException>(() => DataFiles.Truncate(_folder.Path, 0));
         Assert.ThrowsAny<IOException>(() => DataFiles.Delete(_folder.Path));
     }
 
     [Fact]
-    public void A_file_that_is_not_there_has_no_length()
+    public void The_length_of_a_missing_file_is_null()
     {
         var path = Path.Combine(_folder.Path, "file");
-        Assert.Null(DataFiles.LengthOf(path));
+        Assert.Null(DataFiles.GetLength(path));
 
         File.WriteAllText(path, "12345");
 
-        Assert.Equal(5, DataFiles.LengthOf(path));
+        Assert.Equal(5, DataFiles.GetLength(path));
     }
 }

@@ -8,7 +8,7 @@ public sealed class FileErrorsTests
     private const string Full = "/dev/full";
 
     [Fact]
-    public void A_failed_append_is_reported_in_the_words_of_the_system_and_without_the_path()
+    public void A_failed_append_reports_the_OS_error_message_without_the_path()
     {
         using var file = new AppendFile(Full);
 
@@ -31,6 +31,6 @@ public sealed class FileErrorsTests
     [InlineData(0x8007050F, true)]
     [InlineData(0x8007001C, false)]
     [InlineData(0x8007045D, false)]
-    public void A_full_disk_or_quota_of_Windows_differs_from_its_other_errors(uint result, bool isFull) =>
+    public void Windows_disk_full_and_quota_errors_are_distinguished_from_other_errors(uint result, bool isFull) =>
         Assert.Equal(isFull, FileErrors.IsFull(new IOException("", unchecked((int)result))));
 }

@@ -5,14 +5,14 @@ namespace RaftNode.Tests.Persistence.Rdb;
 public sealed class Crc64Tests
 {
     [Fact]
-    public void It_gives_the_published_check_values()
+    public void The_checksum_matches_the_published_check_values()
     {
         Assert.Equal(0xe9c6d914c4b8d9caUL, Crc64.Append(0, "123456789"u8));
         Assert.Equal(0UL, Crc64.Append(0, []));
     }
 
     [Fact]
-    public void Parts_come_to_the_same_as_the_whole()
+    public void The_checksum_is_the_same_however_the_input_is_split()
     {
         var random = new Random(1);
         var bytes = new byte[1000];

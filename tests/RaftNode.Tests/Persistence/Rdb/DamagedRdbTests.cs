@@ -4,7 +4,7 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Tests.Persistence.Rdb;
 
-[Collection(AloneCollection.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class DamagedRdbTests : IDisposable
 {
     private readonly TestDatabases _source = new();
@@ -19,20 +19,20 @@ public sealed class DamagedRdbTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_cut_anywhere_is_refused_at_its_end_and_leaves_nothing()
+    public void A_truncated_file_is_rejected_at_its_end_and_loads_no_keys()
     {
         var file = _source.Save();
         for (var length = 0; length < file.Length; length += length < 4000 ? 1 : 97)
         {
-            var problem = Assert.Throws<RdbException>(() => _target.Load(file[..length]));
+            var error = Assert.Throws<RdbException>(() => _target.Load(file[..length]));
 
-            Assert.Equal(length, problem.Offset);
+            Assert.Equal(length, error.Offset);
             Assert.All(_target.All, database => Assert.Equal(0, database.Count));
         }
     }
 
     [Fact]
-    public void A_changed_bit_is_found_by_the_checksum()
+    public void The_checksum_detects_a_flipped_bit()
     {
         var file = _source.Save();
         var random = new Random(5);
@@ -47,13 +47,13 @@ public sealed class DamagedRdbTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
-    public void Without_a_checksum_damage_is_an_error_or_other_data_and_never_more()
+    public void Without_a_checksum_a_corrupt_file_either_loads_or_throws_RdbException()
     {
         _target.RdbSettings.HasChecksum = false;
         _source.RdbSettings.Compresses = false;
         var file = _source.Save();
         var random = new Random(6);
-        var refused = 0;
+        var rejected = 0;
         for (var round = 0; round < 1500; round++)
         {
             try
@@ -65,16 +65,16 @@ public sealed class DamagedRdbTests : IDisposable
             }
             catch (RdbException)
             {
-                refused++;
+                rejected++;
             }
         }
 
         // About 320 files are rejected. The count varies because the key order in the file differs in each process.
-        Assert.InRange(refused, 200, 1490);
+        Assert.InRange(rejected, 200, 1490);
     }
 
     [Fact]
-    public void No_damage_leaves_memory_behind()
+    public void Loading_a_truncated_file_does_not_leak_memory()
     {
         _target.RdbSettings.HasChecksum = false;
         var file = _source.Save();
@@ -92,7 +92,7 @@ public sealed class DamagedRdbTests : IDisposable
     }
 
     [Fact]
-    public void A_large_element_of_a_list_that_ends_too_early_leaves_no_memory_behind()
+    public void A_truncated_large_list_element_does_not_leak_memory()
     {
         var file = TestDatabases.Bytes("REDIS0010\x12\x01l\x01\x01\x05xyz");
         Assert.Throws<RdbException>(() => _target.Load(file));
@@ -104,7 +104,7 @@ public sealed class DamagedRdbTests : IDisposable
     }
 
     [Fact]
-    public void Random_values_with_a_right_checksum_are_an_error_or_a_value_and_never_more()
+    public void A_corrupt_payload_with_a_valid_checksum_either_loads_or_throws_RdbException()
     {
         var random = new Random(8);
         var payloads = _source.Read(0).Keys
@@ -145,38 +145,38 @@ public sealed class DamagedRdbTests : IDisposable
     [InlineData(
         "REDIS0010\0\x81\x7f\xff\xff\xff\xff\xff\xff\xff",
         "A string declares a length of 9223372036854775807 bytes, which exceeds the maximum of 1056964608")]
-    public void What_is_wrong_is_said(string file, string problem)
+    public void The_error_describes_the_corruption_and_its_offset(string file, string error)
     {
         var thrown = Assert.Throws<RdbException>(() => _target.Load(TestDatabases.Bytes(file)));
 
-        Assert.Equal(problem, thrown.Problem);
-        Assert.Equal($"{problem} (at offset {thrown.Offset})", thrown.Message);
+        Assert.Equal(error, thrown.Reason);
+        Assert.Equal($"{error} (at offset {thrown.Offset})", thrown.Message);
     }
 
     [Theory]
     [InlineData("\x0b", 11)]
     [InlineData("\xc3\x05\x0b\0a\xe0\x01\0", 11)]
-    public void A_string_that_is_longer_than_can_be_held_is_refused_before_it_takes_memory(string start, int length)
+    public void An_oversized_string_is_rejected_before_allocation(string start, int length)
     {
-        var problem = Assert.Throws<RdbException>(() => new RdbReader(TestDatabases.Bytes(start), longestString: 10).ReadString());
+        var error = Assert.Throws<RdbException>(() => new RdbReader(TestDatabases.Bytes(start), maxStringLength: 10).ReadString());
 
-        Assert.Equal($"A string declares a length of {length} bytes, which exceeds the maximum of 10", problem.Problem);
+        Assert.Equal($"A string declares a length of {length} bytes, which exceeds the maximum of 10", error.Reason);
     }
 
     [Fact]
-    public void What_no_compression_comes_to_is_refused_before_it_takes_memory()
+    public void An_impossible_uncompressed_length_is_rejected_before_allocation()
     {
         // The compressed form of ten 'a' bytes: one literal byte, then a nine-byte back-reference.
         var largest = TestDatabases.Bytes("\xc3\x05\x0a\0a\xe0\0\0");
         Assert.Equal("aaaaaaaaaa", TestDatabases.Text(new RdbReader(largest).ReadString()));
 
-        var problem = Assert.Throws<RdbException>(() => new RdbReader(TestDatabases.Bytes("\xc3\x05\x41\xb9\0a\xe0\0\0")).ReadString());
+        var error = Assert.Throws<RdbException>(() => new RdbReader(TestDatabases.Bytes("\xc3\x05\x41\xb9\0a\xe0\0\0")).ReadString());
 
-        Assert.Equal("A compressed string of 5 bytes declares an invalid original length of 441 bytes", problem.Problem);
+        Assert.Equal("A compressed string of 5 bytes declares an invalid original length of 441 bytes", error.Reason);
     }
 
     [Fact]
-    public void A_negative_length_is_written_so_that_what_follows_can_be_read()
+    public void A_negative_length_is_written_as_unsigned_and_later_data_stays_readable()
     {
         var buffer = new RdbBuffer();
         var writer = new RdbWriter(buffer, compresses: false);

@@ -24,7 +24,7 @@ public sealed class LongValueTests : IDisposable
     public void A_value_is_saved_element_by_element(string add)
     {
         Fill(add);
-        var file = new LongestWrite();
+        var file = new WriteSizeStream();
 
         RdbSaver.Save(file, _runner.Databases, _runner.State, _runner.RdbSettings, []);
 
@@ -36,7 +36,7 @@ public sealed class LongValueTests : IDisposable
     [InlineData("HSET")]
     [InlineData("RPUSH")]
     [InlineData("SET")]
-    public void A_value_that_is_longer_than_a_payload_can_be_is_not_dumped(string add)
+    public void DUMP_rejects_a_value_larger_than_the_payload_limit(string add)
     {
         Fill(add);
         Assert.False(_runner.Run("DUMP key").IsError);
@@ -47,7 +47,7 @@ public sealed class LongValueTests : IDisposable
     }
 
     [Fact]
-    public void How_long_a_payload_would_be_is_known_whether_it_can_be_or_not()
+    public void A_payload_can_be_measured_even_if_it_exceeds_the_limit()
     {
         Fill("HSET");
         _runner.RdbSettings.Compresses = true;
@@ -60,10 +60,10 @@ public sealed class LongValueTests : IDisposable
     }
 
     [Fact]
-    public void A_payload_whose_string_is_longer_than_can_be_held_is_no_value()
+    public void RESTORE_rejects_a_payload_with_an_oversized_string()
     {
         // One literal byte, followed by back-references of 264 bytes each.
-        const int Repetitions = (StoreSettings.MostBlockBytes / 264) + 1;
+        const int Repetitions = (StoreSettings.MaxBlockBytes / 264) + 1;
         byte[] compressed = [0, (byte)'a', .. Enumerable.Range(0, Repetitions).SelectMany(_ => (byte[])[0xe0, 0xff, 0])];
         byte[] payload = [0, 0xc3, 0x80, .. BigEndian(compressed.Length), 0x80, .. BigEndian(1 + (264 * Repetitions)), .. compressed, 10, 0];
         byte[] signed = [.. payload, .. BitConverter.GetBytes(Crc64.Append(0, payload))];
@@ -96,7 +96,7 @@ public sealed class LongValueTests : IDisposable
     }
 
     /// <summary>A stream that discards its data and records only the total size and the size of the largest write.</summary>
-    private sealed class LongestWrite : MemoryStream
+    private sealed class WriteSizeStream : MemoryStream
     {
         public long Bytes { get; private set; }
 

@@ -10,7 +10,7 @@ public sealed class LzfTests
     [InlineData("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     [InlineData("abcabcabcabcabcabcabcabcabcabcabcabcabcab")]
     [InlineData("the quick brown fox, the quick brown dog, the quick brown cat")]
-    public void What_repeats_gets_shorter_and_comes_back(string text)
+    public void Repetitive_data_is_compressed_and_round_trips(string text)
     {
         var input = System.Text.Encoding.ASCII.GetBytes(text);
         var output = new byte[input.Length];
@@ -21,7 +21,7 @@ public sealed class LzfTests
     }
 
     [Fact]
-    public void What_does_not_fit_is_not_compressed()
+    public void Compress_returns_zero_if_the_output_does_not_fit()
     {
         var input = new byte[1000];
         new Random(2).NextBytes(input);
@@ -30,7 +30,7 @@ public sealed class LzfTests
     }
 
     [Fact]
-    public void Random_strings_of_every_kind_come_back()
+    public void Random_data_round_trips()
     {
         var random = new Random(3);
         for (var round = 0; round < 20_000; round++)
@@ -45,7 +45,7 @@ public sealed class LzfTests
     }
 
     [Fact]
-    public void Damaged_input_is_an_answer_and_never_more()
+    public void Corrupt_input_never_throws()
     {
         var random = new Random(4);
         for (var round = 0; round < 50_000; round++)
@@ -68,7 +68,7 @@ public sealed class LzfTests
     [InlineData(new byte[] { 0x00, 0x61, 0xe0 }, 10)]
     [InlineData(new byte[] { 0x00, 0x61, 0xe0, 0x00 }, 10)]
     [InlineData(new byte[] { 0x00, 0x61 }, 2)]
-    public void What_points_outside_or_comes_to_another_length_is_refused(byte[] compressed, int length) =>
+    public void An_out_of_range_reference_or_a_wrong_length_is_rejected(byte[] compressed, int length) =>
         Assert.False(Lzf.TryDecompress(compressed, new byte[length]));
 
     private static byte[] Decompress(ReadOnlySpan<byte> compressed, int length)

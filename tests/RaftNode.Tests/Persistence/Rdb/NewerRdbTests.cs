@@ -8,11 +8,11 @@ namespace RaftNode.Tests.Persistence.Rdb;
 
 /// <summary>Tests loading RDB files and DUMP payloads from servers newer than Redis 7.0.</summary>
 /// <remarks>The test data is handwritten from the format descriptions. RecordedServerTests uses files that real servers wrote.</remarks>
-[Collection(AloneCollection.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class NewerRdbTests : IDisposable
 {
     private const string Time = "\x01\x02\x03\x04\x05\x06\0\0";
-    private const string NoTimeOfValkey = "\xff\xff\xff\xff\xff\xff\xff\xff";
+    private const string ValkeyNoTtl = "\xff\xff\xff\xff\xff\xff\xff\xff";
 
     /// <summary>The RDB encoding of hash template 5, which has the fields <c>m</c> and <c>n</c>.</summary>
     private const string Template = "\xf2\x05\x02\x01m\x01n";
@@ -30,7 +30,7 @@ public sealed class NewerRdbTests : IDisposable
     [InlineData("VALKEY080")]
     [InlineData("VALKEY082")]
     [InlineData("VALKEY083")]
-    public void Plain_data_is_read_whatever_the_version(string head)
+    public void Basic_data_types_load_from_newer_RDB_versions(string head)
     {
         // The file includes a cluster slot-info record, which the loader skips.
         Load($"{head}\xfa\x01v\x01x\xfe\0\xfb\x02\0\xf4\x05\x01\0\0\x01k\x01v\x10\x01h{Packed("f", "v")}");
@@ -42,7 +42,7 @@ public sealed class NewerRdbTests : IDisposable
     [Theory]
     [InlineData("Intset", "1", "-5", "30000")]
     [InlineData("Table", "1", "a", "b")]
-    public void A_small_set_in_a_listpack_is_held_as_sets_are_here(string encoding, params string[] members)
+    public void A_listpack_set_is_converted_to_an_intset_or_a_hash_table(string encoding, params string[] members)
     {
         Load($"REDIS0011\x14\x01s{Packed(members)}");
 
@@ -50,7 +50,7 @@ public sealed class NewerRdbTests : IDisposable
     }
 
     [Fact]
-    public void A_stream_of_Redis_7_2_is_read_without_the_times_of_deliveries()
+    public void A_Redis_7_2_stream_loads_without_consumer_active_times()
     {
         // The bytes encode no stream nodes, the length, three IDs and the entries-added count. They are followed by one group
         // with its last ID, its entries-read count, no pending entries and one consumer.
@@ -61,7 +61,7 @@ public sealed class NewerRdbTests : IDisposable
             _target.Read(0)["s"]);
     }
 
-    public static TheoryData<string> HashesOfTemplates { get; } = new(
+    public static TheoryData<string> TemplateHashes { get; } = new(
         $"\x1d\x01h\0{Packed("m", "n")}{Packed("9", "x", "7")}",
         $"\x1d\x01h\x01\x02\x01m\x01n{Packed("9", "x", "7")}",
         $"\x1e\x01h{Packed("5", "x", "7")}",
@@ -69,8 +69,8 @@ public sealed class NewerRdbTests : IDisposable
         "\x20\x01h\x05\x01x\xc0\x07");
 
     [Theory]
-    [MemberData(nameof(HashesOfTemplates))]
-    public void A_hash_of_Redis_8_10_that_shares_its_field_names_is_a_hash(string entry)
+    [MemberData(nameof(TemplateHashes))]
+    public void A_Redis_8_10_template_hash_loads_as_a_regular_hash(string entry)
     {
         Load($"REDIS0015\xf2\0\x01\x01z{Template}\xfe\0{entry}");
 
@@ -86,9 +86,9 @@ public sealed class NewerRdbTests : IDisposable
     [InlineData('\x0f', "\0\0\x01")]
     [InlineData('\x13', "\x02\0\x01\0\x01\0\0\x01")]
     [InlineData('\x13', "\0\0\x01\0\x01\0\0\0")]
-    public void A_stream_with_a_wrong_length_has_its_entries_counted(char type, string facts)
+    public void A_wrong_stream_length_is_corrected_by_counting_the_entries(char type, string metadata)
     {
-        LoadStream(type, facts);
+        LoadStream(type, metadata);
 
         Assert.Equal("Stream Stream until 0: XADD s 0-1 f v|XSETID s 0-1 ENTRIESADDED 1 MAXDELETEDID 0-0", _target.Read(0)["s"]);
     }
@@ -96,7 +96,7 @@ public sealed class NewerRdbTests : IDisposable
     [Fact]
     public void A_stream_with_more_entries_than_were_added_is_damaged() => Assert.Equal(
         "Can't load key 's' in database 0 (type 19): A stream's length exceeds its entries-added counter",
-        Assert.Throws<RdbException>(() => LoadStream('\x13', "\x01\0\x01\0\x01\0\0\0")).Problem);
+        Assert.Throws<RdbException>(() => LoadStream('\x13', "\x01\0\x01\0\x01\0\0\0")).Reason);
 
     [Theory]
     [InlineData("REDIS0000", "RDB version 0 is not supported", "upgrade RaftNode")]
@@ -112,31 +112,31 @@ public sealed class NewerRdbTests : IDisposable
     [InlineData("VALKEY083\x1a\x01x", "(type 26): The value has a type that", "Upgrade RaftNode")]
     [InlineData("VALKEY083\xf2\x01", "opcode 242", "DUMP and RESTORE")]
     [InlineData("VCS\x01\x01\0\x01", "whole-file compression", "rdbcompression yes")]
-    public void Data_that_cannot_be_held_is_named_with_a_way_out(string file, string cause, string wayOut)
+    public void The_error_for_unsupported_data_names_the_cause_and_a_remedy(string file, string cause, string remedy)
     {
-        var problem = Assert.Throws<RdbException>(() => Load(file)).Problem;
+        var error = Assert.Throws<RdbException>(() => Load(file)).Reason;
 
-        Assert.Contains(cause, problem, StringComparison.Ordinal);
-        Assert.Contains(wayOut, problem, StringComparison.Ordinal);
+        Assert.Contains(cause, error, StringComparison.Ordinal);
+        Assert.Contains(remedy, error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_payload_of_a_later_version_with_an_unknown_part_is_refused()
+    public void A_newer_payload_with_unknown_trailing_data_is_rejected()
     {
         Assert.Throws<RdbException>(() => DumpPayload.Read(Payload("\0\x01v\x01", 16), _target[0], "k"u8, _target.State, _target.Settings));
         Assert.Empty(_target.Read(0));
     }
 
-    public static TheoryData<string> HashesWithoutTimes { get; } = new(
+    public static TheoryData<string> HashesWithoutTtls { get; } = new(
         $"REDIS0012\x18\x01h{Time}\x02\0\x01\x61\x01x\0\x01\x62\x01y",
         $"REDIS0012\x16\x01h\x02\0\x01\x61\x01x\0\x01\x62\x01y",
         $"REDIS0012\x19\x01h{Time}{Packed("a", "x", "0", "b", "y", "0")}",
         $"REDIS0012\x17\x01h{Packed("a", "x", "0", "b", "y", "0")}",
-        $"VALKEY080\x16\x01h\x02\x01\x61\x01x{NoTimeOfValkey}\x01\x62\x01y{NoTimeOfValkey}");
+        $"VALKEY080\x16\x01h\x02\x01\x61\x01x{ValkeyNoTtl}\x01\x62\x01y{ValkeyNoTtl}");
 
     [Theory]
-    [MemberData(nameof(HashesWithoutTimes))]
-    public void A_hash_whose_fields_have_no_time_any_more_is_a_hash(string file)
+    [MemberData(nameof(HashesWithoutTtls))]
+    public void A_TTL_encoded_hash_without_field_TTLs_loads_as_a_regular_hash(string file)
     {
         Load(file);
 
@@ -147,29 +147,29 @@ public sealed class NewerRdbTests : IDisposable
     /// Gets RDB files in which hash field <c>b</c> expires at time 2,000,000. The relative encoding stores the offset from the earliest
     /// expiration time, plus one.
     /// </summary>
-    public static TheoryData<string> HashesWithTimes { get; } = new(
+    public static TheoryData<string> HashesWithTtls { get; } = new(
         $"REDIS0012\x18\x01h{Number(1_999_999)}\x02\0\x01\x61\x01x\x02\x01\x62\x01y",
         "REDIS0012\x16\x01h\x02\0\x01\x61\x01x\x80\0\x1e\x84\x80\x01\x62\x01y",
         $"REDIS0012\x19\x01h{Number(2_000_000)}{Packed("a", "x", "0", "b", "y", "2000000")}",
-        $"VALKEY080\x16\x01h\x02\x01\x61\x01x{NoTimeOfValkey}\x01\x62\x01y{Number(2_000_000)}");
+        $"VALKEY080\x16\x01h\x02\x01\x61\x01x{ValkeyNoTtl}\x01\x62\x01y{Number(2_000_000)}");
 
     [Theory]
-    [MemberData(nameof(HashesWithTimes))]
-    public void A_field_that_ends_does_so_here_and_in_what_is_written(string file)
+    [MemberData(nameof(HashesWithTtls))]
+    public void Field_TTLs_are_loaded_and_saved_again(string file)
     {
         Load(file);
-        Assert.Equal((0, 2_000_000), EndsOf(_target));
+        Assert.Equal((0, 2_000_000), GetFieldExpiries(_target));
         var written = _target.Save();
 
         using var again = new TestDatabases();
         again.Load(written);
 
         Assert.Equal("REDIS0012", TestDatabases.Text(written.AsSpan(0, RdbFormat.HeaderBytes)));
-        Assert.Equal((0, 2_000_000), EndsOf(again));
+        Assert.Equal((0, 2_000_000), GetFieldExpiries(again));
     }
 
     [Fact]
-    public void What_is_refused_leaves_no_memory_behind()
+    public void A_rejected_file_does_not_leak_memory()
     {
         string[] files =
         [
@@ -189,7 +189,7 @@ public sealed class NewerRdbTests : IDisposable
 
     /// <summary>The search module of Redis Stack writes its index count to every RDB file, even when the count is zero.</summary>
     [Fact]
-    public void A_module_that_has_no_data_is_passed_over()
+    public void A_module_without_data_is_skipped()
     {
         Load($"REDIS0011\xf7{Module}\x02\x01\x02\0\0\0\x01k\x01v");
 
@@ -205,17 +205,17 @@ public sealed class NewerRdbTests : IDisposable
     [InlineData(79, false)]
     [InlineData(83, true)]
     [InlineData(999, false)]
-    public void A_payload_is_taken_of_the_same_versions(int version, bool isRead) =>
+    public void Payloads_are_accepted_for_the_same_versions_as_RDB_files(int version, bool isRead) =>
         Assert.Equal(isRead, DumpPayload.IsValid(Payload("\0\x01v", version)));
 
     [Fact]
-    public void A_type_of_a_payload_is_that_of_its_version()
+    public void The_type_of_a_payload_is_interpreted_according_to_its_version()
     {
-        var valkey = Payload($"\x16\x01\x01\x61\x01x{NoTimeOfValkey}", 80);
+        var valkey = Payload($"\x16\x01\x01\x61\x01x{ValkeyNoTtl}", 80);
         DumpPayload.Read(valkey, _target[0], "h"u8, _target.State, _target.Settings);
 
         Assert.Equal("Hash Listpack until 0: a=x", _target.Read(0)["h"]);
-        Assert.Throws<RdbException>(() => DumpPayload.Read(Payload($"\x16\x01\x01\x61\x01x{NoTimeOfValkey}", 12), _target[1], "h"u8, _target.State, _target.Settings));
+        Assert.Throws<RdbException>(() => DumpPayload.Read(Payload($"\x16\x01\x01\x61\x01x{ValkeyNoTtl}", 12), _target[1], "h"u8, _target.State, _target.Settings));
     }
 
     /// <summary>Gets the module ID of <c>ft_index0</c>, encoded as a 64-bit RDB length.</summary>
@@ -231,10 +231,10 @@ public sealed class NewerRdbTests : IDisposable
         }
     }
 
-    private static (long A, long B) EndsOf(TestDatabases databases)
+    private static (long A, long B) GetFieldExpiries(TestDatabases databases)
     {
         var hash = new HashValue(databases[0].Find("h"u8), databases.State.Objects);
-        return (hash.EndOf("a"u8), hash.EndOf("b"u8));
+        return (hash.GetExpiry("a"u8), hash.GetExpiry("b"u8));
     }
 
     /// <summary>Encodes a number as a little-endian 64-bit integer, as in an RDB file.</summary>
@@ -262,8 +262,8 @@ public sealed class NewerRdbTests : IDisposable
     }
 
     /// <summary>Loads a stream that has a single entry with ID 0-1 and no consumer groups.</summary>
-    private void LoadStream(char type, string facts) =>
-        Load($"REDIS0010{type}\x01s\x01\x10{new string('\0', 16)}{Packed("1", "0", "1", "f", "0", "2", "0", "1", "v", "4")}{facts}\0");
+    private void LoadStream(char type, string metadata) =>
+        Load($"REDIS0010{type}\x01s\x01\x10{new string('\0', 16)}{Packed("1", "0", "1", "f", "0", "2", "0", "1", "v", "4")}{metadata}\0");
 
     /// <summary>Appends the EOF opcode and a zero checksum to the RDB data, and loads it.</summary>
     private void Load(string file) => _target.Load([.. TestDatabases.Bytes(file), 0xff, .. new byte[RdbFormat.ChecksumBytes]]);

@@ -30,7 +30,7 @@ public sealed class RdbExchangeTests : IDisposable
     [InlineData("rdbcompression yes")]
     [InlineData("rdbcompression no")]
     [InlineData("rdbchecksum no")]
-    public async Task We_load_what_redis_wrote(string setting)
+    public async Task RaftNode_loads_a_file_written_by_Redis(string setting)
     {
         await using var redis = await RedisProcess.StartAsync($"dir {_folder.Path}", setting);
         await using var connection = await ConnectAsync(redis);
@@ -45,7 +45,7 @@ public sealed class RdbExchangeTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Redis_loads_what_we_wrote(bool compresses)
+    public async Task Redis_loads_a_file_written_by_RaftNode(bool compresses)
     {
         _data.RdbSettings.Compresses = compresses;
         await File.WriteAllBytesAsync(Path, _data.Save(("redis-ver", "7.0.15"), ("redis-bits", "64"), ("ctime", "1"), ("used-mem", "1000")));
@@ -59,7 +59,7 @@ public sealed class RdbExchangeTests : IDisposable
     }
 
     [Fact]
-    public async Task Redis_check_rdb_accepts_what_we_wrote()
+    public async Task Redis_check_rdb_accepts_a_file_written_by_RaftNode()
     {
         await File.WriteAllBytesAsync(Path, _data.Save(("redis-ver", "7.0.15")));
 
@@ -72,7 +72,7 @@ public sealed class RdbExchangeTests : IDisposable
     }
 
     [Fact]
-    public async Task Payloads_travel_both_ways()
+    public async Task DUMP_payloads_are_compatible_in_both_directions()
     {
         await using var redis = await RedisProcess.StartAsync("sanitize-dump-payload yes");
         await using var connection = await ConnectAsync(redis);
@@ -83,8 +83,8 @@ public sealed class RdbExchangeTests : IDisposable
             var theirs = await connection.ExecuteAsync(RedisCommand.Create("DUMP", key));
             DumpPayload.Read(theirs.AsBytes(), _loaded[0], key, _loaded.State, _loaded.Settings);
             var ours = DumpPayload.Create(_data[0].Find(key), _data.State.Objects, _data.RdbSettings);
-            var answer = await connection.ExecuteAsync(RedisCommand.Create("RESTORE", key, 0, ours, "REPLACE"));
-            Assert.Equal("OK", answer.AsString());
+            var reply = await connection.ExecuteAsync(RedisCommand.Create("RESTORE", key, 0, ours, "REPLACE"));
+            Assert.Equal("OK", reply.AsString());
         }
 
         Assert.Equal(_data.Read(0), _loaded.Read(0));

@@ -17,7 +17,7 @@ public sealed class RdbRoundTripTests : IDisposable
     [InlineData(true, true)]
     [InlineData(false, true)]
     [InlineData(true, false)]
-    public void All_types_and_encodings_come_back_as_they_were(bool compresses, bool hasChecksum)
+    public void All_types_and_encodings_round_trip(bool compresses, bool hasChecksum)
     {
         _source.FillWithAll();
         _source.RdbSettings.Compresses = compresses;
@@ -31,7 +31,7 @@ public sealed class RdbRoundTripTests : IDisposable
     }
 
     [Fact]
-    public void An_empty_file_is_a_file()
+    public void Empty_databases_round_trip()
     {
         _target.Load(_source.Save());
 
@@ -39,7 +39,7 @@ public sealed class RdbRoundTripTests : IDisposable
     }
 
     [Fact]
-    public void It_begins_and_ends_as_the_format_says()
+    public void A_file_has_the_expected_header_and_checksum()
     {
         _source.SetString(0, "k", "v");
         var file = _source.Save();
@@ -49,7 +49,7 @@ public sealed class RdbRoundTripTests : IDisposable
     }
 
     [Fact]
-    public void Keys_whose_time_is_over_are_left_out_unless_they_are_asked_for()
+    public void Expired_keys_are_skipped_on_load_unless_requested()
     {
         _source.SetString(0, "stays", "v");
         _source[0].SetExpiry(_source.SetString(0, "goes", "v"), 500_000);
@@ -66,7 +66,7 @@ public sealed class RdbRoundTripTests : IDisposable
     }
 
     [Fact]
-    public void What_follows_the_file_is_left_alone()
+    public void Data_after_the_RDB_checksum_is_not_consumed()
     {
         _source.FillWithAll();
         var file = _source.Save();
@@ -77,7 +77,7 @@ public sealed class RdbRoundTripTests : IDisposable
     }
 
     [Fact]
-    public void Settings_of_now_decide_how_values_are_held()
+    public void The_current_settings_determine_the_encoding_of_loaded_values()
     {
         _source.SetHash("hash", [("a", "1"), ("b", "2"), ("c", "3")]);
         _source.SetSet("set", ["1", "2", "3"]);
@@ -98,7 +98,7 @@ public sealed class RdbRoundTripTests : IDisposable
     }
 
     [Fact]
-    public void A_payload_holds_any_value()
+    public void Every_value_round_trips_through_a_DUMP_payload()
     {
         _source.FillWithAll();
         foreach (var key in _source.Read(0).Keys)

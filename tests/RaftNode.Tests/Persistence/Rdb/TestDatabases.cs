@@ -97,7 +97,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         var group = new StreamGroup(Bytes("group"), new StreamId(3, 5), entriesRead: null);
         stream.Groups.TryAdd(group);
         group.TryAddConsumer(Bytes("idle"), seenAt: 7);
-        group.Give(group.AddPending(new StreamId(3, 5)), group.TryAddConsumer(Bytes("consumer"), seenAt: 8)!, deliveredAt: 1_000, deliveries: 2);
+        group.Deliver(group.AddPending(new StreamId(3, 5)), group.TryAddConsumer(Bytes("consumer"), seenAt: 8)!, deliveredAt: 1_000, deliveries: 2);
     }
 
     public void SetSortedSet(string key, IEnumerable<(string Member, double Score)> members)
@@ -152,7 +152,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
             {
                 var entry = new Entry(block);
                 var key = entry.Key.ToArray();
-                commands.AddRange(CommandsOf(key, entry));
+                commands.AddRange(GetCommands(key, entry));
                 if (entry.ExpiresAt != 0)
                 {
                     commands.Add(RedisCommand.Create("PEXPIREAT", key, entry.ExpiresAt));
@@ -204,7 +204,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
 
     public static string Text(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
 
-    private IEnumerable<RedisCommand> CommandsOf(byte[] key, Entry entry)
+    private IEnumerable<RedisCommand> GetCommands(byte[] key, Entry entry)
     {
         var elements = Elements(entry);
         return entry.Type switch
@@ -220,8 +220,8 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
 
     private static (string Name, string Value) Pair(string element)
     {
-        var border = element.IndexOf('=', StringComparison.Ordinal);
-        return (element[..border], element[(border + 1)..]);
+        var separator = element.IndexOf('=', StringComparison.Ordinal);
+        return (element[..separator], element[(separator + 1)..]);
     }
 
     private List<string> Elements(Entry entry)
@@ -233,7 +233,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
             case DataType.Stream:
                 return [.. StreamRequests(entry).Select(words => string.Join(' ', words.Select(word => Text(word))))];
             case DataType.String:
-                return [Text(StringValues.TextOf(entry, scratch))];
+                return [Text(StringValues.GetText(entry, scratch))];
             case DataType.Hash:
                 new HashValue(entry, State.Objects).ForEach((field, value) => elements.Add($"{Text(field)}={Text(value)}"));
                 break;
@@ -260,14 +260,14 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
     private List<List<byte[]>> StreamRequests(Entry entry)
     {
         var requests = new Requests();
-        new StreamDescription().WriteRequests(requests, entry, State.Objects);
+        new StreamDescriptor().WriteCommands(requests, entry, State.Objects);
         return requests.All;
     }
 
     private void ReadSortedSet(Entry entry, List<string> elements)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-        for (var cursor = new ZsetValue(entry, State.Objects).Walk(); !cursor.IsEnd; cursor.MoveNext())
+        for (var cursor = new ZsetValue(entry, State.Objects).CreateCursor(); !cursor.IsEnd; cursor.MoveNext())
         {
             elements.Add($"{Text(cursor.Member(scratch))}={cursor.Score:R}");
         }
@@ -280,7 +280,7 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         public ReadOnlySpan<byte> this[int index] => Bytes(words[index]);
     }
 
-    private sealed class Requests : IRequestTarget
+    private sealed class Requests : ICommandWriter
     {
         public List<List<byte[]>> All { get; } = [];
 

@@ -30,68 +30,68 @@ public sealed class RecordedServerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Servers))]
-    public void A_snapshot_and_each_form_of_log_open_with_the_same_digest(string name)
+    public void The_RDB_file_and_every_AOF_variant_load_with_the_same_digest(string name)
     {
         Unpack(name);
 
         Assert.All(["snapshot", "changes", "rewritten", "requests"], form =>
         {
             var log = new RecordedLog();
-            using var server = new InProcessServer(log, [$"dir {PathOf(form)}", "appendonly yes", Debugging]);
+            using var server = new InProcessServer(log, [$"dir {GetPath(form)}", "appendonly yes", Debugging]);
             using var connection = server.Connect();
 
             // The data must also survive a save and reload in RaftNode's own format.
-            Assert.Equal("OK", connection.Ask("DEBUG RELOAD").AsString());
+            Assert.Equal("OK", connection.Execute("DEBUG RELOAD").AsString());
 
             AssertFacts(connection);
-            Assert.Equal(Lines("digest")[0], connection.Ask("DEBUG DIGEST").AsString());
-            Assert.Equal(name.StartsWith("redis-6", StringComparison.Ordinal), connection.Ask("FCALL answer 0").IsError);
+            Assert.Equal(Lines("digest")[0], connection.Execute("DEBUG DIGEST").AsString());
+            Assert.Equal(name.StartsWith("redis-6", StringComparison.Ordinal), connection.Execute("FCALL answer 0").IsError);
             Assert.False(log.Has("AofError"));
         });
     }
 
     [Theory]
     [MemberData(nameof(Servers))]
-    public void Payloads_are_restored_and_logged_in_the_format_that_older_members_read(string name)
+    public void Payloads_are_restored_and_logged_in_a_format_that_older_nodes_can_read(string name)
     {
         Unpack(name);
-        using var folder = new LogFolder();
+        using var folder = new TestAofDirectory();
         using var server = folder.Start(Debugging, "appendfsync always");
         using var connection = server.Connect();
-        var keys = Directory.GetFiles(PathOf("payloads")).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).ToArray();
+        var keys = Directory.GetFiles(GetPath("payloads")).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).ToArray();
         foreach (var key in keys)
         {
             // The digest depends on whether a key has a TTL, so restore these keys with one.
             var time = key is "expiring" or "one" or "two" or "counter" ? 1_000_000 : 0;
-            byte[][] request = [.. Commands.CommandRunner.Words($"RESTORE {key} {time}"), File.ReadAllBytes(PathOf($"payloads/{key}"))];
-            Assert.Equal("OK", connection.Ask(request).AsString());
+            byte[][] request = [.. Commands.CommandRunner.Words($"RESTORE {key} {time}"), File.ReadAllBytes(GetPath($"payloads/{key}"))];
+            Assert.Equal("OK", connection.Execute(request).AsString());
         }
 
-        Assert.Equal("OK", connection.Ask("DEBUG LOADAOF").AsString());
+        Assert.Equal("OK", connection.Execute("DEBUG LOADAOF").AsString());
 
         AssertFacts(connection);
-        var digests = connection.Ask($"DEBUG DIGEST-VALUE {string.Join(' ', keys)}").AsArray();
+        var digests = connection.Execute($"DEBUG DIGEST-VALUE {string.Join(' ', keys)}").AsArray();
         Assert.Equal(Lines("value-digests"), digests.Select(digest => digest.AsString()));
         using var logged = File.Open(folder.Increment, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         var reader = new AofReader(logged, name, start: 0);
         while (reader.TryRead(out var request))
         {
             // Only these two streams have released entries or idempotent producers.
-            Assert.True(!request[0].SequenceEqual("RESTORE"u8) || DumpPayload.VersionOf(request[3]) <= RdbFormat.Version
+            Assert.True(!request[0].SequenceEqual("RESTORE"u8) || DumpPayload.GetVersion(request[3]) <= RdbFormat.Version
                 || (name is "redis-8.6.2" or "redis-8.8.0" && Encoding.UTF8.GetString(request[1]) is "orders" or "payments"));
         }
     }
 
     [Theory]
     [MemberData(nameof(Servers))]
-    public void Every_setting_of_a_server_counts_or_is_left_out_with_its_own_reason(string name)
+    public void Every_recorded_setting_is_applied_or_ignored_with_a_specific_reason(string name)
     {
         Unpack(name);
 
-        var setup = ServerSetup.Read(CommandLine.Read([PathOf("redis.conf")]));
+        var setup = ServerSetup.Read(CommandLine.Read([GetPath("redis.conf")]));
 
-        Assert.True(setup.Configuration.Aof.IsOn);
-        Assert.All(setup.LeftOut, setting => Assert.NotNull(UnsupportedSettings.ReasonWithout(setting.Name)));
+        Assert.True(setup.Configuration.Aof.IsEnabled);
+        Assert.All(setup.IgnoredSettings, setting => Assert.NotNull(UnsupportedSettings.GetUnsupportedReason(setting.Name)));
     }
 
     [Theory]
@@ -102,21 +102,21 @@ public sealed class RecordedServerTests : IDisposable
     {
         Unpack("redis-8.8.0");
         var log = new RecordedLog();
-        using var server = new InProcessServer(log, [$"dir {PathOf(form)}", "appendonly yes"]);
+        using var server = new InProcessServer(log, [$"dir {GetPath(form)}", "appendonly yes"]);
         using var connection = server.Connect();
 
-        var claimed = connection.Ask("XAUTOCLAIM orders packers eva 1500000000000 0").AsArray()[1].AsArray();
+        var claimed = connection.Execute("XAUTOCLAIM orders packers eva 1500000000000 0").AsArray()[1].AsArray();
 
         Assert.Equal(["14-1", "15-1", "16-1", "51-1"], claimed.Select(entry => entry.AsArray()[0].AsString()));
-        Assert.Equal(long.MaxValue, connection.Ask("XPENDING orders packers 16-1 16-1 1").AsArray()[0].AsArray()[3].AsInt64());
-        Assert.Contains("idmp-duration 1000", string.Join(' ', connection.Ask("XINFO STREAM payments").AsArray()));
+        Assert.Equal(long.MaxValue, connection.Execute("XPENDING orders packers 16-1 16-1 1").AsArray()[0].AsArray()[3].AsInt64());
+        Assert.Contains("idmp-duration 1000", string.Join(' ', connection.Execute("XINFO STREAM payments").AsArray()));
         Assert.False(log.Has("DataAdapted"));
     }
 
     private void AssertFacts(TestConnection connection)
     {
         var script = File.ReadAllText(Path.Combine(Recordings, "facts.lua"));
-        var facts = connection.Ask(Array.ConvertAll<string, byte[]>(["EVAL", script, "0"], Encoding.UTF8.GetBytes)).AsArray();
+        var facts = connection.Execute(Array.ConvertAll<string, byte[]>(["EVAL", script, "0"], Encoding.UTF8.GetBytes)).AsArray();
         Assert.Equal(Lines("facts").Order(StringComparer.Ordinal), facts.Select(fact => fact.AsString()).Order(StringComparer.Ordinal));
     }
 
@@ -126,7 +126,7 @@ public sealed class RecordedServerTests : IDisposable
         TarFile.ExtractToDirectory(archive, _folder.Path, overwriteFiles: false);
     }
 
-    private string PathOf(string name) => Path.Combine(_folder.Path, name);
+    private string GetPath(string name) => Path.Combine(_folder.Path, name);
 
-    private string[] Lines(string name) => File.ReadAllLines(PathOf(name));
+    private string[] Lines(string name) => File.ReadAllLines(GetPath(name));
 }

@@ -15,7 +15,7 @@ public sealed class ReleasedDataTests
     [InlineData("rdb", "7cf898513ce343ba3027cea2d20eda60b12a2140")]
     [InlineData("aof", "a90220cff81fef040a149c1daeca2f178cb4d126", "--appendonly", "yes")]
     [InlineData("raft", "fe6677352d5025c712dc7f379fd1c4e478a7a3c1", "--raft.enabled", "yes", "--raft.secret", "released")]
-    public async Task What_it_has_written_is_all_there(string name, string digest, params string[] settings)
+    public async Task Data_from_the_first_release_loads_completely(string name, string digest, params string[] settings)
     {
         using var folder = new TemporaryDirectory();
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Persistence", "Released", $"{name}.zip"), folder.Path);
@@ -25,7 +25,7 @@ public sealed class ReleasedDataTests
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         // Retry, because a single-node Raft group must first elect itself leader again.
-        await Eventually.Is(async () => await client.AskAsync("DEBUG DIGEST") == $"+{digest}", what: digest);
-        Assert.Equal(":-41", await client.AskAsync(name == "rdb" ? "INCR number" : "DECRBY number 0"));
+        await Eventually.Is(async () => await client.ExecuteAsync("DEBUG DIGEST") == $"+{digest}", expression: digest);
+        Assert.Equal(":-41", await client.ExecuteAsync(name == "rdb" ? "INCR number" : "DECRBY number 0"));
     }
 }

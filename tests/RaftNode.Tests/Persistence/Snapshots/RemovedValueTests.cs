@@ -9,7 +9,7 @@ namespace RaftNode.Tests.Persistence.Snapshots;
 /// Tests values that are deleted before a running snapshot has written them. The snapshot must keep each value until it is written, and
 /// then free it.
 /// </summary>
-[Collection(AloneCollection.Name)]
+[Collection(NonParallelCollection.Name)]
 [Trait("Duration", "Long")]
 public sealed class RemovedValueTests
 {
@@ -29,16 +29,16 @@ public sealed class RemovedValueTests
     [InlineData("XGROUP DELCONSUMER stream group consumer")]
     [InlineData("MOVE {0} 1", "SWAPDB 0 1", "FLUSHDB")]
     [InlineData("MOVE {0} 1", "SWAPDB 0 1", "MOVE {0} 2", "SWAPDB 0 2", "FLUSHDB", "FLUSHALL")]
-    public void A_large_value_that_goes_is_written_and_then_freed(params string[] requests)
+    public void A_large_value_deleted_during_a_snapshot_is_written_and_then_freed(params string[] requests)
     {
-        var isOfKey = Array.Exists(requests, request => request.Contains("{0}", StringComparison.Ordinal));
-        foreach (var key in (string[])(isOfKey ? ["hash", "set", "zset", "list", "stream"] : [""]))
+        var usesKey = Array.Exists(requests, request => request.Contains("{0}", StringComparison.Ordinal));
+        foreach (var key in (string[])(usesKey ? ["hash", "set", "zset", "list", "stream"] : [""]))
         {
-            var wasWhole = false;
-            for (var steps = 0; !wasWhole; steps++)
+            var wasDone = false;
+            for (var steps = 0; !wasDone; steps++)
             {
-                Assert.Equal(0, LeftAfter(key, requests, steps, isAborted: false, out wasWhole));
-                Assert.Equal(0, LeftAfter(key, requests, steps, isAborted: true, out _));
+                Assert.Equal(0, MeasureLeak(key, requests, steps, isAborted: false, out wasDone));
+                Assert.Equal(0, MeasureLeak(key, requests, steps, isAborted: true, out _));
             }
         }
     }
@@ -47,7 +47,7 @@ public sealed class RemovedValueTests
     /// Advances a snapshot by the given number of steps, runs the requests, and then finishes or aborts the snapshot. Returns the number of
     /// bytes leaked.
     /// </summary>
-    private static long LeftAfter(string key, string[] requests, int steps, bool isAborted, out bool wasWhole)
+    private static long MeasureLeak(string key, string[] requests, int steps, bool isAborted, out bool wasDone)
     {
         var runner = CreateRunner(0);
         runner.Run("FLUSHALL");
@@ -69,7 +69,7 @@ public sealed class RemovedValueTests
         var file = new MemoryStream();
         var output = new RdbOutput(file, hasChecksum: true);
         Advance(snapshot, output, steps);
-        wasWhole = snapshot.IsDone;
+        wasDone = snapshot.IsDone;
         foreach (var request in requests)
         {
             runner.Run(Format(request, key, 0));
@@ -90,12 +90,12 @@ public sealed class RemovedValueTests
         }
 
         runner.Run("FLUSHALL");
-        var left = Heap.UsedBytes - before;
+        var leaked = Heap.UsedBytes - before;
         if (!isAborted)
         {
-            Assert.Equal(expected, Loaded(file.ToArray(), runner.State.Now));
+            Assert.Equal(expected, LoadAndDescribe(file.ToArray(), runner.State.Now));
         }
 
-        return left;
+        return leaked;
     }
 }

@@ -9,7 +9,7 @@ namespace RaftNode.Tests.Persistence.Snapshots;
 internal static class SnapshotSteps
 {
     /// <summary>Snapshot limits so small that almost every value is written incrementally.</summary>
-    public static readonly SnapshotLimits Tiny = new() { ElementsAtOnce = 3, NodesAtOnce = 1, StringBytesAtOnce = 60, PieceBytes = 50 };
+    public static readonly SnapshotLimits Tiny = new() { ElementsPerStep = 3, NodesPerStep = 1, StringBytesPerStep = 60, ChunkBytes = 50 };
 
     public static CommandRunner CreateRunner(int seed)
     {
@@ -31,15 +31,15 @@ internal static class SnapshotSteps
             snapshot.Step();
         }
 
-        while (snapshot.TryTake(out var piece))
+        while (snapshot.TryTake(out var chunk))
         {
-            output.Write(piece);
+            output.Write(chunk);
         }
     }
 
-    public static string Format(string form, object first, object second) => string.Format(CultureInfo.InvariantCulture, form, first, second);
+    public static string Format(string template, object first, object second) => string.Format(CultureInfo.InvariantCulture, template, first, second);
 
-    public static IReadOnlyList<string> Loaded(byte[] file, long now)
+    public static IReadOnlyList<string> LoadAndDescribe(byte[] file, long now)
     {
         var target = new CommandRunner { State = { Now = now } };
         new RdbLoader(new MemoryStream(file), target.Databases, target.State, target.Settings, new RdbSettings()).LoadAll();

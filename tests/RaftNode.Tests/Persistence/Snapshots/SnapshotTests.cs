@@ -15,17 +15,17 @@ public sealed class SnapshotTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void A_snapshot_has_the_data_of_its_beginning_whatever_commands_do_meanwhile(int seed)
+    public void A_snapshot_captures_the_data_at_its_start_despite_concurrent_writes(int seed)
     {
         var random = new Random(seed);
         var requests = new RandomRequests(random, hasNewer: true);
         var runner = CreateRunner(seed);
-        var most = 0;
+        var max = 0;
         for (var round = 0; round < 400; round++)
         {
             RunSome(runner, requests, random, count: 40);
             var expected = DataSet.Describe(runner);
-            most = Math.Max(most, expected.Count);
+            max = Math.Max(max, expected.Count);
             var now = runner.State.Now;
             var snapshot = Begin(runner);
             var file = new MemoryStream();
@@ -37,11 +37,11 @@ public sealed class SnapshotTests
             }
 
             output.WriteChecksum();
-            Assert.Equal(expected, Loaded(file.ToArray(), now));
+            Assert.Equal(expected, LoadAndDescribe(file.ToArray(), now));
             Assert.Null(runner.State.Snapshot);
         }
 
-        Assert.InRange(most, 10, int.MaxValue);
+        Assert.InRange(max, 10, int.MaxValue);
     }
 
     [Theory]
@@ -73,15 +73,15 @@ public sealed class SnapshotTests
                 isGrowing ^= turn % 30 == 0;
                 for (var i = random.Next(120); i > 0; i--)
                 {
-                    var form = isGrowing ? add : changes[random.Next(changes.Length)];
-                    runner.Run(Format(form, random.Next(2000), random.Next(1000)));
+                    var template = isGrowing ? add : changes[random.Next(changes.Length)];
+                    runner.Run(Format(template, random.Next(2000), random.Next(1000)));
                 }
 
                 Advance(snapshot, output, steps: random.Next(3));
             }
 
             output.WriteChecksum();
-            Assert.Equal(expected, Loaded(file.ToArray(), runner.State.Now));
+            Assert.Equal(expected, LoadAndDescribe(file.ToArray(), runner.State.Now));
             runner.Run($"DEL {key}");
         }
     }
@@ -91,7 +91,7 @@ public sealed class SnapshotTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Pending_entries_come_change_and_go_while_they_are_written(int seed)
+    public void Pending_entries_can_be_added_changed_and_removed_during_a_snapshot(int seed)
     {
         // The placeholders are a group number, a consumer number and an entry number.
         string[] changes =
@@ -134,57 +134,57 @@ public sealed class SnapshotTests
                 for (var i = random.Next(3); i > 0; i--)
                 {
                     // Favor the start of the list, so that groups and consumers are deleted less often than entries.
-                    var form = changes[Math.Min(random.Next(changes.Length), random.Next(changes.Length))];
+                    var template = changes[Math.Min(random.Next(changes.Length), random.Next(changes.Length))];
                     runner.State.Now++;
-                    runner.Run(string.Format(CultureInfo.InvariantCulture, form, random.Next(3), random.Next(6), random.Next(250)));
+                    runner.Run(string.Format(CultureInfo.InvariantCulture, template, random.Next(3), random.Next(6), random.Next(250)));
                 }
 
                 Advance(snapshot, output, steps: random.Next(3));
             }
 
             output.WriteChecksum();
-            Assert.Equal(expected, Loaded(file.ToArray(), runner.State.Now));
+            Assert.Equal(expected, LoadAndDescribe(file.ToArray(), runner.State.Now));
             runner.Run("DEL stream");
         }
     }
 
     [Fact]
-    public void A_million_pending_entries_are_written_little_by_little()
+    public void A_million_pending_entries_are_written_incrementally()
     {
         const int Count = 1_000_000;
-        const long MostBytesOfStep = 1024 * 1024;
+        const long MaxBytesPerStep = 1024 * 1024;
         var runner = new CommandRunner();
         runner.Run("XGROUP CREATE stream group 0 MKSTREAM");
         runner.Run("XGROUP CREATECONSUMER stream group consumer");
         var group = ((StreamValue)runner.State.Objects[runner.Databases[0].Find("stream"u8).ObjectNumber]).Groups.All[0];
         for (var i = 1; i <= Count; i++)
         {
-            group.Give(group.AddPending(new StreamId((ulong)i, 0)), group.Consumers.All[0], runner.State.Now, deliveries: 1);
+            group.Deliver(group.AddPending(new StreamId((ulong)i, 0)), group.Consumers.All[0], runner.State.Now, deliveries: 1);
         }
 
         var snapshot = new Snapshot(runner.State, runner.Databases, new RdbSettings(), new SnapshotLimits(), [], () => new RdbBuffer());
 
         // Track the largest allocation per step. Writing all entries in one step would allocate memory for all of them.
-        var most = 0L;
+        var max = 0L;
         while (!snapshot.IsDone)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
             snapshot.Step();
-            most = Math.Max(most, GC.GetAllocatedBytesForCurrentThread() - before);
+            max = Math.Max(max, GC.GetAllocatedBytesForCurrentThread() - before);
             while (snapshot.TryTake(out _))
             {
                 // Discard the output.
             }
         }
 
-        Assert.InRange(most, 1, MostBytesOfStep);
+        Assert.InRange(max, 1, MaxBytesPerStep);
         runner.Run("FLUSHALL");
     }
 
     [Theory]
     [InlineData("HSET", true)]
     [InlineData("RPUSH", false)]
-    public void A_value_of_few_long_elements_is_written_little_by_little_too(string add, bool hasFields)
+    public void A_value_with_a_few_large_elements_is_written_incrementally(string add, bool hasFields)
     {
         const int ElementBytes = 100_000;
         var runner = new CommandRunner();
@@ -196,29 +196,29 @@ public sealed class SnapshotTests
 
         var limits = new SnapshotLimits();
         var snapshot = new Snapshot(runner.State, runner.Databases, new RdbSettings { Compresses = false }, limits, [], () => new RdbBuffer());
-        var pieces = new List<int>();
-        var most = 0L;
+        var chunks = new List<int>();
+        var max = 0L;
         while (!snapshot.IsDone)
         {
             snapshot.Step();
             var step = 0L;
-            while (snapshot.TryTake(out var piece))
+            while (snapshot.TryTake(out var chunk))
             {
-                pieces.Add(piece.Count);
-                step += piece.Count;
+                chunks.Add(chunk.Count);
+                step += chunk.Count;
             }
 
-            most = Math.Max(most, step);
+            max = Math.Max(max, step);
         }
 
         // One step writes a whole hash bucket, which holds seven elements plus any that overflowed from other buckets.
-        Assert.InRange(pieces.Sum(), 15 * ElementBytes, 16 * ElementBytes);
-        Assert.InRange(pieces.Max(), ElementBytes, limits.PieceBytes + (2 * ElementBytes));
-        Assert.InRange(most, ElementBytes, 12 * ElementBytes);
+        Assert.InRange(chunks.Sum(), 15 * ElementBytes, 16 * ElementBytes);
+        Assert.InRange(chunks.Max(), ElementBytes, limits.ChunkBytes + (2 * ElementBytes));
+        Assert.InRange(max, ElementBytes, 12 * ElementBytes);
     }
 
     [Fact]
-    public void Numbers_of_snapshots_repeat_without_harm()
+    public void Snapshot_numbers_can_wrap_around()
     {
         var runner = CreateRunner(0);
         for (var i = 0; i < 20; i++)
@@ -226,9 +226,9 @@ public sealed class SnapshotTests
             runner.Run($"SET key{i} value{i}");
         }
 
-        for (var givenUp = 250; givenUp < 260; givenUp++)
+        for (var aborted = 250; aborted < 260; aborted++)
         {
-            for (var i = 0; i < givenUp; i++)
+            for (var i = 0; i < aborted; i++)
             {
                 var snapshot = Begin(runner);
                 runner.Run($"SET key0 {i}");
@@ -236,12 +236,12 @@ public sealed class SnapshotTests
             }
 
             var expected = DataSet.Describe(runner);
-            Assert.Equal(expected, Loaded(Complete(Begin(runner)), runner.State.Now));
+            Assert.Equal(expected, LoadAndDescribe(Complete(Begin(runner)), runner.State.Now));
         }
     }
 
     [Fact]
-    public void Only_one_is_taken_at_a_time()
+    public void Only_one_snapshot_can_run_at_a_time()
     {
         var runner = CreateRunner(0);
         var snapshot = Begin(runner);

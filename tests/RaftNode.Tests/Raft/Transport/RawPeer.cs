@@ -12,8 +12,8 @@ internal sealed class RawPeer : IDisposable
 
     public RawPeer(int port, ulong id, ulong target, Guid? instance = null)
     {
-        var self = HandshakePair.Self(id, cluster: "tests") with { Instance = instance ?? Guid.NewGuid() };
-        _end = ProtocolEnd.Of(self, target, new byte[Hello.NonceBytes]);
+        var self = HandshakePair.CreateSettings(id, cluster: "tests") with { Instance = instance ?? Guid.NewGuid() };
+        _end = ProtocolEnd.Create(self, target, new byte[Hello.NonceBytes]);
         Socket.ReceiveTimeout = 10_000;
         Socket.Connect(IPAddress.Loopback, port);
     }
@@ -23,11 +23,11 @@ internal sealed class RawPeer : IDisposable
     public ProtocolEnd End => _end;
 
     /// <summary>Performs the authentication handshake.</summary>
-    public RawPeer Prove()
+    public RawPeer Authenticate()
     {
         _end.Protocol.Begin();
         SendAll();
-        while (!_end.Protocol.IsEstablished && _end.Protocol.Refusal is null)
+        while (!_end.Protocol.IsEstablished && _end.Protocol.Rejection is null)
         {
             Receive();
             SendAll();
@@ -56,7 +56,7 @@ internal sealed class RawPeer : IDisposable
     }
 
     /// <summary>Receives data until the remote side closes the connection.</summary>
-    public void ReceiveToTheEnd()
+    public void ReceiveUntilClosed()
     {
         try
         {
@@ -64,7 +64,7 @@ internal sealed class RawPeer : IDisposable
             {
             }
         }
-        catch (SocketException problem) when (problem.SocketErrorCode == SocketError.ConnectionReset)
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.ConnectionReset)
         {
             // A reset also means that the connection is closed.
         }

@@ -12,22 +12,22 @@ public sealed class ResetTests
     private static readonly TimeSpan TestTime = TimeSpan.FromSeconds(5);
 
     /// <summary>The minimum number of messages of each kind, and of connections, expected between each pair of nodes.</summary>
-    private const int Least = 10;
+    private const int MinCount = 10;
 
     /// <summary>The maximum time to keep resetting connections. A busy machine needs longer to deliver enough messages.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task J16_with_every_connection_reset_every_ten_milliseconds_members_still_hear_each_other()
+    public async Task J16_messages_are_still_delivered_when_connections_are_reset_every_10_ms()
     {
         var nodes = Enumerable.Range(1, 3).Select(id => new TransportNode((ulong)id)
         {
-            Beat = transport => Beat(transport, (ulong)id),
+            OnTick = transport => SendToPeers(transport, (ulong)id),
         }).ToArray();
         var proxies = nodes.Select(node => new ResettingProxy(node.Port)).ToArray();
         try
         {
-            await HearEachOtherAsync(nodes, proxies);
+            await AssertDeliveryAsync(nodes, proxies);
         }
         finally
         {
@@ -36,7 +36,7 @@ public sealed class ResetTests
         }
     }
 
-    private static async Task HearEachOtherAsync(TransportNode[] nodes, ResettingProxy[] proxies)
+    private static async Task AssertDeliveryAsync(TransportNode[] nodes, ResettingProxy[] proxies)
     {
         var members = TransportNodes.Members(nodes.Zip(proxies, (node, proxy) => (node.Id, proxy.Port)));
         foreach (var node in nodes)
@@ -44,35 +44,35 @@ public sealed class ResetTests
             node.SetMembers(members);
         }
 
-        await TransportNodes.AreConnectedAsync(nodes);
-        await ResetAsync(proxies, () => nodes.All(node => nodes.All(other => other == node || HasHeardEnough(node, other))));
+        await TransportNodes.WaitUntilConnectedAsync(nodes);
+        await ResetAsync(proxies, () => nodes.All(node => nodes.All(other => other == node || HasReceivedEnough(node, other))));
 
         foreach (var node in nodes)
         {
             foreach (var other in nodes.Where(other => other != node))
             {
-                var heard = node.Received.Where(message => message.From == other.Id).ToList();
-                Assert.InRange(heard.OfType<VoteRequest>().Count(), Least, int.MaxValue);
-                Assert.InRange(heard.OfType<HeartbeatRequest>().Count(), Least, int.MaxValue);
-                Assert.InRange(heard.OfType<AppendRequest>().Count(), Least, int.MaxValue);
-                Assert.InRange(node.StatisticsOf(other.Id)!.Connects, Least, int.MaxValue);
+                var received = node.Received.Where(message => message.From == other.Id).ToList();
+                Assert.InRange(received.OfType<VoteRequest>().Count(), MinCount, int.MaxValue);
+                Assert.InRange(received.OfType<HeartbeatRequest>().Count(), MinCount, int.MaxValue);
+                Assert.InRange(received.OfType<AppendRequest>().Count(), MinCount, int.MaxValue);
+                Assert.InRange(node.GetStatistics(other.Id)!.Connects, MinCount, int.MaxValue);
             }
 
             node.Received.Clear();
         }
 
-        await TransportNodes.AreConnectedAsync(nodes);
+        await TransportNodes.WaitUntilConnectedAsync(nodes);
         await Eventually.Is(() => nodes.All(node => node.Received.DistinctBy(message => message.From).Count() == 2));
     }
 
-    private static bool HasHeardEnough(TransportNode node, TransportNode other)
+    private static bool HasReceivedEnough(TransportNode node, TransportNode other)
     {
-        var heard = node.Received.Where(message => message.From == other.Id).ToList();
-        return heard.OfType<VoteRequest>().Count() >= Least && heard.OfType<HeartbeatRequest>().Count() >= Least
-            && heard.OfType<AppendRequest>().Count() >= Least && node.StatisticsOf(other.Id)!.Connects >= Least;
+        var received = node.Received.Where(message => message.From == other.Id).ToList();
+        return received.OfType<VoteRequest>().Count() >= MinCount && received.OfType<HeartbeatRequest>().Count() >= MinCount
+            && received.OfType<AppendRequest>().Count() >= MinCount && node.GetStatistics(other.Id)!.Connects >= MinCount;
     }
 
-    private static void Beat(PeerTransport transport, ulong from)
+    private static void SendToPeers(PeerTransport transport, ulong from)
     {
         for (var to = 1UL; to <= 3; to++)
         {
@@ -80,7 +80,7 @@ public sealed class ResetTests
             {
                 transport.Send(new VoteRequest(from, to, 1, default, IsTransfer: false));
                 transport.Send(new HeartbeatRequest(from, to, 1, 0, 1));
-                transport.Send(SomeMessages.Append(from, to, payloadBytes: 1000));
+                transport.Send(SampleMessages.Append(from, to, payloadBytes: 1000));
             }
         }
     }

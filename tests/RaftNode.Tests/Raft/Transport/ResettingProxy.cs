@@ -48,7 +48,7 @@ internal sealed class ResettingProxy : IDisposable
             while (true)
             {
                 var near = await _listener.AcceptAsync();
-                _ = PassAsync(near);
+                _ = ForwardAsync(near);
             }
         }
         catch (SocketException)
@@ -61,7 +61,7 @@ internal sealed class ResettingProxy : IDisposable
         }
     }
 
-    private async Task PassAsync(Socket near)
+    private async Task ForwardAsync(Socket near)
     {
         var far = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         _sockets[near] = true;
@@ -71,7 +71,7 @@ internal sealed class ResettingProxy : IDisposable
             await far.ConnectAsync(new IPEndPoint(IPAddress.Loopback, _target));
             await Task.WhenAny(CopyAsync(near, far), CopyAsync(far, near));
         }
-        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
             // The connection was reset.
         }
@@ -104,7 +104,7 @@ internal sealed class ResettingProxy : IDisposable
         {
             socket.LingerState = new LingerOption(enable: true, seconds: 0);
         }
-        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
             // The socket is already closed.
         }

@@ -18,14 +18,14 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
     private readonly PeerTransport _transport;
     private readonly Thread _thread;
     private readonly long _start = TimeProvider.System.GetTimestamp();
-    private volatile bool _isEnding;
-    private volatile Exception? _problem;
+    private volatile bool _isStopping;
+    private volatile Exception? _error;
 
     public TransportNode(ulong id, int port = 0, Func<TransportSettings, TransportSettings>? change = null, INetwork? network = null)
     {
         var settings = new TransportSettings { Cluster = "tests", Id = id, Secret = Encoding.UTF8.GetBytes("a secret") };
         settings = change is null ? settings : change(settings);
-        network ??= INetwork.OfThisSystem;
+        network ??= INetwork.Default;
         Id = id;
         _poller = network.CreatePoller();
         _transport = new PeerTransport(settings, network, _poller, this, Log);
@@ -44,13 +44,13 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
 
     public ConcurrentQueue<ulong> Unreachables { get; } = new();
 
-    public ConcurrentQueue<ulong> Gone { get; } = new();
+    public ConcurrentQueue<ulong> Exited { get; } = new();
 
     /// <summary>Gets a callback that runs on the transport thread about every 10 milliseconds.</summary>
-    public Action<PeerTransport>? Beat { get; init; }
+    public Action<PeerTransport>? OnTick { get; init; }
 
     /// <summary>Gets a callback that runs on the transport thread for each received message.</summary>
-    public Action<PeerTransport, RaftMessage>? Answer { get; init; }
+    public Action<PeerTransport, RaftMessage>? OnMessage { get; init; }
 
     private TimeSpan Now => TimeProvider.System.GetElapsedTime(_start);
 
@@ -66,7 +66,7 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
     public void SetMembers(MemberSet members, bool areLatest = false) => Post(transport => transport.SetMembers(members, areLatest));
 
     /// <summary>Returns the transport's statistics for a peer, or null if the peer is unknown.</summary>
-    public PeerStatistics? StatisticsOf(ulong id)
+    public PeerStatistics? GetStatistics(ulong id)
     {
         PeerStatistics? statistics = null;
         using var isTaken = new ManualResetEventSlim();
@@ -75,11 +75,11 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
             statistics = transport.Statistics.SingleOrDefault(peer => peer.Id == id);
             isTaken.Set();
         });
-        Assert.True(isTaken.Wait(TimeSpan.FromSeconds(30)), $"The transport thread of node {Id} is not responding: {_problem}");
+        Assert.True(isTaken.Wait(TimeSpan.FromSeconds(30)), $"The transport thread of node {Id} is not responding: {_error}");
         return statistics;
     }
 
-    public bool IsConnectedWith(ulong id) => StatisticsOf(id)?.State == PeerState.Connected;
+    public bool IsConnectedWith(ulong id) => GetStatistics(id)?.State == PeerState.Connected;
 
     /// <summary>Blocks the transport thread until the returned object is disposed.</summary>
     public Freeze Freeze()
@@ -90,24 +90,24 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
         return freeze;
     }
 
-    void IPeerEvents.Received(RaftMessage message)
+    void IPeerEvents.OnMessage(RaftMessage message)
     {
         Received.Enqueue(message);
-        Answer?.Invoke(_transport, message);
+        OnMessage?.Invoke(_transport, message);
     }
 
-    void IPeerEvents.Unreachable(ulong id) => Unreachables.Enqueue(id);
+    void IPeerEvents.OnUnreachable(ulong id) => Unreachables.Enqueue(id);
 
-    void IPeerEvents.Gone(ulong id) => Gone.Enqueue(id);
+    void IPeerEvents.OnExited(ulong id) => Exited.Enqueue(id);
 
     public void Dispose()
     {
-        _isEnding = true;
+        _isStopping = true;
         _poller.Wake();
         _thread.Join();
         _transport.Dispose();
         _poller.Dispose();
-        Assert.Null(_problem);
+        Assert.Null(_error);
     }
 
     private void Run()
@@ -115,8 +115,8 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
         try
         {
             var ready = new (int Token, Readiness Readiness)[64];
-            var beatsAt = TimeSpan.Zero;
-            while (!_isEnding)
+            var nextTick = TimeSpan.Zero;
+            while (!_isStopping)
             {
                 var count = _poller.Wait(ready, Milliseconds());
                 for (var i = 0; i < count; i++)
@@ -130,26 +130,26 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
                     action(_transport);
                 }
 
-                if (Beat is not null && Now >= beatsAt)
+                if (OnTick is not null && Now >= nextTick)
                 {
-                    beatsAt = Now + TimeSpan.FromMilliseconds(10);
-                    Beat(_transport);
+                    nextTick = Now + TimeSpan.FromMilliseconds(10);
+                    OnTick(_transport);
                 }
 
                 _transport.Advance(Now);
                 _transport.Flush(Now);
             }
         }
-        catch (Exception problem)
+        catch (Exception exception)
         {
-            _problem = problem;
+            _error = exception;
         }
     }
 
     private int Milliseconds()
     {
         var wait = _transport.NextDeadline - Now ?? TimeSpan.MaxValue;
-        return (int)Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 0, Beat is null ? MaxWaitMilliseconds : 5);
+        return (int)Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 0, OnTick is null ? MaxWaitMilliseconds : 5);
     }
 }
 

@@ -9,10 +9,10 @@ namespace RaftNode.Tests.Raft.Wal;
 public sealed class ConsensusLogWriterTests : IDisposable
 {
     private const string First = "log-00000000000000000001";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly FaultyDisk _disk = new();
-    private readonly BlockingCollection<LogDurable> _durable = [];
+    private readonly BlockingCollection<WriteCompletion> _durable = [];
     private readonly BlockingCollection<DiskException> _failures = [];
     private readonly RecoveredLog _log;
     private readonly ConsensusLogWriter _writer;
@@ -32,10 +32,10 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void What_is_told_to_be_durable_survives_a_loss_of_power()
+    public void A_write_reported_as_durable_survives_a_power_loss()
     {
         Post(1, LogWrites.Entries(1, 1, 3));
-        Assert.Equal(new LogDurable(1, new LogPosition(1, 3)), Next());
+        Assert.Equal(new WriteCompletion(1, new LogPosition(1, 3)), Next());
 
         _writer.Dispose();
         _disk.CutPower(new Random(1), 0);
@@ -44,17 +44,17 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void All_that_is_posted_while_the_disk_is_busy_is_one_write_and_one_sync()
+    public void Writes_posted_during_an_fsync_are_batched_into_one_write_and_one_fsync()
     {
         using var isBusy = new ManualResetEventSlim();
-        using var mayGoOn = new ManualResetEventSlim();
+        using var canContinue = new ManualResetEventSlim();
         _disk.Syncing = _ =>
         {
             isBusy.Set();
-            Assert.True(mayGoOn.Wait(Patience));
+            Assert.True(canContinue.Wait(WaitTimeout));
         };
         Post(1, LogWrites.Entries(1, 1, 1));
-        Assert.True(isBusy.Wait(Patience));
+        Assert.True(isBusy.Wait(WaitTimeout));
         for (var i = 2; i <= 100; i++)
         {
             Post(i, LogWrites.Entries(1, i, 1));
@@ -62,10 +62,10 @@ public sealed class ConsensusLogWriterTests : IDisposable
 
         var syncs = _disk.Syncs.Count;
         var writes = _disk.Writes;
-        mayGoOn.Set();
+        canContinue.Set();
 
-        Assert.Equal(new LogDurable(1, new LogPosition(1, 1)), Next());
-        Assert.Equal(new LogDurable(100, new LogPosition(1, 100)), Next());
+        Assert.Equal(new WriteCompletion(1, new LogPosition(1, 1)), Next());
+        Assert.Equal(new WriteCompletion(100, new LogPosition(1, 100)), Next());
         Assert.Equal([First, "", First], _disk.Syncs[syncs..]);
 
         Assert.Equal(100, _writer.Statistics.Entries);
@@ -76,7 +76,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void A_vote_is_on_the_disk_when_it_is_told()
+    public void A_vote_reported_as_durable_survives_a_power_loss()
     {
         // Scenario B9: a node that votes twice in one term can cause two leaders to be elected.
         _writer.Post(new LogWrite { Number = 1, HardState = new HardState(5, 3, LogPosition.Origin) });
@@ -89,16 +89,16 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void A_sync_that_failed_is_final()
+    public void A_failed_fsync_stops_the_writer_permanently()
     {
         Post(1, LogWrites.Entries(1, 1, 1));
         Next();
         _disk.SyncsLeft = 0;
         Post(2, LogWrites.Entries(1, 2, 1));
 
-        Assert.True(_failures.TryTake(out var problem, Patience));
-        Assert.False(problem.IsFull);
-        Assert.Same(problem, _writer.Problem);
+        Assert.True(_failures.TryTake(out var error, WaitTimeout));
+        Assert.False(error.IsFull);
+        Assert.Same(error, _writer.Error);
 
         // Later fsync calls would now succeed, but the writer must not try again.
         _disk.SyncsLeft = null;
@@ -110,20 +110,20 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void A_full_disk_is_told_as_such_and_the_log_goes_on_when_there_is_room_again()
+    public void A_full_disk_is_reported_and_the_log_can_be_reopened_once_space_is_free()
     {
         // Covers scenario B12 in docs/reference/scenarios.md.
         Post(1, LogWrites.Entries(1, 1, 1));
         Next();
-        _disk.Room = 100;
+        _disk.FreeBytes = 100;
         Post(2, LogWrites.Entries(1, 2, 50));
 
-        Assert.True(_failures.TryTake(out var problem, Patience));
-        Assert.True(problem.IsFull);
-        Assert.Equal("No space left on device", problem.Message);
+        Assert.True(_failures.TryTake(out var error, WaitTimeout));
+        Assert.True(error.IsFull);
+        Assert.Equal("No space left on device", error.Message);
 
         _writer.Dispose();
-        _disk.Room = null;
+        _disk.FreeBytes = null;
         using var log = LogWrites.Open(_disk);
         Assert.Null(log.Damage);
         Assert.Equal(LogWrites.Entries(1, 1, 1), log.State.Entries);
@@ -131,7 +131,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void Entries_that_are_compacted_right_after_they_were_posted_are_told_all_the_same()
+    public void Entries_compacted_right_after_being_posted_are_still_reported_as_durable()
     {
         // Covers scenario F9 in docs/reference/scenarios.md.
         Post(1, LogWrites.Entries(1, 1, 5));
@@ -139,7 +139,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
         _writer.Post(new LogWrite { Number = 2, Reset = new LogPosition(1, 9), Entries = LogWrites.Entries(1, 10, 1) });
         _writer.PostCompact(10);
 
-        LogDurable last;
+        WriteCompletion last;
         do
         {
             last = Next();
@@ -150,26 +150,26 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void What_waits_for_the_disk_is_counted()
+    public void PendingBytes_counts_data_that_is_not_yet_durable()
     {
         _writer.Dispose();
         using var log = LogWrites.Open(_disk);
-        using var mayGoOn = new ManualResetEventSlim();
-        _disk.Syncing = _ => Assert.True(mayGoOn.Wait(Patience));
+        using var canContinue = new ManualResetEventSlim();
+        _disk.Syncing = _ => Assert.True(canContinue.Wait(WaitTimeout));
         using var writer = log.StartWriter(_durable.Add, _failures.Add);
 
         Assert.Equal(0, writer.PendingBytes);
         writer.Post(LogWrites.Append(LogWrites.Entries(1, 1, 1, payloadBytes: 6000)));
         Assert.InRange(writer.PendingBytes, 6000, 7000);
 
-        mayGoOn.Set();
+        canContinue.Set();
         Next();
         writer.Dispose();
         Assert.Equal(0, writer.PendingBytes);
     }
 
     [Fact]
-    public void What_was_posted_is_written_before_it_ends()
+    public void Dispose_writes_all_posted_entries()
     {
         for (var i = 1; i <= 50; i++)
         {
@@ -183,7 +183,7 @@ public sealed class ConsensusLogWriterTests : IDisposable
     }
 
     [Fact]
-    public void A_gap_in_the_log_is_a_fault_of_the_program_that_nothing_is_written_of()
+    public void An_out_of_sequence_append_throws_and_writes_nothing()
     {
         using var log = LogWrites.Open(new FaultyDisk());
         log.Write(LogWrites.Append(LogWrites.Entries(2, 1, 3)));
@@ -191,14 +191,14 @@ public sealed class ConsensusLogWriterTests : IDisposable
         Assert.Throws<InvalidOperationException>(() => log.Write(LogWrites.Append(LogWrites.Entries(2, 5, 1))));
         Assert.Throws<InvalidOperationException>(() => log.Write(LogWrites.Append(LogWrites.Entries(1, 4, 1))));
         Assert.Throws<InvalidOperationException>(() => log.Write(LogWrites.Append(LogWrites.Entries(2, 3, 1))));
-        Assert.Equal(new LogPosition(2, 3), log.Log.Places.Last);
+        Assert.Equal(new LogPosition(2, 3), log.Log.Index.Last);
     }
 
     private void Post(long number, LogEntry[] entries) => _writer.Post(new LogWrite { Number = number, Entries = entries });
 
-    private LogDurable Next()
+    private WriteCompletion Next()
     {
-        Assert.True(_durable.TryTake(out var durable, Patience));
+        Assert.True(_durable.TryTake(out var durable, WaitTimeout));
         return durable;
     }
 }

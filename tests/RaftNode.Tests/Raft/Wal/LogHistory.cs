@@ -18,8 +18,8 @@ internal sealed class LogHistory(int seed)
     private readonly LogLimits _limits = new()
     {
         SegmentBytes = seed % 2 == 0 ? 3000 : 1000,
-        PlaceBytes = 300,
-        PreparedBytes = (seed % 3) switch { 0 => 0, 1 => 600, _ => 2500 },
+        IndexSpacingBytes = 300,
+        PreallocatedBytes = (seed % 3) switch { 0 => 0, 1 => 600, _ => 2500 },
     };
 
     private readonly Random _random = new(seed);
@@ -32,7 +32,7 @@ internal sealed class LogHistory(int seed)
     private long _term = 1;
 
     /// <summary>Gets the number of times that recovery reported data loss.</summary>
-    public int Damages { get; private set; }
+    public int DamageCount { get; private set; }
 
     /// <summary>Gets the number of times that recovery truncated extra bytes after the end of the log.</summary>
     public int Tails { get; private set; }
@@ -54,7 +54,7 @@ internal sealed class LogHistory(int seed)
             // Occasionally inject a fault in the middle of an operation.
             _disk.ChangesLeft = _random.Next(6) == 0 ? _random.Next(12) : null;
             _disk.SyncsLeft = _random.Next(15) == 0 ? _random.Next(4) : null;
-            _disk.Room = _random.Next(25) == 0 ? _random.Next(2000) : null;
+            _disk.FreeBytes = _random.Next(25) == 0 ? _random.Next(2000) : null;
             _disk.IsFullAtSync = _random.Next(2) == 0;
             try
             {
@@ -62,14 +62,14 @@ internal sealed class LogHistory(int seed)
             }
             catch (DiskException)
             {
-                End();
+                Crash();
                 Start();
                 continue;
             }
 
             if (_random.Next(6) == 0)
             {
-                End();
+                Crash();
                 Start();
             }
         }
@@ -77,16 +77,16 @@ internal sealed class LogHistory(int seed)
 
     /// <summary>Runs random steps, corrupts a file on the disk, and then reopens the log.</summary>
     /// <returns>Whether recovery reported the corruption.</returns>
-    public bool RunIntoDecay(int steps, bool afterPowerLoss)
+    public bool RunWithCorruption(int steps, bool afterPowerLoss)
     {
         Run(steps);
         _disk.ChangesLeft = null;
-        _disk.Room = null;
+        _disk.FreeBytes = null;
         _log!.Log.Mark();
-        End(isPowerLost: afterPowerLoss);
+        Crash(isPowerLost: afterPowerLoss);
         var before = Candidates();
-        var mustReach = before[0].HardState.MustReach;
-        Decay();
+        var repairTarget = before[0].HardState.RepairTarget;
+        Corrupt();
         try
         {
             _log = Open();
@@ -106,17 +106,17 @@ internal sealed class LogHistory(int seed)
         else if (!afterPowerLoss)
         {
             Assert.True(found.HardState.Term >= before[0].HardState.Term);
-            Assert.True(found.Entries.SequenceEqual(before[0].Entries) || found.HardState.MustReach > found.Last);
-            Assert.True(found.HardState.MustReach >= mustReach || found.Last >= mustReach);
+            Assert.True(found.Entries.SequenceEqual(before[0].Entries) || found.HardState.RepairTarget > found.Last);
+            Assert.True(found.HardState.RepairTarget >= repairTarget || found.Last >= repairTarget);
         }
 
-        var wasTold = _log.Damage is not null;
-        GoOn(found);
-        return wasTold;
+        var wasReported = _log.Damage is not null;
+        ContinueAfterRecovery(found);
+        return wasReported;
     }
 
     /// <summary>Checks that the log keeps working normally after it has recovered from corruption.</summary>
-    private void GoOn(LogModel found)
+    private void ContinueAfterRecovery(LogModel found)
     {
         _acknowledged = found;
         _term = Math.Max(_term, found.HardState.Term);
@@ -126,7 +126,7 @@ internal sealed class LogHistory(int seed)
             Step();
         }
 
-        End(isPowerLost: true);
+        Crash(isPowerLost: true);
         Start();
         Step();
     }
@@ -156,7 +156,7 @@ internal sealed class LogHistory(int seed)
         _possible = [];
         for (var i = 0; i < count; i++)
         {
-            var write = Draw(model);
+            var write = RandomWrite(model);
             foreach (var entry in write.Entries)
             {
                 _written[entry.Position] = entry;
@@ -186,7 +186,7 @@ internal sealed class LogHistory(int seed)
         _possible = [];
     }
 
-    private LogWrite Draw(LogModel model)
+    private LogWrite RandomWrite(LogModel model)
     {
         var kind = _random.Next(25);
         _term += kind < 5 ? 1 : 0;
@@ -200,25 +200,25 @@ internal sealed class LogHistory(int seed)
         if (kind == 0)
         {
             var position = new LogPosition(_term, Math.Max(1, _snapshot.Index + _random.Next(40)));
-            return new LogWrite { Number = 0, Reset = position, Entries = DrawEntries(position), HardState = changed };
+            return new LogWrite { Number = 0, Reset = position, Entries = RandomEntries(position), HardState = changed };
         }
 
         if (kind < 5 && model.Last.Index > _snapshot.Index)
         {
             var from = _random.NextInt64(_snapshot.Index + 1, model.Last.Index + 2);
-            return new LogWrite { Number = 0, TruncateFrom = from, Entries = DrawEntries(model.PositionOf(from - 1)!.Value), HardState = changed };
+            return new LogWrite { Number = 0, TruncateFrom = from, Entries = RandomEntries(model.GetPosition(from - 1)!.Value), HardState = changed };
         }
 
-        return new LogWrite { Number = 0, Entries = DrawEntries(model.Last), HardState = changed };
+        return new LogWrite { Number = 0, Entries = RandomEntries(model.Last), HardState = changed };
     }
 
-    private LogEntry[] DrawEntries(LogPosition last)
+    private LogEntry[] RandomEntries(LogPosition last)
     {
         var term = Math.Max(_term, last.Term);
-        return [.. Enumerable.Range(1, _random.Next(6)).Select(i => new LogEntry(new LogPosition(term, last.Index + i), EntryKind.Data, DrawPayload()))];
+        return [.. Enumerable.Range(1, _random.Next(6)).Select(i => new LogEntry(new LogPosition(term, last.Index + i), EntryKind.Data, RandomPayload()))];
     }
 
-    private byte[] DrawPayload()
+    private byte[] RandomPayload()
     {
         var payload = new byte[_random.Next(40) == 0 ? _random.Next(100_000) : _random.Next(200)];
         _random.NextBytes(payload);
@@ -228,7 +228,7 @@ internal sealed class LogHistory(int seed)
     private void Compact()
     {
         var index = _random.NextInt64(_snapshot.Index, _acknowledged.Last.Index + 1);
-        _snapshot = _acknowledged.PositionOf(index) ?? _snapshot;
+        _snapshot = _acknowledged.GetPosition(index) ?? _snapshot;
         var hadSpare = HasSpare;
         _log!.Log.Compact(index);
         Spares = (Spares.Kept + (HasSpare && !hadSpare ? 1 : 0), Spares.Found);
@@ -236,19 +236,19 @@ internal sealed class LogHistory(int seed)
 
     private void Read()
     {
-        var places = _log!.Log.Places;
+        var places = _log!.Log.Index;
         var first = _random.NextInt64(places.Base.Index, _acknowledged.Last.Index + 2);
         var last = first + _random.Next(20);
         var entries = new List<LogEntry>();
         var isThere = _log.Reader.TryRead(first, last, _random.Next(5000), entries);
         Assert.Equal(first > places.Base.Index && first <= _acknowledged.Last.Index, isThere);
         Assert.All(entries.Index(), entry => Assert.Equal(_written[new LogPosition(entry.Item.Term, first + entry.Index)], entry.Item));
-        Assert.All(entries.Where(entry => entry.Index > _acknowledged.Base.Index), entry => Assert.Equal(_acknowledged.PositionOf(entry.Index), entry.Position));
+        Assert.All(entries.Where(entry => entry.Index > _acknowledged.Base.Index), entry => Assert.Equal(_acknowledged.GetPosition(entry.Index), entry.Position));
     }
 
-    private void End() => End(isPowerLost: _random.Next(2) == 0);
+    private void Crash() => Crash(isPowerLost: _random.Next(2) == 0);
 
-    private void End(bool isPowerLost)
+    private void Crash(bool isPowerLost)
     {
         _log?.Dispose();
         _log = null;
@@ -283,13 +283,13 @@ internal sealed class LogHistory(int seed)
             }
             catch (DiskException)
             {
-                End();
+                Crash();
             }
         }
 
         _disk.ChangesLeft = null;
         var found = _log.Model();
-        Assert.True(found.HardState.MustReach != LogPosition.Origin == _log.Damage is not null, $"{found.HardState}, {found.Last}, {_log.Damage}");
+        Assert.True(found.HardState.RepairTarget != LogPosition.Origin == _log.Damage is not null, $"{found.HardState}, {found.Last}, {_log.Damage}");
         Assert.True(Candidates().Any(candidate => candidate.IsSame(found)), $"found {found}, not {string.Join(" or ", Candidates().AsEnumerable())}");
         _acknowledged = found;
         _possible = [];
@@ -303,11 +303,11 @@ internal sealed class LogHistory(int seed)
         var length = last is null ? 0 : _disk.Read(last).Length;
         var log = LogWrites.Open(_disk, _snapshot, _limits);
         Tails += last is not null && _disk.List().Contains(last) && _disk.Read(last).Length < length ? 1 : 0;
-        Damages += log.Damage is null ? 0 : 1;
+        DamageCount += log.Damage is null ? 0 : 1;
         return log;
     }
 
-    private void Decay()
+    private void Corrupt()
     {
         var names = _disk.List().Where(name => _disk.Read(name).Length > 0).Order(StringComparer.Ordinal).ToArray();
         var name = names[_random.Next(names.Length)];

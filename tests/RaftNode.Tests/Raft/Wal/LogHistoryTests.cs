@@ -10,19 +10,19 @@ public sealed class LogHistoryTests
     private const int Histories = 1500;
 
     [Fact]
-    public void What_was_acknowledged_is_there_after_any_history_of_kills_losses_of_power_failed_syncs_and_full_disks()
+    public void Acknowledged_writes_survive_kills_power_losses_failed_fsyncs_and_full_disks()
     {
         var starts = 0;
         var tails = 0;
         var (kept, found) = (0, 0);
-        Try(Histories, seed =>
+        RunSeeds(Histories, seed =>
         {
             var history = new LogHistory(seed);
             history.Run(steps: 40);
             starts += history.Starts;
             tails += history.Tails;
             (kept, found) = (kept + history.Spares.Kept, found + history.Spares.Found);
-            Assert.Equal(0, history.Damages);
+            Assert.Equal(0, history.DamageCount);
         });
 
         Assert.True(starts > Histories * 5);
@@ -31,20 +31,20 @@ public sealed class LogHistoryTests
     }
 
     [Fact]
-    public void A_disk_that_decays_after_a_process_ended_gives_what_was_acknowledged_or_the_damage_is_told()
+    public void Corruption_after_a_process_exit_is_either_harmless_or_reported()
     {
-        var told = 0;
-        Try(Histories, seed => told += new LogHistory(seed).RunIntoDecay(steps: 20, afterPowerLoss: false) ? 1 : 0);
+        var reported = 0;
+        RunSeeds(Histories, seed => reported += new LogHistory(seed).RunWithCorruption(steps: 20, afterPowerLoss: false) ? 1 : 0);
 
-        Assert.True(told > Histories / 4);
+        Assert.True(reported > Histories / 4);
     }
 
     [Fact]
-    public void A_disk_that_decays_while_the_power_is_lost_never_gives_what_was_not_written() =>
-        Try(Histories, seed => new LogHistory(seed).RunIntoDecay(steps: 20, afterPowerLoss: true));
+    public void Corruption_after_a_power_loss_never_produces_entries_that_were_not_written() =>
+        RunSeeds(Histories, seed => new LogHistory(seed).RunWithCorruption(steps: 20, afterPowerLoss: true));
 
     /// <summary>Runs the test once per seed. A failure includes its seed so that it can be reproduced.</summary>
-    private static void Try(int count, Action<int> history)
+    private static void RunSeeds(int count, Action<int> history)
     {
         for (var seed = 0; seed < count; seed++)
         {
@@ -52,9 +52,9 @@ public sealed class LogHistoryTests
             {
                 history(seed);
             }
-            catch (Exception problem)
+            catch (Exception exception)
             {
-                throw new InvalidOperationException($"History {seed} failed: {problem.Message}", problem);
+                throw new InvalidOperationException($"History {seed} failed: {exception.Message}", exception);
             }
         }
     }

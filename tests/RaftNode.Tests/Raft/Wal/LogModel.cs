@@ -10,7 +10,7 @@ internal sealed record LogModel(LogPosition Base, IReadOnlyList<LogEntry> Entrie
 
     public LogPosition Last => Entries is [.., var last] ? last.Position : Base;
 
-    public LogPosition? PositionOf(long index) =>
+    public LogPosition? GetPosition(long index) =>
         index == Base.Index ? Base : index > Base.Index && index <= Last.Index ? Entries[(int)(index - Base.Index - 1)].Position : null;
 
     public LogModel After(LogWrite write)
@@ -25,10 +25,10 @@ internal sealed record LogModel(LogPosition Base, IReadOnlyList<LogEntry> Entrie
     /// <summary>Returns the state that recovery should produce when this log is opened with the given snapshot.</summary>
     public LogModel From(LogPosition snapshot)
     {
-        var entries = PositionOf(snapshot.Index) == snapshot ? Entries.Where(entry => entry.Index > snapshot.Index) : [];
+        var entries = GetPosition(snapshot.Index) == snapshot ? Entries.Where(entry => entry.Index > snapshot.Index) : [];
         var log = this with { Base = snapshot, Entries = [.. entries] };
         log = log.Last.Term > HardState.Term ? log with { HardState = HardState with { Term = log.Last.Term, Vote = 0 } } : log;
-        return HardState.MustReach <= log.Last ? log with { HardState = log.HardState with { MustReach = LogPosition.Origin } } : log;
+        return HardState.RepairTarget <= log.Last ? log with { HardState = log.HardState with { RepairTarget = LogPosition.Origin } } : log;
     }
 
     public bool IsSame(LogModel other) => Base == other.Base && HardState == other.HardState && Entries.SequenceEqual(other.Entries);

@@ -8,10 +8,10 @@ namespace RaftNode.Tests.Raft.Wal;
 
 public sealed class LogReaderTests
 {
-    private static readonly LogLimits SmallSegments = new() { SegmentBytes = 2000, PlaceBytes = 200, PreparedBytes = 700 };
+    private static readonly LogLimits SmallSegments = new() { SegmentBytes = 2000, IndexSpacingBytes = 200, PreallocatedBytes = 700 };
 
     [Fact]
-    public void Any_range_of_a_log_with_truncations_is_what_the_log_has_now()
+    public void Reading_any_range_after_truncations_returns_the_current_entries()
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk, limits: SmallSegments);
@@ -37,7 +37,7 @@ public sealed class LogReaderTests
     }
 
     [Fact]
-    public void What_follows_a_truncation_in_an_older_term_is_found_behind_what_it_replaced()
+    public void Entries_that_replace_entries_of_a_higher_term_are_read_correctly()
     {
         using var log = LogWrites.Open(new FaultyDisk());
         log.Write(LogWrites.Append([.. LogWrites.Entries(1, 1, 2), .. LogWrites.Entries(3, 3, 2)]));
@@ -49,7 +49,7 @@ public sealed class LogReaderTests
     }
 
     [Fact]
-    public void It_ends_before_the_bytes_are_too_many_but_not_before_the_first_entry()
+    public void A_read_stops_at_the_byte_limit_but_returns_at_least_one_entry()
     {
         using var log = LogWrites.Open(new FaultyDisk());
         log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 10, payloadBytes: 100)));
@@ -62,7 +62,7 @@ public sealed class LogReaderTests
     }
 
     [Fact]
-    public void Entries_that_are_not_there_are_not_read()
+    public void Reading_outside_the_log_fails()
     {
         using var log = LogWrites.Open(new FaultyDisk(), limits: SmallSegments);
         for (var i = 0; i < 10; i++)
@@ -71,7 +71,7 @@ public sealed class LogReaderTests
         }
 
         log.Log.Compact(55);
-        var first = log.Log.Places.Base.Index + 1;
+        var first = log.Log.Index.Base.Index + 1;
 
         Assert.InRange(first, 30, 56);
         Assert.False(log.Reader.TryRead(first - 1, 100, 1000, []));
@@ -80,7 +80,7 @@ public sealed class LogReaderTests
     }
 
     [Fact]
-    public void An_entry_that_decayed_is_not_given()
+    public void A_corrupt_entry_is_not_returned()
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk);
@@ -92,13 +92,13 @@ public sealed class LogReaderTests
     }
 
     [Fact]
-    public void It_reads_while_another_thread_writes_compacts_and_resets()
+    public void Reads_are_correct_while_another_thread_writes_compacts_and_resets()
     {
         using var folder = new TemporaryDirectory();
-        using var disk = new FolderDisk(folder.Path);
+        using var disk = new DirectoryDisk(folder.Path);
         using var log = LogWrites.Open(disk, limits: SmallSegments);
         var durable = -1L;
-        using var writer = log.StartWriter(last => Volatile.Write(ref durable, last.Number), problem => throw problem);
+        using var writer = log.StartWriter(last => Volatile.Write(ref durable, last.Number), error => throw error);
         var read = 0;
         var next = 1L;
         for (var round = 0; round < 400; round++)

@@ -14,7 +14,7 @@ public sealed class LogRecoveryTests
     private static readonly LogLimits SmallSegments = new() { SegmentBytes = 500 };
 
     [Fact]
-    public void A_folder_without_an_identity_is_that_of_a_new_node()
+    public void A_directory_without_an_identity_starts_as_a_new_node()
     {
         // Scenario K3: a node that lost its whole directory has also lost its vote, so it must not resume its old identity.
         var disk = new FaultyDisk();
@@ -34,9 +34,9 @@ public sealed class LogRecoveryTests
     /// A node with an identity but no bootstrap entry would wait forever for its membership and couldn't be initialized again.
     /// </summary>
     [Fact]
-    public void A_founding_that_is_broken_off_leaves_no_member_or_one_that_has_the_founding_entry()
+    public void An_interrupted_bootstrap_leaves_either_no_identity_or_the_bootstrap_entry()
     {
-        var founding = RecoveredState.Founding(TestMember.Voters(1));
+        var bootstrap = RecoveredState.Bootstrap(TestNode.Voters(1));
         var outcomes = new HashSet<bool>();
         for (var step = 0; step < 40; step++)
         {
@@ -45,7 +45,7 @@ public sealed class LogRecoveryTests
                 var disk = new FaultyDisk { ChangesLeft = step };
                 try
                 {
-                    LogWrites.Open(disk, founding: founding).Dispose();
+                    LogWrites.Open(disk, bootstrap: bootstrap).Dispose();
                 }
                 catch (DiskException)
                 {
@@ -54,9 +54,9 @@ public sealed class LogRecoveryTests
 
                 end(disk);
                 var known = IdentityFile.Read(disk);
-                using var log = LogWrites.Open(disk, identity: known ?? LogWrites.Identity with { ClusterId = 5 }, founding: known is null ? founding : null);
-                Assert.Equal(founding.Entries, log.State.Entries);
-                Assert.Equal(founding.HardState, log.State.HardState);
+                using var log = LogWrites.Open(disk, identity: known ?? LogWrites.Identity with { ClusterId = 5 }, bootstrap: known is null ? bootstrap : null);
+                Assert.Equal(bootstrap.Entries, log.State.Entries);
+                Assert.Equal(bootstrap.HardState, log.State.HardState);
                 outcomes.Add(known is null);
             }
         }
@@ -65,7 +65,7 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void A_long_entry_is_found_and_what_follows_it()
+    public void A_large_entry_and_the_entries_after_it_are_recovered()
     {
         var disk = new FaultyDisk();
         LogEntry[] entries = [.. LogWrites.Entries(1, 1, 1, payloadBytes: 2_000_000), .. LogWrites.Entries(1, 2, 2)];
@@ -94,23 +94,23 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void A_log_or_a_snapshot_without_an_identity_is_nobodys()
+    public void A_log_or_snapshot_without_an_identity_file_is_rejected()
     {
         foreach (var name in new[] { "log-00000000000000000001", "snapshot-00000000000000000001-00000000000000000001" })
         {
             var disk = new FaultyDisk();
             disk.Create(name).Dispose();
 
-            var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk));
+            var error = Assert.Throws<LogException>(() => LogWrites.Open(disk));
             Assert.Equal(
                 $"The directory contains '{name}' but no 'identity' file, so its owner can't be determined. "
                 + "Delete the directory and join the Raft group as a new node.",
-                problem.Message);
+                error.Message);
         }
     }
 
     [Fact]
-    public void Files_full_of_anything_are_refused_or_found_empty()
+    public void Randomly_corrupted_files_are_rejected_or_recover_a_prefix_of_the_log()
     {
         for (var seed = 0; seed < 500; seed++)
         {
@@ -148,7 +148,7 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void The_power_can_go_at_any_step_of_the_first_start()
+    public void The_first_start_survives_a_power_loss_at_any_step()
     {
         for (var seed = 0; seed < 300; seed++)
         {
@@ -171,7 +171,7 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void A_folder_whose_first_start_was_killed_is_that_of_its_member_also_after_a_loss_of_power()
+    public void The_identity_survives_a_killed_first_start_followed_by_a_power_loss()
     {
         for (var step = 0; step < 30; step++)
         {
@@ -202,19 +202,19 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void A_folder_of_another_member_is_refused()
+    public void The_directory_of_another_node_is_rejected()
     {
         var disk = new FaultyDisk();
         LogWrites.Open(disk).Dispose();
 
-        var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk, identity: LogWrites.Identity with { MemberId = 9 }));
+        var error = Assert.Throws<LogException>(() => LogWrites.Open(disk, identity: LogWrites.Identity with { MemberId = 9 }));
         Assert.StartsWith(
             "The directory belongs to node 7 of cluster 0123456789abcdeffedcba9876543210, but this is node 9",
-            problem.Message, StringComparison.Ordinal);
+            error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_tail_that_was_replaced_stays_replaced_and_what_is_below_it_stays()
+    public void A_replaced_tail_and_the_entries_before_it_survive_a_power_loss()
     {
         // Covers scenario J18 in docs/reference/scenarios.md.
         var disk = new FaultyDisk();
@@ -232,7 +232,7 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void Term_and_vote_survive_compaction_and_a_log_that_begins_anew()
+    public void The_term_and_vote_survive_compaction_and_a_log_reset()
     {
         // Covers scenario J17 in docs/reference/scenarios.md.
         var disk = new FaultyDisk();
@@ -258,7 +258,7 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void A_log_that_does_not_have_what_the_snapshot_ends_with_begins_anew()
+    public void A_log_that_does_not_contain_the_last_snapshot_entry_is_reset()
     {
         // Scenario F1: the snapshot was persisted, but power was lost before the old log was discarded.
         foreach (var snapshot in new[] { new LogPosition(2, 5), new LogPosition(2, 50) })
@@ -275,14 +275,14 @@ public sealed class LogRecoveryTests
                 Assert.Null(log.Damage);
                 Assert.Empty(log.State.Entries);
                 Assert.Equal(snapshot, log.State.Start);
-                Assert.Equal(snapshot, log.Log.Places.Last);
+                Assert.Equal(snapshot, log.Log.Index.Last);
                 Assert.Equal(new HardState(2, 0, LogPosition.Origin), log.State.HardState);
             }
         }
     }
 
     [Fact]
-    public void A_log_that_began_anew_in_the_memory_of_the_system_is_on_the_disk_before_the_older_one_goes()
+    public void An_unsynced_log_reset_is_persisted_before_the_old_log_is_deleted()
     {
         for (var step = 0; step < 20; step++)
         {
@@ -317,7 +317,7 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void A_log_that_has_what_the_snapshot_ends_with_goes_on_behind_it()
+    public void A_log_that_contains_the_last_snapshot_entry_continues_after_it()
     {
         var disk = new FaultyDisk();
         using (var log = LogWrites.Open(disk))
@@ -338,7 +338,7 @@ public sealed class LogRecoveryTests
     }
 
     [Fact]
-    public void What_must_be_reached_is_forgotten_only_with_the_entries_that_reach_it()
+    public void The_repair_target_is_cleared_only_when_the_log_reaches_it()
     {
         var disk = new FaultyDisk();
         using (var log = LogWrites.Open(disk))
@@ -352,7 +352,7 @@ public sealed class LogRecoveryTests
             var isWritten = false;
             using (var log = LogWrites.Open(copy))
             {
-                Assert.Equal(new LogPosition(2, 2), log.State.HardState.MustReach);
+                Assert.Equal(new LogPosition(2, 2), log.State.HardState.RepairTarget);
                 copy.ChangesLeft = step;
                 try
                 {
@@ -368,7 +368,7 @@ public sealed class LogRecoveryTests
             copy.CutPower(new Random(step), 0);
             using (var log = LogWrites.Open(copy))
             {
-                Assert.Equal(log.State.Entries.Count == 0, log.State.HardState.MustReach != LogPosition.Origin);
+                Assert.Equal(log.State.Entries.Count == 0, log.State.HardState.RepairTarget != LogPosition.Origin);
                 Assert.True(log.State.Entries.Count == 0 || log.State.HardState.Term == 4);
             }
 

@@ -12,12 +12,12 @@ internal static class LogWrites
     public static LogIdentity Identity { get; } = new(new UInt128(0x0123456789abcdef, 0xfedcba9876543210), 7);
 
     /// <summary>Gets limits that disable preallocation, so that each segment file ends where its data ends.</summary>
-    public static LogLimits Unprepared { get; } = new() { PreparedBytes = 0 };
+    public static LogLimits NoPreallocation { get; } = new() { PreallocatedBytes = 0 };
 
     public static RecoveredLog Open(
-        IDisk disk, LogPosition snapshot = default, LogLimits? limits = null, LogIdentity? identity = null, RecoveredState? founding = null) => LogRecovery.Open(
-        disk, identity ?? Identity, new SnapshotContent(snapshot, MemberSet.Empty),
-        (limits ?? Unprepared) with { RecoveredBytes = long.MaxValue }, TimeProvider.System, founding);
+        IDisk disk, LogPosition snapshot = default, LogLimits? limits = null, LogIdentity? identity = null, RecoveredState? bootstrap = null) => LogRecovery.Open(
+        disk, identity ?? Identity, new SnapshotMetadata(snapshot, MemberSet.Empty),
+        (limits ?? NoPreallocation) with { RecoveredBytes = long.MaxValue }, TimeProvider.System, bootstrap);
 
     public static LogEntry Entry(long term, long index, string payload = "") =>
         new(new LogPosition(term, index), EntryKind.Data, System.Text.Encoding.ASCII.GetBytes(payload));

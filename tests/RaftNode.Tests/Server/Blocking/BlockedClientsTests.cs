@@ -24,98 +24,98 @@ public sealed class BlockedClientsTests : IAsyncLifetime
     [InlineData("", "*-1")]
     [InlineData("TIMEOUT", "*-1")]
     [InlineData("ERROR", "-UNBLOCKED client unblocked via CLIENT UNBLOCK")]
-    public async Task CLIENT_UNBLOCK_ends_the_waiting(string reason, string reply)
+    public async Task CLIENT_UNBLOCK_unblocks_a_client(string reason, string reply)
     {
         await using var waiting = await TextClient.ConnectAsync(_server.Endpoint);
-        var id = await WaitAsync(waiting, "BLPOP k 0");
+        var id = await BlockAsync(waiting, "BLPOP k 0");
 
-        Assert.Equal(":1", await _other.AskAsync($"CLIENT UNBLOCK {id} {reason}"));
+        Assert.Equal(":1", await _other.ExecuteAsync($"CLIENT UNBLOCK {id} {reason}"));
 
-        Assert.Equal(reply, await waiting.LineAsync());
-        Assert.Equal(":0", await _other.AskAsync($"CLIENT UNBLOCK {id}"));
-        Assert.Equal(":1", await _other.AskAsync("RPUSH k a"));
-        Assert.Equal(":1", await waiting.AskAsync("LLEN k"));
+        Assert.Equal(reply, await waiting.ReadLineAsync());
+        Assert.Equal(":0", await _other.ExecuteAsync($"CLIENT UNBLOCK {id}"));
+        Assert.Equal(":1", await _other.ExecuteAsync("RPUSH k a"));
+        Assert.Equal(":1", await waiting.ExecuteAsync("LLEN k"));
     }
 
     /// <summary>Verifies that expiration or eviction unblocks the client even though no other command accesses the stream.</summary>
     [Theory]
     [InlineData("PEXPIRE k 100", ":1")]
     [InlineData("CONFIG SET maxmemory 1 maxmemory-policy allkeys-random", "+OK")]
-    public async Task A_client_that_waits_for_a_group_of_consumers_is_told_when_the_stream_goes_by_itself(string cause, string reply)
+    public async Task A_blocked_XREADGROUP_fails_when_the_stream_expires_or_is_evicted(string cause, string reply)
     {
         await using var waiting = await TextClient.ConnectAsync(_server.Endpoint);
-        await _other.AskAsync("XGROUP CREATE k readers $ MKSTREAM");
-        await WaitAsync(waiting, "XREADGROUP GROUP readers one BLOCK 0 STREAMS k >");
+        await _other.ExecuteAsync("XGROUP CREATE k readers $ MKSTREAM");
+        await BlockAsync(waiting, "XREADGROUP GROUP readers one BLOCK 0 STREAMS k >");
 
-        Assert.Equal(reply, await _other.AskAsync(cause));
+        Assert.Equal(reply, await _other.ExecuteAsync(cause));
 
-        Assert.Equal("-UNBLOCKED the stream key no longer exists", await waiting.LineAsync());
+        Assert.Equal("-UNBLOCKED the stream key no longer exists", await waiting.ReadLineAsync());
     }
 
     [Fact]
-    public async Task A_client_that_waits_for_replicas_is_told_how_many_there_were_when_it_is_unblocked()
+    public async Task An_unblocked_WAIT_returns_the_current_replica_count()
     {
         await using var waiting = await TextClient.ConnectAsync(_server.Endpoint);
-        var id = await WaitAsync(waiting, "WAIT 1 0");
+        var id = await BlockAsync(waiting, "WAIT 1 0");
 
-        Assert.Equal(":1", await _other.AskAsync($"CLIENT UNBLOCK {id}"));
+        Assert.Equal(":1", await _other.ExecuteAsync($"CLIENT UNBLOCK {id}"));
 
-        Assert.Equal(":0", await waiting.LineAsync());
+        Assert.Equal(":0", await waiting.ReadLineAsync());
     }
 
     [Fact]
     public async Task A_client_that_was_killed_is_not_served()
     {
         await using var killed = await TextClient.ConnectAsync(_server.Endpoint);
-        var id = await WaitAsync(killed, "BLPOP k 0");
+        var id = await BlockAsync(killed, "BLPOP k 0");
 
-        Assert.Equal(":1", await _other.AskAsync($"CLIENT KILL ID {id}"));
+        Assert.Equal(":1", await _other.ExecuteAsync($"CLIENT KILL ID {id}"));
 
-        Assert.Null(await killed.LineAsync());
-        Assert.Equal(":1", await _other.AskAsync("RPUSH k a"));
-        Assert.Equal(":1", await _other.AskAsync("LLEN k"));
+        Assert.Null(await killed.ReadLineAsync());
+        Assert.Equal(":1", await _other.ExecuteAsync("RPUSH k a"));
+        Assert.Equal(":1", await _other.ExecuteAsync("LLEN k"));
     }
 
     [Fact]
-    public async Task A_client_that_was_killed_is_not_served_what_is_pushed_in_the_same_go()
+    public async Task A_killed_client_does_not_consume_an_element_pushed_in_the_same_pipeline()
     {
         await using var killed = await TextClient.ConnectAsync(_server.Endpoint);
-        var id = await WaitAsync(killed, "BLPOP k 0");
+        var id = await BlockAsync(killed, "BLPOP k 0");
 
         await _other.SendAsync($"CLIENT KILL ID {id}\r\nRPUSH k a\r\nLLEN k\r\n");
 
-        Assert.Equal(":1", await _other.LineAsync());
-        Assert.Equal(":1", await _other.LineAsync());
-        Assert.Equal(":1", await _other.LineAsync());
-        Assert.Null(await killed.LineAsync());
+        Assert.Equal(":1", await _other.ReadLineAsync());
+        Assert.Equal(":1", await _other.ReadLineAsync());
+        Assert.Equal(":1", await _other.ReadLineAsync());
+        Assert.Null(await killed.ReadLineAsync());
     }
 
     [Fact]
-    public async Task A_client_that_wants_no_replies_is_served_without_one()
+    public async Task A_blocked_client_with_replies_off_is_served_without_a_reply()
     {
         await using var silent = await TextClient.ConnectAsync(_server.Endpoint);
-        await WaitAsync(silent, "CLIENT REPLY OFF\r\nBLPOP k 0");
+        await BlockAsync(silent, "CLIENT REPLY OFF\r\nBLPOP k 0");
 
-        Assert.Equal(":2", await _other.AskAsync("RPUSH k a b"));
+        Assert.Equal(":2", await _other.ExecuteAsync("RPUSH k a b"));
 
-        Assert.Equal(":1", await _other.AskAsync("LLEN k"));
-        Assert.Equal("+OK", await silent.AskAsync("CLIENT REPLY ON"));
+        Assert.Equal(":1", await _other.ExecuteAsync("LLEN k"));
+        Assert.Equal("+OK", await silent.ExecuteAsync("CLIENT REPLY ON"));
     }
 
     [Fact]
-    public async Task Hundreds_of_clients_get_what_is_pushed_in_the_order_in_which_they_came()
+    public async Task Hundreds_of_blocked_clients_are_served_in_FIFO_order()
     {
         var waiting = new List<TextClient>();
         for (var i = 0; i < 300; i++)
         {
             var client = await TextClient.ConnectAsync(_server.Endpoint);
-            await WaitAsync(client, "BLPOP other k 100");
+            await BlockAsync(client, "BLPOP other k 100");
             waiting.Add(client);
         }
 
         for (var i = 0; i < waiting.Count; i++)
         {
-            await _other.AskAsync($"RPUSH k {i}");
+            await _other.ExecuteAsync($"RPUSH k {i}");
         }
 
         for (var i = 0; i < waiting.Count; i++)
@@ -124,7 +124,7 @@ public sealed class BlockedClientsTests : IAsyncLifetime
             var reply = new List<string?>();
             for (var line = 0; line < 5; line++)
             {
-                reply.Add(await client.LineAsync());
+                reply.Add(await client.ReadLineAsync());
             }
 
             Assert.Equal(i.ToString(), reply[^1]);
@@ -132,11 +132,11 @@ public sealed class BlockedClientsTests : IAsyncLifetime
     }
 
     /// <summary>Sends a blocking command, waits until the client is blocked, and returns the client ID.</summary>
-    private async Task<string> WaitAsync(TextClient client, string command)
+    private async Task<string> BlockAsync(TextClient client, string command)
     {
-        var id = (await client.AskAsync("CLIENT ID"))![1..];
+        var id = (await client.ExecuteAsync("CLIENT ID"))![1..];
         await client.SendAsync(command + "\r\n");
-        await Eventually.Is(async () => (await _other.TextAsync($"CLIENT LIST ID {id}")).Contains("flags=b", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await _other.GetTextAsync($"CLIENT LIST ID {id}")).Contains("flags=b", StringComparison.Ordinal));
         return id;
     }
 }

@@ -16,7 +16,7 @@ public sealed class CommandLineTests
     [InlineData("--looks-like-an-option")]
     [InlineData("grün 密码")]
     [InlineData("")]
-    public void A_value_counts_as_it_is(string password)
+    public void An_argument_value_is_used_verbatim(string password)
     {
         var setup = Read("--port", "7000", "--requirepass", password, "--timeout", "7");
 
@@ -25,7 +25,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void A_whole_line_in_one_argument_is_read_as_a_line()
+    public void A_single_argument_can_contain_a_whole_directive()
     {
         var setup = Read("--requirepass \"a b\"", "--port 7000");
 
@@ -41,7 +41,7 @@ public sealed class CommandLineTests
     [InlineData("30 2", "--save", "60", "1", "--save", "", "--save", "30", "2")]
     [InlineData("900 1 60 1", "FILE", "--save", "60", "1")]
     [InlineData("", "FILE", "--save", "")]
-    public void Rules_add_up_until_an_empty_one_takes_them_back(string rules, params string[] arguments)
+    public void Save_rules_accumulate_until_an_empty_rule_clears_them(string rules, params string[] arguments)
     {
         using var folder = new TemporaryDirectory();
         var file = Path.Combine(folder.Path, "redis.conf");
@@ -56,14 +56,14 @@ public sealed class CommandLineTests
     [InlineData("--maxmemory-policy", "allkeys-oldest", "--maxmemory-policy", "noeviction")]
     [InlineData("--dir", "/nowhere", "--dir", "/")]
     [InlineData("--maxmemory-clients", "5%", "--maxmemory-policy", "allkeys-lru")]
-    public void What_a_later_line_takes_back_stops_no_start(params string[] arguments) => Assert.NotNull(Read(arguments));
+    public void An_invalid_value_that_is_overridden_later_does_not_prevent_startup(params string[] arguments) => Assert.NotNull(Read(arguments));
 
     [Theory]
     [InlineData("--rdma-port", "0", "--rdma-port", "6380")]
     [InlineData("--maxmemory-policy", "noeviction", "--maxmemory-policy", "allkeys-oldest")]
     [InlineData("--user", "alice on >secret ~* +@all", "--user", "default on nopass ~* +@all")]
     [InlineData("--rename-command", "GET", "FETCH", "--rename-command", "SET", "")]
-    public void What_counts_in_the_end_does(params string[] arguments) => Assert.Throws<ConfigurationException>(() => Read(arguments));
+    public void An_invalid_effective_value_prevents_startup(params string[] arguments) => Assert.Throws<ConfigurationException>(() => Read(arguments));
 
     [Theory]
     [InlineData("--requirepass", "5ecret", "5ecret")]
@@ -73,7 +73,7 @@ public sealed class CommandLineTests
     [InlineData("--requirepass:5ecret")]
     [InlineData("--requirepas", "5ecret")]
     [InlineData("--user", "alice", "on", ">5ecret", "5ecret")]
-    public void No_secret_is_in_a_message(params string[] arguments) =>
+    public void Configuration_errors_do_not_contain_secrets(params string[] arguments) =>
         Assert.DoesNotContain("5ecret", Assert.Throws<ConfigurationException>(() => Read(arguments)).Message, StringComparison.Ordinal);
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class CommandLineTests
     [InlineData(2, "image.conf", "redis-server", "own.conf")]
     [InlineData(2, "image.conf", "own.conf")]
     [InlineData(3, "image.conf", "timeout", "3")]
-    public void The_command_of_another_image_starts_the_server(int timeout, params string[] command)
+    public void Container_commands_for_Redis_and_Valkey_images_are_accepted(int timeout, params string[] command)
     {
         using var folder = new TemporaryDirectory();
         File.WriteAllText(Path.Combine(folder.Path, "image.conf"), "timeout 1");
@@ -96,7 +96,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void A_file_of_settings_may_have_the_name_of_a_program()
+    public void A_configuration_file_may_have_the_name_of_a_server_executable()
     {
         using var folder = new TemporaryDirectory();
         var file = Path.Combine(Directory.CreateDirectory(Path.Combine(folder.Path, "robin")).FullName, "raftnode");
@@ -106,7 +106,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void A_shell_as_the_command_is_refused_with_a_hint() => Assert.Contains(
+    public void A_shell_command_is_rejected_with_a_hint() => Assert.Contains(
         "not a shell command",
         Assert.Throws<ConfigurationException>(() => Read("/bin/sh", "-c", "redis-server --save 60 1")).Message,
         StringComparison.Ordinal);

@@ -10,7 +10,7 @@ public sealed class ConfigurationFileTests
     private readonly SettingsTable _settings = ServerSetup.Read(CommandLine.Empty).Table;
 
     [Fact]
-    public void What_the_file_says_of_other_things_stays_as_it_is()
+    public void Rewrite_preserves_unrelated_lines()
     {
         string[] lines = ["# a comment", "", "daemonize no", "timeout 7", "rdma-port 0"];
         _settings.Apply("timeout 7");
@@ -19,7 +19,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public void A_setting_has_one_line_with_its_value_of_now()
+    public void Rewrite_keeps_one_line_with_the_current_value_of_a_setting()
     {
         _settings.Apply("timeout 9");
 
@@ -28,7 +28,7 @@ public sealed class ConfigurationFileTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public void Who_may_read_the_file_stays_as_it_was()
+    public void Rewrite_preserves_file_permissions()
     {
         const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         using var folder = new TemporaryDirectory();
@@ -42,7 +42,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public void A_line_with_an_open_quote_is_no_obstacle()
+    public void Rewrite_tolerates_an_unclosed_quote()
     {
         _settings.Apply("timeout 9");
 
@@ -50,7 +50,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public void What_the_file_does_not_have_is_added_when_it_is_not_the_default()
+    public void Rewrite_appends_missing_settings_that_differ_from_the_default()
     {
         _settings.Apply("timeout 9");
         _settings.Apply("requirepass \"a \\\"secret\\\"\"");
@@ -61,7 +61,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public void What_was_written_anew_is_read_as_it_was()
+    public void Rewritten_settings_round_trip()
     {
         _settings.Apply("client-output-buffer-limit pubsub 1mb 2kb 3");
         _settings.Apply("requirepass \"it's # 1\"");
@@ -84,20 +84,20 @@ public sealed class ConfigurationFileTests
     [InlineData("rename-command CONFIG SETTINGS")]
     [InlineData("rdma-port 6380")]
     [InlineData("maxmemory-policy allkeys-oldest")]
-    public void What_must_not_be_left_out_stops_the_start(string line) => Assert.Throws<SettingException>(() => _settings.Apply(line));
+    public void A_setting_that_cannot_be_safely_ignored_prevents_startup(string line) => Assert.Throws<SettingException>(() => _settings.Apply(line));
 
     [Theory]
     [InlineData("daemonize yes")]
     [InlineData("cluster-enabled no")]
     [InlineData("replica-lazy-flush yes")]
     [InlineData("io-threads 4")]
-    public void What_redis_has_and_this_server_has_not_is_left_out_with_a_reason(string line) => Assert.NotNull(_settings.Apply(line));
+    public void An_unsupported_Redis_setting_is_ignored_with_a_reason(string line) => Assert.NotNull(_settings.Apply(line));
 
     [Fact]
-    public void What_nobody_has_stops_the_start() => Assert.Throws<SettingException>(() => _settings.Apply("nosuch 1"));
+    public void An_unknown_setting_is_rejected() => Assert.Throws<SettingException>(() => _settings.Apply("nosuch 1"));
 
     [Fact]
-    public void Files_are_included_where_they_are_named()
+    public void Included_files_are_read_at_the_position_of_the_include()
     {
         using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "redis.conf");
@@ -109,7 +109,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public void A_file_that_includes_itself_is_refused()
+    public void A_file_that_includes_itself_is_rejected()
     {
         using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "redis.conf");
@@ -119,7 +119,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public void A_file_that_was_removed_is_written_anew()
+    public void Rewrite_recreates_a_deleted_file()
     {
         using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "redis.conf");
@@ -131,7 +131,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public void A_file_that_cannot_be_replaced_leaves_nothing_beside_it()
+    public void A_failed_rewrite_leaves_no_temporary_file()
     {
         using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "redis.conf");
@@ -143,7 +143,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Fact]
-    public async Task A_file_written_for_redis_starts_the_server_and_is_rewritten_by_it()
+    public async Task The_server_loads_and_rewrites_a_Redis_configuration_file()
     {
         using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "redis.conf");
@@ -151,8 +151,8 @@ public sealed class ConfigurationFileTests
         await using var server = await RaftNodeProcess.StartAsync(path);
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
-        Assert.Equal("+OK", await client.AskAsync("CONFIG SET timeout 200 requirepass secret"));
-        Assert.Equal("+OK", await client.AskAsync("CONFIG REWRITE"));
+        Assert.Equal("+OK", await client.ExecuteAsync("CONFIG SET timeout 200 requirepass secret"));
+        Assert.Equal("+OK", await client.ExecuteAsync("CONFIG REWRITE"));
 
         var lines = File.ReadAllLines(path);
         Assert.Contains("timeout 200", lines);

@@ -28,7 +28,7 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("redis 8.10", "backupdirname backupdir", "backup-sealed-ttl 0", "preload-file \"\"", "aof-load-corrupt-tail-max-size 4096")]
     [InlineData("valkey 9.2", "lua-enable-insecure-api no", "hash-seed abc", "bgsave-default-method fork", "forkless-policy require-fork")]
     [InlineData("valkey", "commandlog-execution-slower-than 7", "dual-channel-replication-enabled no", "availability-zone \"\"", "rdma-port 0", "primaryauth x", "log-format legacy")]
-    public void A_line_of_any_version_starts_the_server(string version, params string[] lines)
+    public void Directives_from_any_Redis_or_Valkey_version_are_accepted(string version, params string[] lines)
     {
         Assert.NotNull(version);
         Assert.NotNull(Read(string.Join('\n', lines)));
@@ -41,16 +41,16 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("repl-backlog-size 0")]
     [InlineData("repl-timout 5")]
     [InlineData("shutdown-timeout 10s")]
-    public void A_wrong_line_of_replication_that_releases_ignored_is_left_out_with_a_warning(string line) =>
-        Assert.DoesNotContain("5ecret", Assert.Single(Read(line).LeftOut).ToString());
+    public void An_invalid_replication_directive_that_earlier_releases_ignored_only_causes_a_warning(string line) =>
+        Assert.DoesNotContain("5ecret", Assert.Single(Read(line).IgnoredSettings).ToString());
 
     [Theory]
     [InlineData("tree-max-node-entries", "128")]
     [InlineData("aof-compression", "no")]
     [InlineData("json.max-depth", "64")]
-    public void A_setting_of_the_next_version_is_left_out_with_a_warning_unless_it_is_an_option(string name, string value)
+    public void An_unknown_setting_is_a_warning_in_a_file_and_an_error_on_the_command_line(string name, string value)
     {
-        Assert.Equal(name, Assert.Single(Read($"{name} {value}").LeftOut).Name);
+        Assert.Equal(name, Assert.Single(Read($"{name} {value}").IgnoredSettings).Name);
         Assert.Throws<ConfigurationException>(() => ServerSetup.Read(CommandLine.Read([File, $"--{name}", value])));
     }
 
@@ -71,7 +71,7 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("sentinel monitor main 127.0.0.1 6379 2", "security or data")]
     [InlineData("preload-file rdb:/backup.rdb", "Copy the RDB file")]
     [InlineData("anything=5ecret 1", "Bad directive")]
-    public void A_typo_or_a_promise_stops_the_start(string line, string hint)
+    public void A_typo_or_an_unknown_security_or_data_setting_prevents_startup(string line, string hint)
     {
         var message = Assert.Throws<ConfigurationException>(() => Read(line)).Message;
 
@@ -85,25 +85,25 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("maxmemory-policy", "VOLATILE-LRM", "volatile-lru")]
     [InlineData("rdbcompression", "lz4", "yes")]
     [InlineData("notify-keyspace-events", "Exoc", "xE")]
-    public void A_newer_value_gives_way_to_the_nearest_one_with_a_warning(string name, string value, string nearest)
+    public void A_newer_value_falls_back_to_the_closest_supported_value_with_a_warning(string name, string value, string nearest)
     {
         var setup = Read($"{name} {value}");
 
         Assert.Equal(nearest, setup.Table.Find(name)!.Read());
-        Assert.Equal($"{name} {value}", Assert.Single(setup.LeftOut).Name);
+        Assert.Equal($"{name} {value}", Assert.Single(setup.IgnoredSettings).Name);
     }
 
     [Theory]
     [InlineData("lua-time-limit", "busy-reply-threshold")]
     [InlineData("commandlog-slow-execution-max-len", "slowlog-max-len")]
-    public void Config_knows_a_setting_by_its_other_name(string other, string name)
+    public void CONFIG_accepts_a_setting_alias(string other, string name)
     {
         using var server = new InProcessServer();
         using var connection = server.Connect();
 
-        Assert.Equal("OK", connection.Ask($"CONFIG SET {other} 77").AsString());
-        Assert.All([other, name], asked =>
-            Assert.Equal([asked, "77"], connection.Ask($"CONFIG GET {asked}").AsArray().Select(word => word.AsString())));
+        Assert.Equal("OK", connection.Execute($"CONFIG SET {other} 77").AsString());
+        Assert.All([other, name], requested =>
+            Assert.Equal([requested, "77"], connection.Execute($"CONFIG GET {requested}").AsArray().Select(word => word.AsString())));
 
         // When the setting is back at its default, CONFIG REWRITE must not keep the old value.
         var defaults = Read("").Table;
@@ -112,7 +112,7 @@ public sealed class RedisConfTests : IDisposable
     }
 
     [Fact]
-    public void A_setting_counts_under_the_names_of_other_versions()
+    public void Setting_names_from_other_versions_are_applied()
     {
         var setup = Read("hash-max-zipmap-entries 5\ncommandlog-execution-slower-than 7\ncommandlog-slow-execution-max-len 9\nlogfile stdout");
 
@@ -125,36 +125,36 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("user default on >secret ~* &* +@all")]
     [InlineData("requirepass secret\nuser default on sanitize-payload #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b ~* &* +@all")]
     [InlineData("user default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b allkeys allcommands\nrequirepass secret")]
-    public void The_password_of_the_default_user_is_that_of_the_server(string text) => Assert.Equal("secret", Read(text).Configuration.Server.Password);
+    public void The_default_user_password_sets_requirepass(string text) => Assert.Equal("secret", Read(text).Configuration.Server.Password);
 
     [Fact]
-    public void A_name_stands_where_an_address_may()
+    public void Bind_accepts_a_host_name()
     {
         using var server = new InProcessServer("bind localhost");
         using var connection = server.Connect();
 
-        Assert.Equal("localhost", connection.Ask("CONFIG GET bind").AsArray()[1].AsString());
+        Assert.Equal("localhost", connection.Execute("CONFIG GET bind").AsArray()[1].AsString());
         Assert.Throws<ConfigurationException>(() => Read("bind no-such-host.invalid"));
     }
 
     [Fact]
-    public void A_command_without_a_name_is_unknown_to_clients_and_known_to_logs()
+    public void A_disabled_command_is_rejected_for_clients_but_replayed_from_the_AOF()
     {
         string[] settings = [$"dir {_folder.Path}", "appendonly yes"];
         using (var server = new InProcessServer(settings))
         {
             using var connection = server.Connect();
-            connection.Ask("SET a 1");
-            connection.Ask("FLUSHALL");
-            connection.Ask("SET b 1");
+            connection.Execute("SET a 1");
+            connection.Execute("FLUSHALL");
+            connection.Execute("SET b 1");
         }
 
         using (var server = new InProcessServer([.. settings, "rename-command FLUSHALL \"\"", "rename-command NOSUCH \"\""]))
         {
             using var connection = server.Connect();
-            Assert.Contains("unknown command 'FLUSHALL'", connection.Ask("FLUSHALL").ToString(), StringComparison.Ordinal);
-            Assert.Equal(0, connection.Ask("EXISTS a").AsInt64());
-            Assert.Equal(1, connection.Ask("EXISTS b").AsInt64());
+            Assert.Contains("unknown command 'FLUSHALL'", connection.Execute("FLUSHALL").ToString(), StringComparison.Ordinal);
+            Assert.Equal(0, connection.Execute("EXISTS a").AsInt64());
+            Assert.Equal(1, connection.Execute("EXISTS b").AsInt64());
         }
     }
 
@@ -167,10 +167,10 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("utf-8", false, "\r")]
     [InlineData("utf-16", true, "\r\n")]
     [InlineData("utf-16BE", true, "\n")]
-    public void A_file_is_read_in_the_form_that_it_has(string form, bool hasMark, string lineEnd)
+    public void A_file_is_read_regardless_of_encoding_and_line_endings(string encodingName, bool hasBom, string lineEnd)
     {
-        var encoding = Encoding.GetEncoding(form);
-        System.IO.File.WriteAllBytes(File, [.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes("timeout 7\nrequirepass grün\n# 内存\n".ReplaceLineEndings(lineEnd))]);
+        var encoding = Encoding.GetEncoding(encodingName);
+        System.IO.File.WriteAllBytes(File, [.. hasBom ? encoding.GetPreamble() : [], .. encoding.GetBytes("timeout 7\nrequirepass grün\n# 内存\n".ReplaceLineEndings(lineEnd))]);
 
         var configuration = ServerSetup.Read(CommandLine.Read([File])).Configuration;
 
@@ -178,7 +178,7 @@ public sealed class RedisConfTests : IDisposable
     }
 
     [Fact]
-    public async Task Bytes_of_a_code_page_stay_what_they_are()
+    public async Task Non_UTF8_bytes_are_preserved()
     {
         byte[] comment = [(byte)'#', (byte)' ', 0xd7, 0xee, 0xb4, 0xf3, (byte)'\n'];
         byte[] password = [(byte)'g', (byte)'r', 0xfc, (byte)'n'];
@@ -186,10 +186,10 @@ public sealed class RedisConfTests : IDisposable
         await using var server = await RaftNodeProcess.StartAsync(File);
         using var connection = new TestConnection(server.Endpoint.Port);
 
-        Assert.Equal("OK", connection.Ask([.. new[] { "AUTH"u8.ToArray(), password }]).AsString());
-        Assert.Equal(password, connection.Ask("CONFIG GET requirepass").AsArray()[1].AsBytes().ToArray());
-        connection.Ask("CONFIG SET timeout 7");
-        Assert.Equal("OK", connection.Ask("CONFIG REWRITE").AsString());
+        Assert.Equal("OK", connection.Execute([.. new[] { "AUTH"u8.ToArray(), password }]).AsString());
+        Assert.Equal(password, connection.Execute("CONFIG GET requirepass").AsArray()[1].AsBytes().ToArray());
+        connection.Execute("CONFIG SET timeout 7");
+        Assert.Equal("OK", connection.Execute("CONFIG REWRITE").AsString());
 
         var written = System.IO.File.ReadAllBytes(File);
         Assert.True(written.AsSpan().StartsWith([.. comment, .. "requirepass "u8, .. password, (byte)'\n']));
@@ -197,7 +197,7 @@ public sealed class RedisConfTests : IDisposable
     }
 
     [Fact]
-    public void Patterns_of_files_may_be_about_their_folders_too()
+    public void Include_patterns_can_match_directories()
     {
         foreach (var name in (string[])["b/1.conf", "a/2.conf", "a/.hidden.conf", "c/3.txt"])
         {

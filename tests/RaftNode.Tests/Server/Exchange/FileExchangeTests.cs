@@ -35,15 +35,15 @@ public sealed class FileExchangeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Snapshots_travel_both_ways()
+    public async Task RDB_files_round_trip_between_RaftNode_and_Redis()
     {
         string expected;
-        await using (var ours = await StartOursAsync())
+        await using (var ours = await StartRaftNodeAsync())
         {
             using var connection = Connect(ours.Endpoint.Port);
             Fill(connection, 0, Keys);
             expected = Describe(connection);
-            Assert.Equal("OK", connection.Ask("SAVE").ToString());
+            Assert.Equal("OK", connection.Execute("SAVE").ToString());
         }
 
         Assert.Contains("RDB looks OK", await Tool.RunAsync("redis-check-rdb", [Snapshot]), StringComparison.Ordinal);
@@ -52,10 +52,10 @@ public sealed class FileExchangeTests : IDisposable
             using var connection = Connect(redis.Endpoint.Port);
             Assert.Equal(expected, Describe(connection));
             File.Delete(Snapshot);
-            Assert.Equal("OK", connection.Ask("SAVE").ToString());
+            Assert.Equal("OK", connection.Execute("SAVE").ToString());
         }
 
-        await using (var ours = await StartOursAsync())
+        await using (var ours = await StartRaftNodeAsync())
         {
             using var connection = Connect(ours.Endpoint.Port);
             Assert.Equal(expected, Describe(connection));
@@ -65,12 +65,12 @@ public sealed class FileExchangeTests : IDisposable
     [Theory]
     [InlineData("yes")]
     [InlineData("no")]
-    public async Task Logs_travel_both_ways(string hasRdbBase)
+    public async Task AOF_files_round_trip_between_RaftNode_and_Redis(string hasRdbBase)
     {
         // Disable automatic AOF rewrites, which would conflict with the rewrites that the test starts.
         string[] settings = ["--appendonly", "yes", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0", "--aof-use-rdb-preamble", hasRdbBase];
         string expected;
-        await using (var ours = await StartOursAsync(settings))
+        await using (var ours = await StartRaftNodeAsync(settings))
         {
             using var connection = Connect(ours.Endpoint.Port);
             Fill(connection, 0, Keys);
@@ -81,7 +81,7 @@ public sealed class FileExchangeTests : IDisposable
         }
 
         Assert.Contains("All AOF files and manifest are valid", await Tool.RunAsync("redis-check-aof", [Log]), StringComparison.Ordinal);
-        await using (var redis = await RedisProcess.StartAsync(TheirSettings(hasRdbBase)))
+        await using (var redis = await RedisProcess.StartAsync(RedisSettings(hasRdbBase)))
         {
             using var connection = Connect(redis.Endpoint.Port);
             Assert.Equal(expected, Describe(connection));
@@ -91,39 +91,39 @@ public sealed class FileExchangeTests : IDisposable
             await redis.StopAsync();
         }
 
-        await using (var ours = await StartOursAsync(settings))
+        await using (var ours = await StartRaftNodeAsync(settings))
         {
             using var connection = Connect(ours.Endpoint.Port);
             Assert.Equal(expected, Describe(connection));
         }
     }
 
-    private string[] TheirSettings(string hasRdbBase) =>
+    private string[] RedisSettings(string hasRdbBase) =>
         [$"dir {_folder.Path}", "appendonly yes", "appendfsync no", "auto-aof-rewrite-percentage 0", $"aof-use-rdb-preamble {hasRdbBase}"];
 
-    private Task<RaftNodeProcess> StartOursAsync(params string[] arguments) => InProcess.StartAsync(["--dir", _folder.Path, .. arguments]);
+    private Task<RaftNodeProcess> StartRaftNodeAsync(params string[] arguments) => InProcess.StartAsync(["--dir", _folder.Path, .. arguments]);
 
     private static TestConnection Connect(int port) => new(port, TimeSpan.FromMinutes(5));
 
     private void Fill(TestConnection connection, int first, int count)
     {
-        ManyKeys.Fill(connection, first, count);
-        ManyFunctions.Load(connection, _libraries, MoreLibraries);
+        SampleKeys.Fill(connection, first, count);
+        SampleFunctions.Load(connection, _libraries, MoreLibraries);
         _libraries += MoreLibraries;
     }
 
     private static string Describe(TestConnection connection)
     {
-        var digest = connection.Ask("DEBUG DIGEST").AsString();
+        var digest = connection.Execute("DEBUG DIGEST").AsString();
         Assert.NotEqual(new string('0', digest.Length), digest);
-        return $"{digest}\n{ManyFunctions.Describe(connection)}";
+        return $"{digest}\n{SampleFunctions.Describe(connection)}";
     }
 
     private static async Task RewriteAsync(TestConnection connection)
     {
-        Assert.StartsWith("Background append only file rewriting started", connection.Ask("BGREWRITEAOF").ToString(), StringComparison.Ordinal);
+        Assert.StartsWith("Background append only file rewriting started", connection.Execute("BGREWRITEAOF").ToString(), StringComparison.Ordinal);
         await Eventually.Is(
-            () => connection.Ask("INFO persistence").AsString() is var info
+            () => connection.Execute("INFO persistence").AsString() is var info
                 && info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)
                 && info.Contains("aof_last_bgrewrite_status:ok", StringComparison.Ordinal),
             TimeSpan.FromMinutes(5));

@@ -10,27 +10,27 @@ public sealed class FunctionPayloadTests
     [Theory]
     [InlineData("rdbcompression yes")]
     [InlineData("rdbcompression no")]
-    public async Task Libraries_travel_as_payloads_both_ways(string setting)
+    public async Task Function_payloads_round_trip_between_RaftNode_and_Redis(string setting)
     {
         using var ours = new InProcessServer(setting);
         await using var redis = await RedisProcess.StartAsync(setting);
         using var connection = ours.Connect();
-        using var asking = new TestConnection(redis.Endpoint.Port);
-        ManyFunctions.Load(connection, 0, Libraries);
-        var expected = ManyFunctions.Describe(connection);
+        using var redisConnection = new TestConnection(redis.Endpoint.Port);
+        SampleFunctions.Load(connection, 0, Libraries);
+        var expected = SampleFunctions.Describe(connection);
 
-        Move(connection, asking);
-        Assert.Equal(expected, ManyFunctions.Describe(asking));
+        Move(connection, redisConnection);
+        Assert.Equal(expected, SampleFunctions.Describe(redisConnection));
 
-        Move(asking, connection);
-        Assert.Equal(expected, ManyFunctions.Describe(connection));
+        Move(redisConnection, connection);
+        Assert.Equal(expected, SampleFunctions.Describe(connection));
     }
 
     /// <summary>Moves all function libraries from one server to another, replacing the target's libraries.</summary>
     private static void Move(TestConnection from, TestConnection to)
     {
-        var payload = from.Ask("FUNCTION DUMP").AsBytes();
-        Assert.Equal("OK", from.Ask("FUNCTION FLUSH").ToString());
-        Assert.Equal("OK", to.Ask(["FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), payload, "FLUSH"u8.ToArray()]).ToString());
+        var payload = from.Execute("FUNCTION DUMP").AsBytes();
+        Assert.Equal("OK", from.Execute("FUNCTION FLUSH").ToString());
+        Assert.Equal("OK", to.Execute(["FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), payload, "FLUSH"u8.ToArray()]).ToString());
     }
 }

@@ -10,7 +10,7 @@ public sealed class HttpRequestTests
     [InlineData("GET /metrics?name=a HTTP/1.0\r\n\r\n", "GET", "/metrics")]
     [InlineData("HEAD /health HTTP/1.1\n\n", "HEAD", "/health")]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 3\r\n\r\nabc", "POST", "/")]
-    public void Method_and_path_are_read_off_the_first_line(string text, string method, string path)
+    public void The_method_and_path_are_parsed_from_the_request_line(string text, string method, string path)
     {
         var state = HttpRequest.Read(Encoding.Latin1.GetBytes(text), out var request);
 
@@ -22,7 +22,7 @@ public sealed class HttpRequestTests
     [InlineData("")]
     [InlineData("GET /metrics HTTP/1.1\r\n")]
     [InlineData("GET /metrics HTTP/1.1\r\nHost: x\r\n")]
-    public void More_is_waited_for_until_the_empty_line(string text) =>
+    public void A_request_is_incomplete_until_the_empty_line(string text) =>
         Assert.Equal(HttpRequestState.Incomplete, HttpRequest.Read(Encoding.Latin1.GetBytes(text), out _));
 
     [Theory]
@@ -35,6 +35,6 @@ public sealed class HttpRequestTests
     [InlineData("GET /metrics HTTP/2.0\r\n\r\n")]
     [InlineData("GET /a b HTTP/1.1\r\n\r\n")]
     [InlineData("\0\0\0\n\n")]
-    public void What_is_no_HTTP_is_found_to_be_none(string text) =>
+    public void An_invalid_request_line_is_reported_as_malformed(string text) =>
         Assert.Equal(HttpRequestState.Malformed, HttpRequest.Read(Encoding.Latin1.GetBytes(text), out _));
 }

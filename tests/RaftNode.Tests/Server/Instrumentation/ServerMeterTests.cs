@@ -7,12 +7,12 @@ namespace RaftNode.Tests.Server.Instrumentation;
 public sealed class ServerMeterTests
 {
     [Fact]
-    public void The_instruments_tell_the_metrics_of_the_server()
+    public void The_instruments_report_the_server_metrics()
     {
         using var server = new InProcessServer();
         using var connection = server.Connect();
-        connection.Ask("SET a 1");
-        connection.Ask("SET b 1");
+        connection.Execute("SET a 1");
+        connection.Execute("SET b 1");
         var measured = new List<(string Name, double Value, string Tags)>();
         using var listener = new MeterListener
         {

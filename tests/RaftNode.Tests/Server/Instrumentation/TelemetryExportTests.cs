@@ -8,7 +8,7 @@ public sealed class TelemetryExportTests
     [InlineData("OTEL_SERVICE_NAME", "orders", "orders")]
     [InlineData("OTEL_RESOURCE_ATTRIBUTES", "service.name=orders,team=a", "orders")]
     [InlineData("OTEL_RESOURCE_ATTRIBUTES", "team=a", "raftnode")]
-    public async Task The_endpoint_of_one_signal_is_enough_and_the_name_that_is_set_counts(string variable, string value, string service)
+    public async Task A_traces_endpoint_alone_enables_export_with_the_configured_service_name(string variable, string value, string service)
     {
         await using var receiver = new OtlpReceiver();
         var environment = receiver.EnvironmentFor("").Where(pair => pair.Key is "OTEL_BSP_SCHEDULE_DELAY").ToDictionary();
@@ -20,7 +20,7 @@ public sealed class TelemetryExportTests
 
         await Eventually.Is(async () =>
         {
-            await RaftGroupServers.AskAsync(server, "ECHO", "hello");
+            await RaftGroupServers.SendAsync(server, "ECHO", "hello");
             return receiver.Spans.Count > 0;
         });
 

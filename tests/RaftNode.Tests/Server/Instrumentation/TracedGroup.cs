@@ -72,19 +72,19 @@ public sealed class TracedGroup : IAsyncLifetime
 
     /// <summary>Sends a command without trace context repeatedly, until the target server has exported a span for it.</summary>
     /// <returns>The service names of all servers that have exported a span for the command.</returns>
-    public async Task<IReadOnlyList<string>> AskUntilSeenAsync(RedisEndpoint? endpoint, params string[] command)
+    public async Task<IReadOnlyList<string>> SendUntilExportedAsync(RedisEndpoint? endpoint, params string[] command)
     {
         var server = _servers.Servers.Single(one => one.Endpoint == endpoint);
         string[] seen = [];
         await Eventually.Is(async () =>
         {
-            await RaftGroupServers.AskAsync(server, command);
+            await RaftGroupServers.SendAsync(server, command);
             seen = [.. _receiver.Spans.Where(span => span.Name == command[0]).Select(span => span.Service).Distinct()];
-            return seen.Contains(ServiceOf(endpoint));
+            return seen.Contains(GetServiceName(endpoint));
         });
         return seen;
     }
 
     /// <summary>Returns the OpenTelemetry service name of the server at the specified endpoint.</summary>
-    public string ServiceOf(RedisEndpoint? endpoint) => $"raft-{_servers.Servers.TakeWhile(server => server.Endpoint != endpoint).Count() + 1}";
+    public string GetServiceName(RedisEndpoint? endpoint) => $"raft-{_servers.Servers.TakeWhile(server => server.Endpoint != endpoint).Count() + 1}";
 }

@@ -17,38 +17,38 @@ namespace RaftNode.Tests.Server.Loop;
 public sealed class AcceptorTests
 {
     /// <summary>An address that can't be bound because it is reserved for documentation (RFC 5737).</summary>
-    private static readonly BindAddress Nowhere = new(IPAddress.Parse("192.0.2.1"), "192.0.2.1");
+    private static readonly BindAddress UnavailableAddress = new(IPAddress.Parse("192.0.2.1"), "192.0.2.1");
 
-    private static Authentication Anyone => new(new UserTable(), new DenialLog(new(), new StoreState(new RecordedEvents())), new());
+    private static Authentication NoAuthentication => new(new UserTable(), new DenialLog(new(), new StoreState(new RecordedEvents())), new());
 
     [Fact]
-    public void A_server_that_could_go_neither_forth_nor_back_moves_when_it_can()
+    public void The_acceptor_can_rebind_after_both_a_rebind_and_its_rollback_failed()
     {
-        var network = INetwork.OfThisSystem;
+        var network = INetwork.Default;
         using var poller = network.CreatePoller();
         var settings = new ServerSettings { Port = FreePorts.Next() };
         using var acceptor = new Acceptor(
-            network, poller, new SessionTable(), settings, new ServerStatistics(), new StoreState(new RecordedEvents()), Anyone,
+            network, poller, new SessionTable(), settings, new ServerStatistics(), new StoreState(new RecordedEvents()), NoAuthentication,
             NullLogger.Instance);
         acceptor.Listen();
-        settings.Bind = [Nowhere];
-        Assert.Throws<SocketException>(() => acceptor.Move([Nowhere], settings.Port));
+        settings.Bind = [UnavailableAddress];
+        Assert.Throws<SocketException>(() => acceptor.Rebind([UnavailableAddress], settings.Port));
 
-        acceptor.Move([BindAddress.Loopback], settings.Port);
+        acceptor.Rebind([BindAddress.Loopback], settings.Port);
 
         using var client = new TcpClient("127.0.0.1", settings.Port);
         Assert.True(client.Connected);
     }
 
     [Fact]
-    public void Who_has_hung_up_before_it_was_let_in_is_not_said_to_be_refused()
+    public void A_client_that_disconnects_before_accept_is_not_counted_as_rejected()
     {
-        var network = INetwork.OfThisSystem;
+        var network = INetwork.Default;
         using var poller = network.CreatePoller();
         var settings = new ServerSettings { Port = FreePorts.Next() };
         var (sessions, statistics, log) = (new SessionTable(), new ServerStatistics(), new RecordedLog());
         using var acceptor = new Acceptor(
-            network, poller, sessions, settings, statistics, new StoreState(new RecordedEvents()), Anyone, log);
+            network, poller, sessions, settings, statistics, new StoreState(new RecordedEvents()), NoAuthentication, log);
         acceptor.Listen();
 
         using (var client = new TcpClient("127.0.0.1", settings.Port) { LingerState = new LingerOption(enable: true, seconds: 0) })

@@ -20,10 +20,10 @@ public sealed class KeyPrefetchTests : IDisposable
     [Fact]
     public void A_pipeline_is_prefetched_once_the_database_is_large()
     {
-        Fill(KeyPrefetch.LeastKeys - 1);
+        Fill(KeyPrefetch.MinKeys - 1);
         AssertPrefetches(0, Gets(2));
 
-        Fill(KeyPrefetch.LeastKeys);
+        Fill(KeyPrefetch.MinKeys);
         AssertPrefetches(0, Gets(1));
         Assert.All([2, 16, 17, 1000], count => AssertPrefetches(count, Gets(count)));
     }
@@ -31,7 +31,7 @@ public sealed class KeyPrefetchTests : IDisposable
     [Fact]
     public void Requests_without_a_short_key_are_skipped_and_an_incomplete_one_ends_the_prefetch()
     {
-        Fill(KeyPrefetch.LeastKeys);
+        Fill(KeyPrefetch.MinKeys);
 
         AssertPrefetches(3, "*1\r\n$4\r\nPING\r\n" + Get(new string('k', 1000)) + Gets(4)[..^1]);
     }
@@ -50,7 +50,7 @@ public sealed class KeyPrefetchTests : IDisposable
         {
             var entry = Entry.Create(Encoding.ASCII.GetBytes($"key:{2 * _keys.Count}"), DataType.String, DataEncoding.Embedded, 0);
             _entries.Add(entry);
-            _keys.Add(entry.Block, HashIndex<EntryLayout>.HashOf(entry.Key));
+            _keys.Add(entry.Block, HashIndex<EntryLayout>.ComputeHash(entry.Key));
         }
     }
 }

@@ -19,19 +19,19 @@ public sealed class HttpGuardTests
     [InlineData("", "*2\r\n$5\r\nhost:\r\n$1\r\nx\r\n")]
     [InlineData("", "MULTI\r\nHost: x\r\nSET smuggled 1\r\nEXEC\r\n")]
     [InlineData("requirepass secret", "POST / HTTP/1.1\r\nHost: x\r\n\r\nAUTH secret\r\n")]
-    public void Nothing_behind_a_line_of_http_is_executed(string setting, string request)
+    public void No_command_after_an_HTTP_line_is_executed(string setting, string request)
     {
         using var server = new InProcessServer([setting]);
 
         Send(server.Port, request + Smuggled);
 
         using var connection = server.Connect();
-        connection.Ask("AUTH secret");
-        Assert.Equal(0, connection.Ask("EXISTS smuggled").AsInt64());
+        connection.Execute("AUTH secret");
+        Assert.Equal(0, connection.Execute("EXISTS smuggled").AsInt64());
     }
 
     [Fact]
-    public async Task A_follower_that_forwards_closes_too()
+    public async Task A_forwarding_follower_also_closes_HTTP_connections()
     {
         await using var group = await InProcess.FormGroupAsync(2, "--raft.follower-proxy", "yes");
         var leader = await group.LeaderAsync();
@@ -39,7 +39,7 @@ public sealed class HttpGuardTests
 
         Send(follower.Endpoint.Port, "SET forwarded 1\r\nPOST / HTTP/1.1\r\nHost: x\r\n\r\n" + Smuggled);
 
-        Assert.Equal(0, (await RaftGroupServers.AskAsync(follower, "EXISTS", "smuggled")).AsInt64());
+        Assert.Equal(0, (await RaftGroupServers.SendAsync(follower, "EXISTS", "smuggled")).AsInt64());
     }
 
     /// <summary>Sends the text and waits until the server closes the connection.</summary>

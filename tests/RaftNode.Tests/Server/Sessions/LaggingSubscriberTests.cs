@@ -46,7 +46,7 @@ public sealed class LaggingSubscriberTests
         Assert.Contains("cmd=ping", fields);
 
         void Publish(int number) =>
-            publisher.Ask([.. CommandRunner.Words("PUBLISH channel"), Encoding.ASCII.GetBytes($"{number}".PadRight(MessageBytes))]);
+            publisher.Execute([.. CommandRunner.Words("PUBLISH channel"), Encoding.ASCII.GetBytes($"{number}".PadRight(MessageBytes))]);
 
         long Field(string prefix) =>
             long.Parse(fields.Single(field => field.StartsWith(prefix, StringComparison.Ordinal))[prefix.Length..]);

@@ -7,7 +7,7 @@ public sealed class SessionTableTests
     private readonly SessionTable _table = new();
 
     [Fact]
-    public void After_a_storm_of_connections_those_who_are_left_are_visited_at_once()
+    public void Remaining_sessions_are_visited_immediately_after_a_mass_disconnect()
     {
         var all = Enumerable.Range(0, 1000).Select(_ => _table.Add(NullSocket.Instance, now: 0)).ToArray();
         Session[] left = [all[3], all[999]];
@@ -16,10 +16,10 @@ public sealed class SessionTableTests
             _table.Close(session);
         }
 
-        _table.Forget();
-        var place = 500;
+        _table.ReleaseClosed();
+        var cursor = 500;
         var visited = new List<Session>();
-        _table.Visit(ref place, count: 2, visited);
+        _table.Visit(ref cursor, count: 2, visited);
 
         Assert.Equal(left, visited.OrderBy(session => session.Id));
         Assert.Equal(left, _table.All);
@@ -27,22 +27,22 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void Everybody_is_visited_in_turn()
+    public void All_sessions_are_visited_in_turn()
     {
         var all = Enumerable.Range(0, 10).Select(_ => _table.Add(NullSocket.Instance, now: 0)).ToArray();
-        var place = 0;
+        var cursor = 0;
         var visited = new List<Session>();
 
         for (var i = 0; i < 5; i++)
         {
-            _table.Visit(ref place, count: 2, visited);
+            _table.Visit(ref cursor, count: 2, visited);
         }
 
         Assert.Equal(all, visited.OrderBy(session => session.Id));
     }
 
     [Fact]
-    public void A_session_is_found_by_its_number_until_it_is_closed()
+    public void A_session_is_found_by_its_ID_until_it_is_closed()
     {
         var (first, second) = (_table.Add(NullSocket.Instance, now: 0), _table.Add(NullSocket.Instance, now: 0));
 

@@ -5,7 +5,7 @@ using RaftNode.Store.Values;
 namespace RaftNode.Tests.Store.Keys;
 
 /// <summary>Tests that clearing a database defers freeing its memory, so that another thread can do it.</summary>
-[Collection(AloneCollection.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class ClearingTests : IStoreObserver
 {
     private readonly List<IStoredObject> _discarded = [];
@@ -20,7 +20,7 @@ public sealed class ClearingTests : IStoreObserver
     }
 
     [Fact]
-    public void No_memory_is_given_back_where_the_database_is_cleared()
+    public void Clear_defers_freeing_memory()
     {
         var before = Heap.UsedBytes;
         Fill(count: 1000);
@@ -31,18 +31,18 @@ public sealed class ClearingTests : IStoreObserver
         Assert.Equal(0, _database.Count);
         Assert.Equal(0, _database.ExpiringCount);
         Assert.InRange(Heap.UsedBytes, filled, long.MaxValue);
-        GiveBack();
+        FreeDiscarded();
         _database.Clear();
-        GiveBack();
+        FreeDiscarded();
         Assert.InRange(Heap.UsedBytes, 0, before);
     }
 
     [Fact]
-    public void Another_thread_gives_large_values_back_while_new_ones_come()
+    public void Another_thread_can_free_large_values_while_new_ones_are_added()
     {
         Fill(count: 5000);
         _database.Clear();
-        var thread = new Thread(GiveBack);
+        var thread = new Thread(FreeDiscarded);
 
         thread.Start();
         Fill(count: 20_000);
@@ -50,26 +50,26 @@ public sealed class ClearingTests : IStoreObserver
 
         for (var number = 0; number < 20_000; number++)
         {
-            Assert.Equal([number], MembersOf(number));
+            Assert.Equal([number], GetMembers(number));
         }
 
         _database.Clear();
-        GiveBack();
+        FreeDiscarded();
     }
 
     [Fact]
-    public void The_numbers_of_large_values_that_were_given_back_are_given_anew()
+    public void The_object_numbers_of_freed_values_are_reused()
     {
         Fill(count: 10);
-        var used = NumbersOfLarge(10);
+        var used = GetObjectNumbers(10);
         _database.Clear();
-        GiveBack();
+        FreeDiscarded();
 
         Fill(count: 10);
 
-        Assert.Equal(used.Order(), NumbersOfLarge(10).Order());
+        Assert.Equal(used.Order(), GetObjectNumbers(10).Order());
         _database.Clear();
-        GiveBack();
+        FreeDiscarded();
     }
 
     void IStoreObserver.Expired(Keyspace keyspace, ReadOnlySpan<byte> key) =>
@@ -88,20 +88,20 @@ public sealed class ClearingTests : IStoreObserver
         }
     }
 
-    private List<int> MembersOf(int number)
+    private List<int> GetMembers(int number)
     {
         var members = new List<int>();
-        SetValue.Of(_database.Find(BitConverter.GetBytes(number)), _state.Objects)
+        SetValue.From(_database.Find(BitConverter.GetBytes(number)), _state.Objects)
             .ForEach((member, _) => members.Add(int.Parse(member, System.Globalization.CultureInfo.InvariantCulture)));
         return members;
     }
 
-    private long[] NumbersOfLarge(int count) =>
+    private long[] GetObjectNumbers(int count) =>
         [.. Enumerable.Range(0, count).Select(number => _database.Find(BitConverter.GetBytes(number)).ObjectNumber)];
 
     private static byte[] Text(int number) => System.Text.Encoding.ASCII.GetBytes(number.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
-    private void GiveBack()
+    private void FreeDiscarded()
     {
         foreach (var value in _discarded)
         {

@@ -17,7 +17,7 @@ public sealed class EvictorTests
 
     public EvictorTests()
     {
-        _state = new StoreState(new RecordedEvents()) { Now = Start, Uses = new KeyUses(_settings, new Random(Seed)) };
+        _state = new StoreState(new RecordedEvents()) { Now = Start, AccessTracker = new KeyAccessTracker(_settings, new Random(Seed)) };
         _databases = [.. Enumerable.Range(0, 3).Select(number => new Keyspace(_state, number))];
         _evictor = new Evictor(_state, _databases, new Random(Seed));
     }
@@ -33,7 +33,7 @@ public sealed class EvictorTests
     [Theory]
     [InlineData(5, 0.84)]
     [InlineData(10, 0.915)]
-    public void Those_that_were_used_last_longest_ago_go_first(int samples, double expected)
+    public void LRU_evicts_the_least_recently_used_keys_first(int samples, double expected)
     {
         const int Old = 20_000;
         (_settings.Policy, _settings.Samples) = (EvictionPolicy.AllKeysLru, samples);
@@ -51,13 +51,13 @@ public sealed class EvictorTests
         }
 
         Assert.Equal(Old, _databases[0].Count);
-        var goneOfFirstHalf = Enumerable.Range(0, Old / 2).Count(i => !Has(_databases[0], $"old:{i}"));
-        Assert.InRange(goneOfFirstHalf / (Old / 2.0), expected, 1);
+        var evictedFromFirstHalf = Enumerable.Range(0, Old / 2).Count(i => !Has(_databases[0], $"old:{i}"));
+        Assert.InRange(evictedFromFirstHalf / (Old / 2.0), expected, 1);
         Assert.All(Enumerable.Range(0, Old / 2), i => Assert.True(Has(_databases[0], $"new:{i}")));
     }
 
     [Fact]
-    public void Those_that_are_used_least_often_go_first()
+    public void LFU_evicts_the_least_frequently_used_keys_first()
     {
         const int Keys = 10_000;
         const int Frequent = Keys / 10;
@@ -84,7 +84,7 @@ public sealed class EvictorTests
     }
 
     [Fact]
-    public void Those_that_would_expire_next_go_first()
+    public void Volatile_ttl_evicts_the_keys_that_expire_soonest_first()
     {
         const int Keys = 10_000;
         _settings.Policy = EvictionPolicy.VolatileTtl;
@@ -106,7 +106,7 @@ public sealed class EvictorTests
     [InlineData(nameof(EvictionPolicy.VolatileLfu))]
     [InlineData(nameof(EvictionPolicy.VolatileRandom))]
     [InlineData(nameof(EvictionPolicy.VolatileTtl))]
-    public void A_key_that_does_not_expire_stays_where_only_those_go_that_do(string policy)
+    public void Volatile_policies_never_evict_keys_without_a_TTL(string policy)
     {
         _settings.Policy = Enum.Parse<EvictionPolicy>(policy);
         for (var i = 0; i < 1000; i++)
@@ -129,7 +129,7 @@ public sealed class EvictorTests
     [InlineData(nameof(EvictionPolicy.AllKeysLru))]
     [InlineData(nameof(EvictionPolicy.AllKeysLfu))]
     [InlineData(nameof(EvictionPolicy.AllKeysRandom))]
-    public void All_keys_of_all_databases_go_in_the_end(string policy)
+    public void Allkeys_policies_eventually_evict_every_key_in_every_database(string policy)
     {
         _settings.Policy = Enum.Parse<EvictionPolicy>(policy);
         for (var i = 0; i < 3000; i++)
@@ -147,7 +147,7 @@ public sealed class EvictorTests
     }
 
     [Fact]
-    public void Nothing_goes_without_a_policy()
+    public void Noeviction_evicts_nothing()
     {
         Set(_databases[0], "a");
 
@@ -156,7 +156,7 @@ public sealed class EvictorTests
     }
 
     [Fact]
-    public void A_key_that_was_used_since_it_was_looked_at_is_not_the_next_to_go()
+    public void A_key_accessed_after_it_was_sampled_is_not_evicted_next()
     {
         (_settings.Policy, _settings.Samples) = (EvictionPolicy.AllKeysLru, 100);
         Set(_databases[0], "a");
@@ -177,7 +177,7 @@ public sealed class EvictorTests
     }
 
     [Fact]
-    public void Keys_that_are_gone_or_have_another_database_now_are_no_candidates()
+    public void Deleted_or_swapped_keys_are_no_longer_eviction_candidates()
     {
         (_settings.Policy, _settings.Samples) = (EvictionPolicy.AllKeysLru, 100);
         for (var i = 0; i < 50; i++)

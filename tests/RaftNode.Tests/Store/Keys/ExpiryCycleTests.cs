@@ -20,7 +20,7 @@ public sealed class ExpiryCycleTests
     }
 
     [Fact]
-    public void All_that_expired_goes_and_nothing_else()
+    public void The_cycle_deletes_all_expired_keys_and_no_others()
     {
         Fill(_databases[0], count: 10_000, expiresAt: 2_000);
         Fill(_databases[1], count: 500, expiresAt: 2_000);
@@ -41,10 +41,10 @@ public sealed class ExpiryCycleTests
     }
 
     [Fact]
-    public void A_key_that_is_only_hidden_makes_room_for_one_of_its_name()
+    public void A_write_replaces_an_expired_key_that_was_hidden_but_not_deleted()
     {
         Fill(_databases[0], count: 1, expiresAt: 2_000);
-        var key = _databases[0].PickLive(new Random(1)).Key.ToArray();
+        var key = _databases[0].PickRandom(new Random(1)).Key.ToArray();
         _state.Now = 3_000;
         _state.IsPaused = true;
         _state.IsReading = true;
@@ -59,7 +59,7 @@ public sealed class ExpiryCycleTests
     }
 
     [Fact]
-    public void It_asks_to_go_on_only_while_many_have_expired()
+    public void Step_requests_another_step_only_while_many_keys_are_expired()
     {
         Fill(_databases[0], count: 1_000, expiresAt: 2_000);
         Fill(_databases[0], count: 50, expiresAt: 9_000);
@@ -75,7 +75,7 @@ public sealed class ExpiryCycleTests
     }
 
     [Fact]
-    public void Hashes_whose_fields_have_all_ended_go_as_fast_as_keys()
+    public void Hashes_whose_fields_have_all_expired_are_deleted_as_fast_as_expired_keys()
     {
         for (var i = 0; i < 10_000; i++)
         {
@@ -83,7 +83,7 @@ public sealed class ExpiryCycleTests
             var fields = new FieldTable();
             fields.Set("f"u8, "v"u8);
             var entry = _databases[0].SetObject(_databases[0].Locate(key), key, DataType.Hash, DataEncoding.Table, fields);
-            HashValue.Of(entry, _state.Objects).SetEnd(_databases[0], "f"u8, 2_000);
+            HashValue.From(entry, _state.Objects).SetExpiry(_databases[0], "f"u8, 2_000);
         }
 
         _state.Now = 3_000;

@@ -24,7 +24,7 @@ public sealed class DoubleTextTests
     [InlineData(double.MaxValue, "1.7976931348623157e+308")]
     [InlineData(double.PositiveInfinity, "inf")]
     [InlineData(double.NegativeInfinity, "-inf")]
-    public void It_writes_seventeen_digits_as_the_c_library_does(double number, string text)
+    public void Format_writes_17_significant_digits_like_the_C_library(double number, string text)
     {
         Assert.Equal(text, Format(number));
         Assert.Equal(BitConverter.DoubleToInt64Bits(number), BitConverter.DoubleToInt64Bits(DoubleText.Parse(Bytes(text))));
@@ -36,7 +36,7 @@ public sealed class DoubleTextTests
     [InlineData(-4611686018427387904.0, "-4611686018427387904")]
     [InlineData(4611686018427387904.0 * 2, "9.2233720368547758e+18")]
     [InlineData(0.5, "0.5")]
-    public void A_listpack_has_whole_numbers_of_62_bits_plainly(double number, string text)
+    public void FormatPacked_writes_integers_of_up_to_62_bits_without_an_exponent(double number, string text)
     {
         var target = new byte[DoubleText.MaxBytes];
 
@@ -44,7 +44,7 @@ public sealed class DoubleTextTests
     }
 
     [Fact]
-    public void What_it_writes_reads_back_to_the_same_number()
+    public void Formatted_numbers_round_trip()
     {
         var random = new Random(3);
         for (var i = 0; i < 100_000; i++)
@@ -75,7 +75,7 @@ public sealed class DoubleTextTests
     [InlineData("0x1.00000000000008p0", 1)]
     [InlineData("0x1.00000000000008000000000000001p0", 1.0000000000000002)]
     [InlineData("0xffffffffffffffffffff", 1208925819614629174706176.0)]
-    public void It_reads_what_the_c_library_reads(string text, double number)
+    public void TryParse_accepts_the_same_formats_as_the_C_library(string text, double number)
     {
         Assert.True(DoubleText.TryParse(Bytes(text), out var read));
         Assert.Equal(number, read);
@@ -98,7 +98,7 @@ public sealed class DoubleTextTests
     [InlineData("0x1p99999")]
     [InlineData("0x1.8.8")]
     [InlineData("\u221e")]
-    public void It_refuses_what_is_no_number_or_out_of_range(string text) => Assert.False(DoubleText.TryParse(Bytes(text), out _));
+    public void TryParse_rejects_invalid_and_out_of_range_numbers(string text) => Assert.False(DoubleText.TryParse(Bytes(text), out _));
 
     [Theory]
     [InlineData("", 0)]
@@ -106,9 +106,9 @@ public sealed class DoubleTextTests
     [InlineData("1e400", double.PositiveInfinity)]
     [InlineData("-1e400", double.NegativeInfinity)]
     [InlineData("1e-400", 0)]
-    public void The_border_of_a_range_may_be_out_of_range(string text, double number)
+    public void A_range_bound_can_overflow_or_underflow(string text, double number)
     {
-        Assert.True(DoubleText.TryParseBorder(Bytes(text), out var read));
+        Assert.True(DoubleText.TryParseBound(Bytes(text), out var read));
         Assert.Equal(number, read);
     }
 
@@ -117,7 +117,7 @@ public sealed class DoubleTextTests
     [InlineData("1 ")]
     [InlineData("nan")]
     [InlineData("a")]
-    public void The_border_of_a_range_is_a_number(string text) => Assert.False(DoubleText.TryParseBorder(Bytes(text), out _));
+    public void A_non_numeric_range_bound_is_rejected(string text) => Assert.False(DoubleText.TryParseBound(Bytes(text), out _));
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 

@@ -8,7 +8,7 @@ public sealed class IntsetTests
     [InlineData(100)]
     [InlineData(40_000)]
     [InlineData(long.MaxValue)]
-    public void It_does_what_a_sorted_set_does(long widest)
+    public void An_intset_matches_a_SortedSet_under_random_operations(long widest)
     {
         var random = new Random(4);
         var model = new SortedSet<long>();
@@ -16,8 +16,8 @@ public sealed class IntsetTests
         for (var i = 0; i < 3_000; i++)
         {
             // Start with small values, so that the intset must upgrade to a wider encoding later.
-            var border = i < 200 ? 100 : widest;
-            var number = random.NextInt64(-border, border);
+            var bound = i < 200 ? 100 : widest;
+            var number = random.NextInt64(-bound, bound);
             Assert.Equal(model.Contains(number), intset.Contains(number));
             if (random.Next(3) == 0)
             {
@@ -48,6 +48,6 @@ public sealed class IntsetTests
     [InlineData("02000000 02000000 0100")]
     [InlineData("02000000 ffffff7f 0100")]
     [InlineData("0200")]
-    public void Bytes_that_are_no_intset_are_told(string bytes) =>
+    public void Validation_rejects_a_malformed_intset(string bytes) =>
         Assert.False(Intset.IsValid(Convert.FromHexString(bytes.Replace(" ", "", StringComparison.Ordinal))));
 }

@@ -11,28 +11,28 @@ public sealed class ListpackTests : IDisposable
     public void Dispose() => Listpack.Free(_listpack.Block);
 
     [Fact]
-    public void It_does_what_a_list_does()
+    public void A_listpack_matches_a_List_under_random_operations()
     {
         var random = new Random(3);
         var model = new List<string>();
         for (var i = 0; i < 20_000; i++)
         {
             var position = random.Next(model.Count + 1);
-            var place = position == model.Count ? _listpack.End : _listpack.Seek(position);
-            var value = AnyValue(random);
+            var offset = position == model.Count ? _listpack.End : _listpack.Seek(position);
+            var value = RandomValue(random);
             switch (random.Next(model.Count > 60 ? 5 : 3))
             {
                 case 0 or 1:
-                    _listpack = _listpack.Insert(place, Encoding.Latin1.GetBytes(value));
+                    _listpack = _listpack.Insert(offset, Encoding.Latin1.GetBytes(value));
                     model.Insert(position, value);
                     break;
                 case 2 when position < model.Count:
-                    _listpack = _listpack.Replace(place, Encoding.Latin1.GetBytes(value));
+                    _listpack = _listpack.Replace(offset, Encoding.Latin1.GetBytes(value));
                     model[position] = value;
                     break;
                 case > 2:
                     var count = Math.Min(random.Next(4), model.Count - position);
-                    _listpack = _listpack.Remove(place, count);
+                    _listpack = _listpack.Remove(offset, count);
                     model.RemoveRange(position, count);
                     break;
             }
@@ -65,7 +65,7 @@ public sealed class ListpackTests : IDisposable
     [InlineData("a", "81 61 02")]
     [InlineData("01", "82 30 31 03")]
     [InlineData("-0", "82 2d 30 03")]
-    public void A_value_has_the_bytes_that_redis_gives_it(string value, string bytes)
+    public void Values_are_encoded_exactly_as_in_Redis(string value, string bytes)
     {
         _listpack = _listpack.Append(Encoding.Latin1.GetBytes(value));
 
@@ -83,7 +83,7 @@ public sealed class ListpackTests : IDisposable
     [InlineData(16_384)]
     [InlineData(2_097_149)]
     [InlineData(2_097_152)]
-    public void Values_at_the_borders_of_encodings_are_found_from_both_ends(int length)
+    public void Values_at_encoding_boundaries_can_be_traversed_in_both_directions(int length)
     {
         var value = new string('x', length);
         foreach (var next in new[] { "first", value, "last" })
@@ -97,7 +97,7 @@ public sealed class ListpackTests : IDisposable
     }
 
     [Fact]
-    public void More_entries_than_its_header_can_count_are_counted()
+    public void Count_is_correct_beyond_the_limit_of_the_header_field()
     {
         const int Many = 70_000;
         for (var i = 0; i < Many; i++)
@@ -110,7 +110,7 @@ public sealed class ListpackTests : IDisposable
     }
 
     [Fact]
-    public void Every_other_entry_can_be_looked_through()
+    public void Find_can_skip_every_other_entry()
     {
         foreach (var value in new[] { "value", "1", "field", "value", "12", "2" })
         {
@@ -124,7 +124,7 @@ public sealed class ListpackTests : IDisposable
     }
 
     [Fact]
-    public void Bytes_that_were_tampered_with_are_told_from_a_listpack()
+    public void A_corrupt_listpack_is_either_rejected_or_safe_to_traverse()
     {
         foreach (var value in new[] { "one", "2", "three", "-70000", new string('x', 200) })
         {
@@ -157,16 +157,16 @@ public sealed class ListpackTests : IDisposable
     private static int Walk(Listpack listpack)
     {
         var count = 0;
-        for (var place = Listpack.First; place < listpack.End; place = listpack.Next(place))
+        for (var offset = Listpack.First; offset < listpack.End; offset = listpack.Next(offset))
         {
-            _ = Text(listpack, place);
+            _ = Text(listpack, offset);
             count++;
         }
 
         return count;
     }
 
-    private static string AnyValue(Random random) => random.Next(4) switch
+    private static string RandomValue(Random random) => random.Next(4) switch
     {
         0 => random.NextInt64(long.MinValue, long.MaxValue).ToString(CultureInfo.InvariantCulture),
         1 => (random.NextInt64(1L << random.Next(40)) - 5_000).ToString(CultureInfo.InvariantCulture),
@@ -174,18 +174,18 @@ public sealed class ListpackTests : IDisposable
         _ => new string((char)('a' + random.Next(26)), random.Next(5_000)),
     };
 
-    private static string Text(Listpack listpack, int place)
+    private static string Text(Listpack listpack, int offset)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-        return Encoding.Latin1.GetString(listpack[place].Text(scratch));
+        return Encoding.Latin1.GetString(listpack[offset].Text(scratch));
     }
 
     private List<string> Forwards()
     {
         var values = new List<string>();
-        for (var place = Listpack.First; place < _listpack.End; place = _listpack.Next(place))
+        for (var offset = Listpack.First; offset < _listpack.End; offset = _listpack.Next(offset))
         {
-            values.Add(Text(_listpack, place));
+            values.Add(Text(_listpack, offset));
         }
 
         return values;
@@ -194,9 +194,9 @@ public sealed class ListpackTests : IDisposable
     private List<string> Backwards()
     {
         var values = new List<string>();
-        for (var place = _listpack.Previous(_listpack.End); place >= 0; place = _listpack.Previous(place))
+        for (var offset = _listpack.Previous(_listpack.End); offset >= 0; offset = _listpack.Previous(offset))
         {
-            values.Add(Text(_listpack, place));
+            values.Add(Text(_listpack, offset));
         }
 
         return values;

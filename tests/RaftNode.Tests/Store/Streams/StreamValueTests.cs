@@ -6,7 +6,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Tests.Store.Streams;
 
-[Collection(AloneCollection.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class StreamValueTests
 {
     private readonly StoreSettings _settings = new() { StreamNodeMaxEntries = 7 };
@@ -16,7 +16,7 @@ public sealed class StreamValueTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void A_stream_has_what_a_sorted_list_would_have(int seed)
+    public void A_stream_matches_a_SortedList_under_random_operations(int seed)
     {
         var used = Heap.UsedBytes;
         var random = new Random(seed);
@@ -30,11 +30,11 @@ public sealed class StreamValueTests
             var isReverse = random.Next(2) == 0;
             var expected = model.Where(entry => entry.Key >= first && entry.Key <= last).Select(entry => $"{entry.Key} {entry.Value}");
 
-            Assert.Equal(isReverse ? expected.Reverse() : expected, Read(stream.Walk(first, last, isReverse)));
+            Assert.Equal(isReverse ? expected.Reverse() : expected, Read(stream.CreateCursor(first, last, isReverse)));
             Assert.Equal(model.Count, stream.Length);
             Assert.Equal(model.Keys.FirstOrDefault(), stream.FirstId);
             Assert.Equal(model.Keys.LastOrDefault(), stream.LastPresentId());
-            AssertCount(stream.Walk(first, last, isReverse), expected.Count(), limit: random.Next(1, 80));
+            AssertCount(stream.CreateCursor(first, last, isReverse), expected.Count(), limit: random.Next(1, 80));
         }
 
         Assert.InRange(stream.Nodes.Count, 2, int.MaxValue);
@@ -43,28 +43,28 @@ public sealed class StreamValueTests
     }
 
     [Fact]
-    public void A_copy_is_a_stream_of_its_own_with_its_groups()
+    public void A_copy_is_independent_and_includes_the_consumer_groups()
     {
         var stream = new StreamValue();
         Add(stream, 1, ["a", "1"]);
         var group = new StreamGroup("g"u8.ToArray(), StreamId.Zero, entriesRead: 0);
         stream.Groups.TryAdd(group);
-        group.Give(group.AddPending(new StreamId(1, 0)), group.TryAddConsumer("c"u8, seenAt: 5)!, deliveredAt: 6, deliveries: 1);
+        group.Deliver(group.AddPending(new StreamId(1, 0)), group.TryAddConsumer("c"u8, seenAt: 5)!, deliveredAt: 6, deliveries: 1);
 
         var copy = (StreamValue)stream.Copy();
         stream.Delete(new StreamId(1, 0));
         group.Remove(group.Consumers.All[0]);
 
-        Assert.Equal(["1-0 a=1"], Read(copy.Walk()));
+        Assert.Equal(["1-0 a=1"], Read(copy.CreateCursor()));
         var copied = copy.Groups.Find("g"u8)!;
-        Assert.Equal("c"u8, copied.OwnerOf(copied.Pending.Find(new StreamId(1, 0)))!.Name);
+        Assert.Equal("c"u8, copied.GetOwner(copied.Pending.Find(new StreamId(1, 0)))!.Name);
         Assert.Equal(0, group.Pending.Count);
         copy.Free();
         stream.Free();
     }
 
     [Fact]
-    public void An_id_has_one_before_it_and_one_after_it_but_for_the_first_and_the_last()
+    public void Stream_IDs_have_a_successor_and_predecessor_except_at_the_limits()
     {
         Assert.True(new StreamId(1, ulong.MaxValue).TryNext(out var next));
         Assert.Equal(new StreamId(2, 0), next);
@@ -92,7 +92,7 @@ public sealed class StreamValueTests
                 break;
             default:
                 var kept = Math.Max(0, model.Count - random.Next(12));
-                var removed = stream.Trim(new StreamTrim(kept, default, IsRough: false, Limit: 0));
+                var removed = stream.Trim(new StreamTrim(kept, default, IsApproximate: false, Limit: 0));
                 Assert.Equal(model.Count - kept, removed);
                 while (model.Count > kept)
                 {

@@ -23,7 +23,7 @@ public sealed class HashIndexTests : IDisposable
     }
 
     [Fact]
-    public void It_finds_what_a_dictionary_finds()
+    public void The_index_matches_a_Dictionary_under_random_operations()
     {
         var random = new Random(1);
         for (var i = 0; i < 200_000; i++)
@@ -47,27 +47,27 @@ public sealed class HashIndexTests : IDisposable
     }
 
     [Fact]
-    public void It_gives_its_buckets_back_when_keys_go()
+    public void The_index_shrinks_when_keys_are_removed()
     {
         Fill(10_000);
-        var most = _index.BucketCount;
+        var peakBuckets = _index.BucketCount;
         foreach (var key in _model.Keys.Skip(10).ToArray())
         {
             Remove(key);
         }
 
-        Assert.InRange(most, 10_000 / 7, 10_000);
+        Assert.InRange(peakBuckets, 10_000 / 7, 10_000);
         Assert.InRange(_index.BucketCount, 1, 10);
         Assert.All(_model, pair => Assert.Equal(pair.Value, Find(pair.Key)));
     }
 
     [Fact]
-    public void A_block_takes_the_place_of_one_with_the_same_key()
+    public void Replace_swaps_in_a_block_with_the_same_key()
     {
         Fill(100);
         var replaced = Entry.Create("7"u8, DataType.String, DataEncoding.Raw, 0).Block;
         var old = _model["7"];
-        _index.Replace(old, replaced, HashOf("7"));
+        _index.Replace(old, replaced, GetHash("7"));
         new Entry(old).Free();
         _model["7"] = replaced;
 
@@ -75,7 +75,7 @@ public sealed class HashIndexTests : IDisposable
     }
 
     [Fact]
-    public void A_scan_of_what_does_not_change_visits_each_once()
+    public void A_scan_of_an_unchanged_index_visits_each_key_once()
     {
         Fill(5_000);
         Scan(between: () => { });
@@ -87,7 +87,7 @@ public sealed class HashIndexTests : IDisposable
     [Theory]
     [InlineData(300, 30)]
     [InlineData(3_000, -30)]
-    public void A_scan_visits_all_that_stay_while_the_index_grows_or_shrinks(int stays, int change)
+    public void A_scan_visits_every_remaining_key_while_the_index_grows_or_shrinks(int stays, int change)
     {
         Fill(stays);
         var staying = _model.Values.ToHashSet();
@@ -118,35 +118,35 @@ public sealed class HashIndexTests : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_scan_once_visits_all_that_stay_exactly_once_and_knows_what_it_has_passed(int seed)
+    public void ScanOnce_visits_every_remaining_key_exactly_once_and_the_cursor_tracks_visited_keys(int seed)
     {
         var random = new Random(seed);
         Fill(500);
         var staying = _model.Keys.ToHashSet(StringComparer.Ordinal);
-        var passing = new List<string>();
+        var temporary = new List<string>();
         var cursor = 0UL;
         var isGrowing = true;
         var shrinks = 0;
         do
         {
-            var passed = staying.Where(key => ScanCursor.HasPassed(cursor, HashOf(key))).Select(key => _model[key]).ToHashSet();
-            Assert.Equal(passed, _visited.Where(block => staying.Contains(KeyOf(block))).ToHashSet());
+            var passed = staying.Where(key => ScanCursor.HasPassed(cursor, GetHash(key))).Select(key => _model[key]).ToHashSet();
+            Assert.Equal(passed, _visited.Where(block => staying.Contains(GetKey(block))).ToHashSet());
 
             cursor = _index.ScanOnce(cursor, _visited);
-            isGrowing = passing.Count == 0 || (isGrowing && passing.Count < 3_000);
+            isGrowing = temporary.Count == 0 || (isGrowing && temporary.Count < 3_000);
             var before = _index.BucketCount;
-            for (var i = random.Next(400); i > 0 && (isGrowing || passing.Count > 0); i--)
+            for (var i = random.Next(400); i > 0 && (isGrowing || temporary.Count > 0); i--)
             {
                 if (isGrowing)
                 {
-                    passing.Add($"passes {random.NextInt64()}");
-                    Add(passing[^1]);
+                    temporary.Add($"passes {random.NextInt64()}");
+                    Add(temporary[^1]);
                 }
                 else
                 {
-                    _visited.Remove(_model[passing[^1]]);
-                    Remove(passing[^1]);
-                    passing.RemoveAt(passing.Count - 1);
+                    _visited.Remove(_model[temporary[^1]]);
+                    Remove(temporary[^1]);
+                    temporary.RemoveAt(temporary.Count - 1);
                 }
             }
 
@@ -160,7 +160,7 @@ public sealed class HashIndexTests : IDisposable
     }
 
     [Fact]
-    public void Each_block_is_picked_as_often_as_any_other()
+    public void Random_picks_are_uniformly_distributed()
     {
         const int Blocks = 50;
         const int Picks = 50_000;
@@ -185,9 +185,9 @@ public sealed class HashIndexTests : IDisposable
         Assert.Empty(_visited);
     }
 
-    private static ulong HashOf(string key) => HashIndex<EntryLayout>.HashOf(Encoding.UTF8.GetBytes(key));
+    private static ulong GetHash(string key) => HashIndex<EntryLayout>.ComputeHash(Encoding.UTF8.GetBytes(key));
 
-    private static string KeyOf(Address block) => Encoding.UTF8.GetString(new Entry(block).Key);
+    private static string GetKey(Address block) => Encoding.UTF8.GetString(new Entry(block).Key);
 
     private void Fill(int count)
     {
@@ -200,18 +200,18 @@ public sealed class HashIndexTests : IDisposable
     private void Add(string key)
     {
         var block = Entry.Create(Encoding.UTF8.GetBytes(key), DataType.String, DataEncoding.Raw, 0).Block;
-        _index.Add(block, HashOf(key));
+        _index.Add(block, GetHash(key));
         _model.Add(key, block);
     }
 
     private void Remove(string key)
     {
         _model.Remove(key, out var block);
-        _index.Remove(block, HashOf(key));
+        _index.Remove(block, GetHash(key));
         new Entry(block).Free();
     }
 
-    private Address Find(string key) => _index.Find(Encoding.UTF8.GetBytes(key), HashOf(key));
+    private Address Find(string key) => _index.Find(Encoding.UTF8.GetBytes(key), GetHash(key));
 
     private void Scan(Action between)
     {

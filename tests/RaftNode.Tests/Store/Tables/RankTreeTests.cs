@@ -28,7 +28,7 @@ public sealed class RankTreeTests : IDisposable
     [InlineData(1)]
     [InlineData(50)]
     [InlineData(1_000_000)]
-    public void It_keeps_the_order_of_a_sorted_set_whatever_comes_and_goes(int scores)
+    public void The_tree_matches_a_SortedSet_under_random_operations(int scores)
     {
         var random = new Random(5);
         for (var i = 0; i < 60_000; i++)
@@ -54,7 +54,7 @@ public sealed class RankTreeTests : IDisposable
     }
 
     [Fact]
-    public void It_is_empty_again_when_all_have_gone()
+    public void The_tree_is_empty_and_usable_after_all_elements_are_removed()
     {
         for (var i = 0; i < 5_000; i++)
         {
@@ -73,7 +73,7 @@ public sealed class RankTreeTests : IDisposable
     }
 
     [Fact]
-    public void The_last_one_goes_and_comes_back_at_every_size()
+    public void The_last_element_can_be_removed_and_added_again_at_every_size()
     {
         for (var i = 0; i < 3_000; i++)
         {
@@ -108,14 +108,14 @@ public sealed class RankTreeTests : IDisposable
         {
             var rank = random.Next(expected.Length);
             var (score, member) = expected[rank];
-            Assert.Equal(rank, _tree.RankOf(score, Encoding.ASCII.GetBytes(member)));
-            Assert.Equal(expected[rank], ElementOf(_tree.At(rank)));
+            Assert.Equal(rank, _tree.GetRank(score, Encoding.ASCII.GetBytes(member)));
+            Assert.Equal(expected[rank], GetElement(_tree.At(rank)));
             Assert.Equal(expected.Count(element => element.Score < score), _tree.CountBelow(score, orEqual: false));
             Assert.Equal(expected.Count(element => element.Score <= score), _tree.CountBelow(score, orEqual: true));
         }
     }
 
-    private static (double Score, string Member) ElementOf(RankCursor cursor) =>
+    private static (double Score, string Member) GetElement(RankCursor cursor) =>
         (cursor.Score, Encoding.ASCII.GetString(new Entry(cursor.Block).Key));
 
     private List<(double Score, string Member)> Forwards()
@@ -123,7 +123,7 @@ public sealed class RankTreeTests : IDisposable
         var elements = new List<(double Score, string Member)>();
         for (var cursor = _tree.At(0); !cursor.IsEnd; cursor.MoveNext())
         {
-            elements.Add(ElementOf(cursor));
+            elements.Add(GetElement(cursor));
         }
 
         return elements;
@@ -134,7 +134,7 @@ public sealed class RankTreeTests : IDisposable
         var elements = new List<(double Score, string Member)>();
         for (var cursor = _tree.At(_tree.Count - 1); !cursor.IsEnd; cursor.MovePrevious())
         {
-            elements.Add(ElementOf(cursor));
+            elements.Add(GetElement(cursor));
         }
 
         return elements;

@@ -17,10 +17,10 @@ public sealed class SipHashTests
     [InlineData(8, 0x369095118d299a8e)]
     [InlineData(15, 0xd320d86d2a519956)]
     [InlineData(63, 0x9d199062b7bbb3a8)]
-    public void It_answers_what_the_paper_says(int length, ulong expected)
+    public void The_hash_matches_the_reference_vectors(int length, ulong expected)
     {
         var message = Enumerable.Range(0, length).Select(number => (byte)number).ToArray();
 
-        Assert.Equal(expected, SipHash.Of(message, Key0, Key1));
+        Assert.Equal(expected, SipHash.Compute(message, Key0, Key1));
     }
 }

@@ -27,7 +27,7 @@ public sealed class ListValueTests : IDisposable
     [InlineData(-1)]
     [InlineData(4)]
     [InlineData(1)]
-    public void It_does_what_a_list_does(int nodeSize)
+    public void A_list_value_matches_a_List_under_random_operations(int nodeSize)
     {
         _settings.ListMaxListpackSize = nodeSize;
         var random = new Random(nodeSize);
@@ -50,7 +50,7 @@ public sealed class ListValueTests : IDisposable
     }
 
     [Fact]
-    public void It_is_one_block_until_it_outgrows_a_node()
+    public void A_list_is_a_listpack_until_it_outgrows_one_node()
     {
         var value = new string('v', 100);
         for (var i = 0; i < 70; i++)
@@ -59,19 +59,19 @@ public sealed class ListValueTests : IDisposable
         }
 
         Assert.Equal(DataEncoding.Listpack, Encoding);
-        Assert.Equal("quicklist"u8, EncodingNames.NameOf(_database.Peek("list"u8)));
+        Assert.Equal("quicklist"u8, EncodingNames.GetName(_database.Peek("list"u8)));
         for (var i = 0; i < 20; i++)
         {
             Push(ListEnd.Left, value);
         }
 
         Assert.Equal(DataEncoding.Quicklist, Encoding);
-        Assert.Equal("quicklist"u8, EncodingNames.NameOf(_database.Peek("list"u8)));
+        Assert.Equal("quicklist"u8, EncodingNames.GetName(_database.Peek("list"u8)));
         Check(new Random(1));
     }
 
     [Fact]
-    public void A_value_of_any_length_is_an_element()
+    public void Elements_can_have_any_length()
     {
         foreach (var length in new[] { 100_000, 5, 9_000, 0, 8_000 })
         {
@@ -82,7 +82,7 @@ public sealed class ListValueTests : IDisposable
     }
 
     [Fact]
-    public void No_node_outgrows_its_size_by_what_replaces_its_elements()
+    public void Replacing_elements_does_not_grow_a_node_beyond_its_size_limit()
     {
         for (var i = 0; i < 100; i++)
         {

@@ -23,7 +23,7 @@ public sealed class PackedLimitTests : IDisposable
     [InlineData("HSET h a {0}{0}")]
     [InlineData("HSET h {0} b")]
     [InlineData("HSETNX h b {0}")]
-    public void A_hash_becomes_a_table(string request)
+    public void A_hash_converts_to_a_hash_table_at_the_packed_size_limit(string request)
     {
         var text = new string('x', 500);
         _runner.Run($"HSET h a {text}");
@@ -36,7 +36,7 @@ public sealed class PackedLimitTests : IDisposable
     }
 
     [Fact]
-    public void A_set_of_numbers_becomes_a_table_before_its_numbers_could_have_64_bits()
+    public void An_intset_converts_before_a_64_bit_upgrade_could_exceed_the_limit()
     {
         _runner.Run("SADD s " + string.Join(' ', Enumerable.Range(0, 125)));
         Assert.Equal("intset", _runner.Run("OBJECT ENCODING s").AsString());
@@ -48,7 +48,7 @@ public sealed class PackedLimitTests : IDisposable
     }
 
     [Fact]
-    public void A_node_of_a_stream_ends_before_it_is_too_long_and_an_entry_that_is_longer_is_refused()
+    public void A_stream_starts_a_new_node_at_the_limit_and_rejects_an_oversized_entry()
     {
         (_runner.Settings.StreamNodeMaxBytes, _runner.Settings.StreamNodeMaxEntries) = (0, 0);
         var text = new string('x', 500);
@@ -63,7 +63,7 @@ public sealed class PackedLimitTests : IDisposable
     [Theory]
     [InlineData("HSET {0} a {1} b {2}", "hashtable")]
     [InlineData("ZADD {0} 1 {1} 2 {2}", "skiplist")]
-    public void What_is_restored_becomes_one_too(string request, string encoding)
+    public void RESTORE_converts_a_listpack_that_exceeds_the_limit(string request, string encoding)
     {
         _runner.Settings.MaxPackedBytes = 10_000;
         _runner.Settings.ZsetMaxListpackValue = int.MaxValue;
@@ -78,7 +78,7 @@ public sealed class PackedLimitTests : IDisposable
     }
 
     [Fact]
-    public void The_smallest_number_for_the_size_of_a_node_is_as_good_as_any_below_the_last_that_means_something()
+    public void Lists_work_with_int_MinValue_as_the_node_size()
     {
         _runner.Settings.ListMaxListpackSize = int.MinValue;
 

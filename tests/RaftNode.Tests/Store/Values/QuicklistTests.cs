@@ -15,7 +15,7 @@ public sealed class QuicklistTests : IDisposable
     [InlineData(-1)]
     [InlineData(3)]
     [InlineData(1)]
-    public void It_does_what_a_list_does(int nodeSize)
+    public void A_quicklist_matches_a_List_under_random_operations(int nodeSize)
     {
         var random = new Random(7);
         for (var i = 0; i < 20_000; i++)

@@ -14,7 +14,7 @@ public sealed class RankedSetTests : IDisposable
     [InlineData(1)]
     [InlineData(20)]
     [InlineData(1_000_000)]
-    public void It_knows_scores_and_ranks_whatever_comes_moves_and_goes(int scores)
+    public void Scores_and_ranks_match_the_model_under_random_operations(int scores)
     {
         var random = new Random(9);
         for (var i = 0; i < 30_000; i++)
@@ -40,7 +40,7 @@ public sealed class RankedSetTests : IDisposable
     }
 
     [Fact]
-    public void A_score_that_keeps_the_place_of_its_member_is_found_as_well()
+    public void A_score_update_that_keeps_the_rank_is_applied()
     {
         for (var i = 0; i < 1_000; i++)
         {
@@ -88,8 +88,8 @@ public sealed class RankedSetTests : IDisposable
         var elements = new List<(string Member, double Score)>();
         for (var cursor = _set.At(0); !cursor.IsEnd; cursor.MoveNext())
         {
-            Assert.Equal(cursor.Score, RankedSet.ScoreOf(cursor.Block));
-            elements.Add((Encoding.ASCII.GetString(RankedSet.MemberOf(cursor.Block)), cursor.Score));
+            Assert.Equal(cursor.Score, RankedSet.GetScore(cursor.Block));
+            elements.Add((Encoding.ASCII.GetString(RankedSet.GetMember(cursor.Block)), cursor.Score));
         }
 
         Assert.Equal(ordered, elements);
@@ -99,7 +99,7 @@ public sealed class RankedSetTests : IDisposable
             var rank = random.Next(ordered.Count);
             var (member, score) = ordered[rank];
             var block = _set.Find(Bytes(member), out _);
-            Assert.Equal(rank, _set.RankOf(block));
+            Assert.Equal(rank, _set.GetRank(block));
             Assert.Equal(block, _set.At(rank).Block);
             Assert.Equal(ordered.Count(element => element.Score < score), _set.CountBelow(score, orEqual: false));
             Assert.Equal(ordered.Count(element => element.Score <= score), _set.CountBelow(score, orEqual: true));

@@ -19,7 +19,7 @@ public sealed class ZsetValueTests : IDisposable
 
     private Entry Entry => _database.Find("zset"u8);
 
-    private ZsetValue Zset => ZsetValue.Of(Entry, _state.Objects);
+    private ZsetValue Zset => ZsetValue.From(Entry, _state.Objects);
 
     public void Dispose() => _database.Clear();
 
@@ -27,7 +27,7 @@ public sealed class ZsetValueTests : IDisposable
     [InlineData(1_000)]
     [InlineData(20)]
     [InlineData(0)]
-    public void It_does_what_a_sorted_set_does(int maxListpackEntries)
+    public void A_sorted_set_matches_the_model_under_random_operations(int maxListpackEntries)
     {
         _settings.ZsetMaxListpackEntries = maxListpackEntries;
         Create();
@@ -54,7 +54,7 @@ public sealed class ZsetValueTests : IDisposable
     }
 
     [Fact]
-    public void It_is_a_listpack_up_to_so_many_members()
+    public void A_sorted_set_is_a_listpack_up_to_the_entry_limit()
     {
         Create();
         for (var i = 0; i < _settings.ZsetMaxListpackEntries; i++)
@@ -73,7 +73,7 @@ public sealed class ZsetValueTests : IDisposable
     [Theory]
     [InlineData(64, DataEncoding.Listpack)]
     [InlineData(65, DataEncoding.Skiplist)]
-    public void It_is_a_listpack_up_to_so_long_a_member(int length, object encoding)
+    public void A_sorted_set_is_a_listpack_up_to_the_member_length_limit(int length, object encoding)
     {
         Create();
         Set("a", 1);
@@ -84,7 +84,7 @@ public sealed class ZsetValueTests : IDisposable
     }
 
     [Fact]
-    public void It_is_no_listpack_that_would_be_too_long_for_a_file_whatever_its_settings_say()
+    public void A_sorted_set_converts_to_a_skiplist_at_the_packed_size_limit()
     {
         _settings.ZsetMaxListpackValue = int.MaxValue;
         _settings.MaxPackedBytes = 1_000;
@@ -99,7 +99,7 @@ public sealed class ZsetValueTests : IDisposable
     }
 
     [Fact]
-    public void A_result_that_would_be_too_long_for_a_file_is_stored_as_a_large_one()
+    public void A_result_above_the_packed_size_limit_is_stored_as_a_skiplist()
     {
         _settings.ZsetMaxListpackValue = int.MaxValue;
         _settings.MaxPackedBytes = 1_000;
@@ -113,7 +113,7 @@ public sealed class ZsetValueTests : IDisposable
     }
 
     [Fact]
-    public void A_listpack_is_laid_out_as_redis_does()
+    public void The_listpack_layout_matches_Redis()
     {
         Create();
         Set("b", 1.5);
@@ -134,7 +134,7 @@ public sealed class ZsetValueTests : IDisposable
     [InlineData(20, 5, DataEncoding.Listpack)]
     [InlineData(129, 5, DataEncoding.Skiplist)]
     [InlineData(3, 65, DataEncoding.Skiplist)]
-    public void A_result_is_stored_in_the_encoding_that_it_would_have_had(int count, int length, object encoding)
+    public void A_result_is_stored_in_the_encoding_that_matches_its_size(int count, int length, object encoding)
     {
         var result = new RankedSet();
         for (var i = 0; i < count; i++)
@@ -191,7 +191,7 @@ public sealed class ZsetValueTests : IDisposable
         var zset = Zset;
         var ordered = _model.Ordered;
         Assert.Equal(ordered.Count, zset.Count);
-        Assert.Equal(ordered, Elements(zset.Walk()));
+        Assert.Equal(ordered, Elements(zset.CreateCursor()));
         if (ordered.Count == 0)
         {
             return;
@@ -200,9 +200,9 @@ public sealed class ZsetValueTests : IDisposable
         var first = random.Next(ordered.Count);
         var range = new RankRange(first, random.Next(ordered.Count - first + 1));
         var expected = ordered.Skip(range.First).Take(range.Count).ToArray();
-        Assert.Equal(expected, Elements(zset.Walk(range)));
-        Assert.Equal(expected.Reverse(), Elements(zset.Walk(range, isReverse: true)));
-        Assert.Equal(first, zset.RankOf(zset.Find(Bytes(ordered[first].Member))));
+        Assert.Equal(expected, Elements(zset.CreateCursor(range)));
+        Assert.Equal(expected.Reverse(), Elements(zset.CreateCursor(range, isReverse: true)));
+        Assert.Equal(first, zset.GetRank(zset.Find(Bytes(ordered[first].Member))));
         var score = Scores[random.Next(Scores.Length)];
         Assert.Equal(ordered.Count(element => element.Score < score), zset.CountBelow(score, orEqual: false));
         Assert.Equal(ordered.Count(element => element.Score <= score), zset.CountBelow(score, orEqual: true));

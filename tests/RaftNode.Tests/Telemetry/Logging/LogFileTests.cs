@@ -13,7 +13,7 @@ public sealed class LogFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_file_that_would_get_too_long_is_put_aside_and_the_oldest_is_removed()
+    public void A_full_log_file_is_rotated_and_the_oldest_is_deleted()
     {
         var file = new LogFile(Path, _settings);
 
@@ -29,7 +29,7 @@ public sealed class LogFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_was_moved_away_is_begun_again()
+    public void A_log_file_that_was_moved_is_recreated()
     {
         var file = new LogFile(Path, _settings);
         file.Write("first\n"u8);
@@ -42,7 +42,7 @@ public sealed class LogFileTests : IDisposable
     }
 
     [Fact]
-    public void Without_old_files_it_begins_anew()
+    public void Rotation_discards_the_log_if_no_old_files_are_kept()
     {
         _settings.MaxOldFiles = 0;
         var file = new LogFile(Path, _settings);
@@ -55,7 +55,7 @@ public sealed class LogFileTests : IDisposable
     }
 
     [Fact]
-    public void A_length_of_zero_is_no_limit()
+    public void A_maximum_size_of_zero_disables_rotation()
     {
         _settings.MaxFileBytes = 0;
         var file = new LogFile(Path, _settings);
@@ -67,7 +67,7 @@ public sealed class LogFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_cannot_be_written_is_told_at_once()
+    public void Check_throws_if_the_log_file_cannot_be_written()
     {
         var file = new LogFile(System.IO.Path.Combine(_folder.Path, "absent", "server.log"), _settings);
 

@@ -16,7 +16,7 @@ public sealed class LogLineTests
             new EventId(158, "Loaded"),
             "10 keys were loaded",
             [new("Keys", 10L), new("Seconds", 0.25), new("IsWhole", true), new("FileName", "dump.rdb"), new("{OriginalFormat}", "{Keys} keys")],
-            problem: null));
+            exception: null));
 
         Assert.Equal(
             """{"time":"2026-01-02T02:04:05.067Z","level":"notice","event":"Loaded","message":"10 keys were loaded","data":{"keys":10,"seconds":0.25,"isWhole":true,"fileName":"dump.rdb"}}""" + "\n",
@@ -24,11 +24,11 @@ public sealed class LogLineTests
     }
 
     [Fact]
-    public void What_clients_have_a_say_in_stays_on_one_line_and_is_shortened()
+    public void Client_supplied_text_is_escaped_and_truncated()
     {
         var name = "a\n\"b\"\u0000" + new string('x', 5000);
 
-        var text = Encoding.UTF8.GetString(LogLine.Format(default, LogVerbosity.Warning, default, name, [new("Client", name)], problem: null));
+        var text = Encoding.UTF8.GetString(LogLine.Format(default, LogVerbosity.Warning, default, name, [new("Client", name)], exception: null));
 
         Assert.Equal(text.Length - 1, text.IndexOf('\n'));
         var line = JsonNode.Parse(text)!;
@@ -38,11 +38,11 @@ public sealed class LogLineTests
     }
 
     [Fact]
-    public void A_text_is_not_cut_within_a_character()
+    public void Truncation_does_not_split_a_surrogate_pair()
     {
         var text = new string('x', 1023) + "\U0001F600\U0001F600";
 
-        var line = JsonNode.Parse(LogLine.Format(default, LogVerbosity.Warning, default, text, values: null, problem: null))!;
+        var line = JsonNode.Parse(LogLine.Format(default, LogVerbosity.Warning, default, text, values: null, exception: null))!;
 
         Assert.Equal(new string('x', 1023) + "... (4 more characters)", (string)line["message"]!);
     }

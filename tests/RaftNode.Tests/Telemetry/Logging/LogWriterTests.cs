@@ -8,18 +8,18 @@ namespace RaftNode.Tests.Telemetry.Logging;
 public sealed class LogWriterTests
 {
     /// <summary>A line count that exceeds what the writer can buffer: 4,096 lines in the queue, plus 13,108 in the current batch.</summary>
-    private const int MoreThanAreKept = 20_000;
+    private const int OverflowLineCount = 20_000;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     [Fact]
-    public async Task Whoever_logs_goes_on_while_nothing_is_taken_and_what_is_lost_is_counted()
+    public async Task Logging_does_not_block_on_a_stalled_target_and_dropped_lines_are_counted()
     {
-        var target = new HeldTarget();
+        var target = new BlockingTarget();
         var writer = new LogWriter(count => Encoding.UTF8.GetBytes($"lost {count}\n"));
         writer.Start(target);
 
-        for (var i = 0; i < MoreThanAreKept; i++)
+        for (var i = 0; i < OverflowLineCount; i++)
         {
             writer.Add("line\n"u8.ToArray());
         }
@@ -28,16 +28,16 @@ public sealed class LogWriterTests
         target.Release();
 
         // The dropped lines may be reported in two messages if the writer took its first batch after some were already dropped.
-        await Eventually.Is(() => Task.FromResult(ToldLost(target.Text) == lost), Deadline);
+        await Eventually.Is(() => Task.FromResult(SumReportedLost(target.Text) == lost), Deadline);
         writer.Dispose();
-        Assert.InRange(lost, 1, MoreThanAreKept);
-        Assert.Equal(MoreThanAreKept - lost, target.Text.Split('\n').Count(line => line == "line"));
+        Assert.InRange(lost, 1, OverflowLineCount);
+        Assert.Equal(OverflowLineCount - lost, target.Text.Split('\n').Count(line => line == "line"));
     }
 
     [Fact]
-    public async Task Lines_that_fail_to_be_written_are_counted_and_the_next_are_written_again()
+    public async Task Failed_writes_are_counted_and_later_lines_are_still_written()
     {
-        var target = new HeldTarget { Fails = true };
+        var target = new BlockingTarget { Fails = true };
         target.Release();
         using var writer = new LogWriter(count => Encoding.UTF8.GetBytes($"lost {count}\n"));
         writer.Start(target);
@@ -51,9 +51,9 @@ public sealed class LogWriterTests
     }
 
     [Fact]
-    public void All_lines_are_written_before_the_end()
+    public void Dispose_writes_all_queued_lines()
     {
-        var target = new HeldTarget();
+        var target = new BlockingTarget();
         target.Release();
         var writer = new LogWriter(_ => []);
         writer.Add("before the start\n"u8.ToArray());
@@ -65,11 +65,11 @@ public sealed class LogWriterTests
         Assert.Equal("before the start\nlast\n", target.Text);
     }
 
-    private static long ToldLost(string text) =>
+    private static long SumReportedLost(string text) =>
         text.Split('\n').Where(line => line.StartsWith("lost ", StringComparison.Ordinal)).Sum(line => long.Parse(line["lost ".Length..], CultureInfo.InvariantCulture));
 
     /// <summary>A log target that blocks all writes until it is released.</summary>
-    private sealed class HeldTarget : ILogTarget
+    private sealed class BlockingTarget : ILogTarget
     {
         private readonly ManualResetEventSlim _isReleased = new();
         private readonly StringBuilder _text = new();

@@ -8,10 +8,10 @@ public sealed class ServerLogTests
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     [Fact]
-    public async Task A_run_tells_what_it_is_what_it_has_loaded_and_that_it_ends()
+    public async Task The_server_logs_its_configuration_readiness_and_shutdown()
     {
         await using var server = await RaftNodeProcess.StartAsync("--logfile", "server.log", "--appendonly", "yes");
-        var path = Path.Combine(server.Folder, "server.log");
+        var path = Path.Combine(server.DataDirectory, "server.log");
 
         await server.StopAsync();
 
@@ -21,7 +21,7 @@ public sealed class ServerLogTests
         Assert.Equal(server.ProcessId, (int)starting["data"]!["processId"]!);
         Assert.Equal(server.Endpoint.Port, (int)starting["data"]!["port"]!);
         Assert.Equal("standalone", (string)starting["data"]!["mode"]!);
-        Assert.Equal(server.Folder, (string)starting["data"]!["folder"]!);
+        Assert.Equal(server.DataDirectory, (string)starting["data"]!["folder"]!);
         Assert.Equal("append-only file, appendfsync everysec", (string)starting["data"]!["persistence"]!);
         Assert.Contains("Ready", lines.Select(line => (string)line["event"]!));
         Assert.Equal("SIGTERM", (string)Assert.Single(lines, line => (string)line["event"]! == "SignalReceived")["data"]!["signal"]!);
@@ -29,14 +29,14 @@ public sealed class ServerLogTests
     }
 
     [Fact]
-    public async Task The_level_is_set_while_the_server_runs()
+    public async Task The_log_level_can_be_changed_at_run_time()
     {
         await using var server = await RaftNodeProcess.StartAsync("--logfile", "server.log", "--loglevel", "warning");
-        var path = Path.Combine(server.Folder, "server.log");
+        var path = Path.Combine(server.DataDirectory, "server.log");
         using var connection = new Server.TestConnection(server.Endpoint.Port);
 
         await SendMalformedAsync(server);
-        Assert.Equal("OK", connection.Ask("CONFIG SET loglevel verbose").AsString());
+        Assert.Equal("OK", connection.Execute("CONFIG SET loglevel verbose").AsString());
         await SendMalformedAsync(server);
 
         await Eventually.Is(() => Task.FromResult(Read(path).Count > 0), Deadline);
@@ -54,7 +54,7 @@ public sealed class ServerLogTests
     private static async Task SendMalformedAsync(RaftNodeProcess server)
     {
         await using var client = await Server.TextClient.ConnectAsync(server.Endpoint);
-        await client.AskAsync("*1\r\n$-5");
+        await client.ExecuteAsync("*1\r\n$-5");
     }
 
     private static List<JsonNode> Read(string path) => [.. File.ReadAllLines(path).Select(line => JsonNode.Parse(line)!)];

@@ -5,18 +5,18 @@ namespace RaftNode.Tests.Telemetry.Metrics;
 public sealed class HealthReportTests
 {
     [Fact]
-    public void A_server_that_loads_its_data_does_not_serve()
+    public void A_loading_server_is_reported_as_unhealthy()
     {
-        var report = HealthReport.Of(ServerPhase.Loading, metrics: null);
+        var report = HealthReport.Create(ServerPhase.Loading, metrics: null);
 
         Assert.False(report.IsHealthy);
         Assert.Equal("loading", report.Status);
     }
 
     [Fact]
-    public void A_server_that_gives_no_figures_is_busy()
+    public void A_server_without_metrics_is_reported_as_busy()
     {
-        var report = HealthReport.Of(ServerPhase.Serving, metrics: null);
+        var report = HealthReport.Create(ServerPhase.Serving, metrics: null);
 
         Assert.False(report.IsHealthy);
         Assert.Equal("busy", report.Status);

@@ -5,7 +5,7 @@ namespace RaftNode.Tests.Telemetry.Metrics;
 public sealed class LatencyHistogramTests
 {
     [Fact]
-    public void A_percentile_is_within_one_percent_above_the_value_that_it_is()
+    public void A_percentile_is_at_most_one_percent_above_the_exact_value()
     {
         var random = new Random(7);
         var histogram = new LatencyHistogram();
@@ -23,7 +23,7 @@ public sealed class LatencyHistogramTests
     }
 
     [Fact]
-    public void Small_values_are_told_exactly_and_huge_ones_count_as_a_second()
+    public void Small_values_are_exact_and_huge_values_are_clamped_to_one_second()
     {
         var histogram = new LatencyHistogram();
         histogram.Add(1);

@@ -4,13 +4,13 @@ namespace RedisLib.IntegrationTests.Caching.Hybrid;
 public sealed class HybridCacheFailoverTests(RaftInstances instances) : IClassFixture<RaftInstances>
 {
     [Fact]
-    public async Task A_removal_by_the_next_leader_ends_copies_and_computations_from_the_time_of_the_dead_one()
+    public async Task A_removal_after_a_failover_invalidates_local_copies_and_factory_calls_from_before_it()
     {
         await instances.First.SetAsync("copy", "old");
         await instances.First.WarmAsync("copy", "old");
         var (call, result) = await instances.First.BeginAsync("computed");
 
-        await instances.Topology.LoseMasterAsync("key");
+        await instances.Topology.KillMasterAsync("key");
         await instances.Second.RemoveAsync(["computed", "copy"]);
 
         Assert.Equal("new", await instances.First.GetAsync("copy", "new"));

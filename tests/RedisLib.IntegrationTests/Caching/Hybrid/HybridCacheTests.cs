@@ -27,7 +27,7 @@ public abstract class HybridCacheTests(Instances instances)
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public async Task A_change_ends_the_copy_in_the_memory_of_another_instance(string change, HybridCacheEntryFlags flags)
+    public async Task A_change_invalidates_the_local_copy_in_another_instance(string change, HybridCacheEntryFlags flags)
     {
         await First.GetAsync(Key, "old", flags);
         await First.WarmAsync(Key, "old");
@@ -37,7 +37,7 @@ public abstract class HybridCacheTests(Instances instances)
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public async Task A_computation_that_began_before_a_change_serves_no_later_call(string change, HybridCacheEntryFlags flags)
+    public async Task A_factory_call_started_before_a_change_is_not_shared_with_later_callers(string change, HybridCacheEntryFlags flags)
     {
         var (early, result) = await First.BeginAsync(Key, flags);
         await ChangeAsync(change);
@@ -81,7 +81,7 @@ public abstract class HybridCacheTests(Instances instances)
     }
 
     [Fact]
-    public async Task The_removal_of_a_tag_leaves_the_entries_without_it()
+    public async Task Removing_a_tag_does_not_affect_entries_without_that_tag()
     {
         await First.SetAsync(Key, "stays", tags: ["a"]);
         await First.SetAsync($"{Key}2", "goes", tags: ["a", "b"]);
@@ -104,7 +104,7 @@ public abstract class HybridCacheTests(Instances instances)
     }
 
     [Fact]
-    public async Task Another_instance_takes_over_at_the_end_of_a_lease_and_the_old_owner_stores_nothing()
+    public async Task Another_instance_takes_over_when_a_lease_expires_and_the_old_owner_stores_nothing()
     {
         var (paused, result) = await First.BeginAsync(Key);
         var takeover = Second.BeginAsync(Key);
@@ -123,7 +123,7 @@ public abstract class HybridCacheTests(Instances instances)
     }
 
     [Fact]
-    public async Task A_failed_computation_frees_its_key_at_once()
+    public async Task A_failed_factory_call_releases_its_key_immediately()
     {
         var (call, result) = await First.BeginAsync(Key);
 
@@ -134,7 +134,7 @@ public abstract class HybridCacheTests(Instances instances)
     }
 
     [Fact]
-    public async Task An_entry_ends_at_its_time()
+    public async Task An_entry_expires_on_time()
     {
         await First.SetAsync(Key, "value", new() { Expiration = TimeSpan.FromMilliseconds(100) });
 
@@ -142,7 +142,7 @@ public abstract class HybridCacheTests(Instances instances)
     }
 
     [Fact]
-    public async Task Reads_of_another_instance_prolong_a_sliding_entry_up_to_its_absolute_time()
+    public async Task Reads_by_another_instance_renew_a_sliding_entry_up_to_its_absolute_expiration()
     {
         const long Minute = 60_000;
         var options = new HybridCacheEntryOptions { Expiration = TimeSpan.FromMinutes(130) };
@@ -165,7 +165,7 @@ public abstract class HybridCacheTests(Instances instances)
     }
 
     [Fact]
-    public async Task A_computed_entry_is_stored_for_its_sliding_time_and_a_quarter()
+    public async Task A_computed_entry_gets_a_TTL_of_its_sliding_expiration_plus_25_percent()
     {
         var options = new HybridCacheEntryOptions { Expiration = TimeSpan.FromDays(1) }.WithSlidingExpiration(TimeSpan.FromMinutes(40));
 

@@ -38,7 +38,7 @@ public abstract class Instances(RedisMode mode) : IAsyncLifetime
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         Topology.Configure(builder);
         builder.Configuration["Redis:OperationTimeout"] = builder.Configuration["Redis:CommandTimeout"] = "00:01:00";
-        builder.Services.Configure<OptionalCallOptions>(options => options.Timeout = TimeSpan.FromMinutes(1));
+        builder.Services.Configure<CircuitBreakerOptions>(options => options.Timeout = TimeSpan.FromMinutes(1));
         configure?.Invoke(builder);
         builder.AddRedisHybridCache("cache", "shop:");
         _hosts.Add(builder.Build());

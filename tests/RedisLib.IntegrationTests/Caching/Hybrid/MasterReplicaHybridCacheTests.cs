@@ -44,7 +44,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task Each_combination_of_flags_keeps_a_value_where_it_says()
+    public async Task Each_flag_combination_stores_the_value_in_the_expected_cache_levels()
     {
         for (var flags = None; flags < DisableUnderlyingData; flags++)
         {
@@ -60,7 +60,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task A_private_value_that_is_set_wins_over_an_earlier_computation()
+    public async Task Setting_a_local_only_value_overrides_an_earlier_factory_call()
     {
         var (call, result) = await First.BeginAsync(Key, DisableDistributedCache);
 
@@ -95,7 +95,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task The_options_and_serializers_of_the_framework_apply()
+    public async Task Options_and_serializers_registered_with_AddHybridCache_apply()
     {
         var cache = Instances.Start(builder => builder.Services
             .AddHybridCache(options => options.DefaultEntryOptions = new() { Expiration = TimeSpan.FromHours(1) })
@@ -108,7 +108,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task A_tag_outlasts_its_longest_entry()
+    public async Task A_tag_outlives_its_longest_lived_entry()
     {
         await First.SetAsync($"{Key}-before", 1, tags: [Key]);
         await First.SetAsync(Key, 1, new() { Expiration = TimeSpan.MaxValue }, [Key]);
@@ -119,7 +119,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task A_copy_is_read_again_after_its_local_time()
+    public async Task A_local_copy_is_reloaded_after_its_local_expiration()
     {
         await First.SetAsync(Key, "value");
         await First.WarmAsync(Key, "value");
@@ -132,7 +132,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task Keys_and_values_beyond_the_limits_are_logged_and_leave_no_old_value()
+    public async Task Oversized_keys_and_values_are_logged_and_leave_no_stale_value()
     {
         var logs = new RecordedLogs();
         var cache = Instances.Start(builder => builder.Services.AddSingleton<ILoggerFactory>(logs)
@@ -147,7 +147,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
         Assert.Equal(3, await cache.GetAsync(new string('k', 1025), 1) + await cache.GetAsync(new string('k', 1025), 2));
         Assert.All(
             ["MaximumPayloadBytes", "MaximumKeyLength", "AddSerializer"],
-            advice => Assert.Contains(logs.Entries, line => line.Text.Contains(advice)));
+            hint => Assert.Contains(logs.Entries, line => line.Text.Contains(hint)));
     }
 
     [Theory]
@@ -155,7 +155,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     [InlineData("value2", "", "1", 2)]
     [InlineData("value1", "damaged", "1", 2)]
     [InlineData("value1", "", "no number", 2)]
-    public async Task The_stored_format_is_read_and_any_other_is_replaced(string kind, string tags, string data, int expected)
+    public async Task An_entry_in_the_current_format_is_read_and_an_unreadable_entry_is_replaced(string kind, string tags, string data, int expected)
     {
         await Instances.ExecuteAsync("HSET", "shop:hybrid-tag:stored", "version", "v");
         await Instances.ExecuteAsync("HSET", StoredKey, "id", "i", "kind", kind, "tags", tags, "data", data, "sliding", 0);
@@ -177,7 +177,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task A_caller_computes_for_itself_when_one_claim_follows_the_other()
+    public async Task A_caller_runs_its_own_factory_if_others_keep_claiming_the_key()
     {
         await ClaimAsync();
         var call = First.GetAsync(Key, "own");
@@ -191,7 +191,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task A_computation_is_cancelled_with_its_last_caller()
+    public async Task A_factory_call_is_canceled_when_its_last_caller_cancels()
     {
         using CancellationTokenSource first = new(), second = new();
         var computation = CancellationToken.None;
@@ -258,7 +258,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     }
 
     [Fact]
-    public async Task The_distributed_cache_reads_from_memory_only_with_the_setting()
+    public async Task The_distributed_cache_uses_the_near_cache_only_if_it_is_enabled()
     {
         var plain = Instances.Build(builder => builder.AddRedisDistributedCache("cache"));
         var near = Instances.Build(builder =>

@@ -45,7 +45,7 @@ public sealed class ClusterAdministratorTests
     }
 
     [Fact]
-    public async Task Two_formed_clusters_are_not_joined()
+    public async Task Two_formed_clusters_are_not_merged()
     {
         await using var one = await ClusterServers.StartAsync(masters: 3, replicasPerMaster: 0);
         await using var two = await ClusterServers.StartAsync(masters: 3, replicasPerMaster: 0);
@@ -63,7 +63,7 @@ public sealed class ClusterAdministratorTests
     }
 
     [Fact]
-    public async Task A_plain_server_is_refused()
+    public async Task A_server_without_cluster_mode_is_rejected()
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 2);
         await using var administrator = TopologyAdministrator.Create(servers.Specification with { Mode = RedisMode.Cluster });

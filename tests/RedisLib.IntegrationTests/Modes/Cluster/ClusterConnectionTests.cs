@@ -8,9 +8,9 @@ namespace RedisLib.IntegrationTests.Modes.Cluster;
 public sealed class ClusterConnectionTests
 {
     [Fact]
-    public async Task Our_hash_slots_are_the_servers()
+    public async Task Client_hash_slots_match_CLUSTER_KEYSLOT()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
         string[] keys = ["", "key", "{user1000}.following", "foo{}{bar}", "foo{{bar}}zap", "foo{bar}{zap}", "ключ", "{}", "a{b", "}{"];
         foreach (var key in keys)
         {
@@ -23,7 +23,7 @@ public sealed class ClusterConnectionTests
     public async Task Keys_are_written_to_the_masters_of_their_slots_and_read_from_their_replicas()
     {
         await using var topology = await FormedTopology.CreateAsync(
-            await ClusterServers.StartAsync(password: "secret"), PatientOptions.Patiently);
+            await ClusterServers.StartAsync(password: "secret"), TestTimeouts.WithLongTimeouts);
         var masters = new HashSet<RedisEndpoint>();
         var readers = new HashSet<RedisEndpoint>();
         for (var i = 0; i < 50; i++)
@@ -45,9 +45,9 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
-    public async Task A_fill_counts_what_each_master_took()
+    public async Task FillAsync_reports_the_key_count_of_each_master()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
 
         var result = await topology.Cluster.FillAsync(3000);
 
@@ -57,7 +57,7 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
-    public async Task Writes_of_a_dead_shard_go_on_at_its_replica()
+    public async Task Writes_move_to_the_promoted_replica_when_a_master_dies()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         var before = (await topology.WriteAsync("after", "1")).ServedBy;
@@ -69,7 +69,7 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
-    public async Task Writes_of_a_shard_whose_master_stopped_answering_go_on_at_its_replica()
+    public async Task Writes_move_to_the_promoted_replica_when_a_master_stops_responding()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         var before = (await topology.WriteAsync("after", "1")).ServedBy;
@@ -79,7 +79,7 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
-    public async Task Nothing_is_written_to_a_paused_master_that_was_replaced_when_it_goes_on_and_reads_are_when_it_is_a_replica()
+    public async Task A_replaced_master_that_resumes_gets_no_writes_and_serves_reads_once_it_is_a_replica()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         var old = (await topology.WriteAsync("after", "1")).ServedBy;
@@ -92,7 +92,7 @@ public sealed class ClusterConnectionTests
         topology.Server(old).Pause();
         var now = await topology.WriteToAnotherMasterAsync(old);
         topology.Server(old).Resume();
-        var questions = await CountMapQuestionsAsync(topology.Server(old));
+        var requests = await CountSlotMapRequestsAsync(topology.Server(old));
         var masters = new HashSet<RedisEndpoint>();
         var written = 0;
         await Eventually.Is(
@@ -105,9 +105,9 @@ public sealed class ClusterConnectionTests
                 // from all nodes.
                 _ = await topology.Connection.DescribeAsync();
                 await topology.RunAsync(bystander, RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal"));
-                return await CountMapQuestionsAsync(topology.Server(old)) >= questions + 3;
+                return await CountSlotMapRequestsAsync(topology.Server(old)) >= requests + 3;
             },
-            what: "the client has requested the slot map from the old master several times");
+            expression: "the client has requested the slot map from the old master several times");
         Assert.Equal([now], masters);
         Assert.Equal("master", (await topology.RunAsync(old, RedisCommand.Create("ROLE"))).AsArray()[0].AsString());
         Assert.Empty((await topology.RunAsync(old, RedisCommand.Create("KEYS", "new:*"))).AsArray());
@@ -134,9 +134,9 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
-    public async Task A_replica_that_comes_back_empty_is_not_read_before_it_is_in_sync()
+    public async Task A_replica_that_restarts_empty_is_not_read_until_it_is_in_sync()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Briefly);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithShortTimeout);
         var master = (await topology.WriteAsync("key", "value")).ServedBy;
         await Eventually.Is(async () => await topology.Connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != master);
         var replica = (await topology.Connection.DescribeAsync()).Nodes.Single(node => node.MasterEndpoint == master && node.Role == NodeRole.Replica).Endpoint;
@@ -145,16 +145,16 @@ public sealed class ClusterConnectionTests
         // elapses.
         topology.Server(master).Pause();
         await topology.Server(replica).RestartAsync();
-        await Eventually.Is(async () => await AnswersAsync(replica));
+        await Eventually.Is(async () => await IsRespondingAsync(replica));
         var read = await Record.ExceptionAsync(async () => Assert.Equal("value", (await topology.Connection.ReadAsync("key")).Text));
 
         Assert.True(read is null or RedisUnavailableException, read?.ToString());
     }
 
     [Fact]
-    public async Task Keys_of_several_slots_are_refused_in_redis_own_words()
+    public async Task A_cross_slot_command_that_cannot_be_split_fails_with_CROSSSLOT()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
 
         var exception = await Assert.ThrowsAsync<RedisServerException>(
             async () => await topology.Connection.ExecuteAsync(RedisCommand.Create("MSETNX", "a", "1", "b", "2")));
@@ -164,9 +164,9 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
-    public async Task Every_answer_is_right_while_slots_move_under_a_running_client()
+    public async Task Every_reply_is_correct_during_live_slot_migration()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
         const string tag = "{moving}";
         const int keys = 40;
         for (var i = 0; i < keys; i++)
@@ -179,28 +179,28 @@ public sealed class ClusterConnectionTests
             await topology.RunAsync(server.Endpoint, RedisCommand.Create("CONFIG", "RESETSTAT"));
         }
 
-        var rounds = 0;
+        var passes = 0;
         using var stop = new CancellationTokenSource();
         var client = Task.Run(async () =>
         {
-            for (var round = 1; !stop.IsCancellationRequested; round++)
+            for (var pass = 1; !stop.IsCancellationRequested; pass++)
             {
-                Volatile.Write(ref rounds, round);
+                Volatile.Write(ref passes, pass);
                 for (var i = 0; i < keys; i++)
                 {
-                    await topology.WriteAsync($"{tag}{i}", $"{i}:{round}");
+                    await topology.WriteAsync($"{tag}{i}", $"{i}:{pass}");
                     var read = await topology.Connection.ExecuteAsync(RedisCommand.Create("GET", $"{tag}{i}"));
-                    Assert.Equal($"{i}:{round}", read.AsString());
+                    Assert.Equal($"{i}:{pass}", read.AsString());
                 }
             }
         });
         for (var move = 0; move < 4; move++)
         {
-            await MoveSlotAsync(topology, HashSlot.Of(tag), halfWay: async () =>
+            await MoveSlotAsync(topology, HashSlot.Of(tag), midway: async () =>
             {
                 // Let the client complete a full pass over the keys while they are split between the two masters.
-                var begun = Volatile.Read(ref rounds);
-                await Eventually.Is(() => client.IsCompleted || Volatile.Read(ref rounds) > begun + 1);
+                var begun = Volatile.Read(ref passes);
+                await Eventually.Is(() => client.IsCompleted || Volatile.Read(ref passes) > begun + 1);
             });
         }
 
@@ -211,20 +211,20 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
-    public async Task Five_hundred_redirections_at_once_ask_for_the_map_only_a_few_times()
+    public async Task Five_hundred_concurrent_redirections_cause_only_a_few_slot_map_requests()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
         const string tag = "{storm}";
         await MoveSlotAsync(topology, HashSlot.Of(tag));
-        var before = await CountMapQuestionsAsync(topology);
+        var before = await CountSlotMapRequestsAsync(topology);
 
         await Task.WhenAll(Enumerable.Range(0, 500).Select(i => topology.WriteAsync($"{tag}{i}", "x").AsTask()));
 
-        Assert.InRange(await CountMapQuestionsAsync(topology) - before, 0, 30);
+        Assert.InRange(await CountSlotMapRequestsAsync(topology) - before, 0, 30);
     }
 
     [Fact]
-    public async Task A_wrong_password_is_named_in_the_error()
+    public async Task A_wrong_password_is_reported_in_the_error()
     {
         await using var servers = await ClusterServers.StartAsync(replicasPerMaster: 0, password: "right");
         await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers) with { Password = "wrong" });
@@ -250,8 +250,8 @@ public sealed class ClusterConnectionTests
     /// <summary>Migrates a slot and its keys to another master, as live resharding does.</summary>
     /// <param name="topology">The cluster.</param>
     /// <param name="slot">The slot to migrate.</param>
-    /// <param name="halfWay">An optional callback that runs after the first batch of keys has been migrated.</param>
-    private static async Task MoveSlotAsync(FormedTopology topology, int slot, Func<Task>? halfWay = null)
+    /// <param name="midway">An optional callback that runs after the first batch of keys has been migrated.</param>
+    private static async Task MoveSlotAsync(FormedTopology topology, int slot, Func<Task>? midway = null)
     {
         var (source, target) = await ((ClusterServers)topology.Servers).OpenSlotAsync(slot);
         await using var from = new NodeConnection(new() { Endpoint = source });
@@ -272,33 +272,33 @@ public sealed class ClusterConnectionTests
                 await from.ExecuteAsync(RedisCommand.Create("MIGRATE", target.Host, target.Port, key.AsBytes(), 0, 5000));
             }
 
-            await (halfWay?.Invoke() ?? Task.CompletedTask);
-            halfWay = null;
+            await (midway?.Invoke() ?? Task.CompletedTask);
+            midway = null;
         }
 
         await to.ExecuteAsync(RedisCommand.Create("CLUSTER", "SETSLOT", slot, "NODE", targetId));
         await from.ExecuteAsync(RedisCommand.Create("CLUSTER", "SETSLOT", slot, "NODE", targetId));
     }
 
-    private static async Task<bool> AnswersAsync(RedisEndpoint endpoint)
+    private static async Task<bool> IsRespondingAsync(RedisEndpoint endpoint)
     {
         await using var node = new NodeConnection(new() { Endpoint = endpoint });
         await node.WaitUntilConnectedAsync();
         return !(await node.SendAsync(RedisCommand.Create("PING"))).IsError;
     }
 
-    private static async Task<long> CountMapQuestionsAsync(FormedTopology topology)
+    private static async Task<long> CountSlotMapRequestsAsync(FormedTopology topology)
     {
         var count = 0L;
         foreach (var server in topology.Servers.DataNodes)
         {
-            count += await CountMapQuestionsAsync(server);
+            count += await CountSlotMapRequestsAsync(server);
         }
 
         return count;
     }
 
-    private static Task<long> CountMapQuestionsAsync(RedisProcess server) => ReadCountAsync(server, "commandstats", "cmdstat_cluster|slots:calls=");
+    private static Task<long> CountSlotMapRequestsAsync(RedisProcess server) => ReadCountAsync(server, "commandstats", "cmdstat_cluster|slots:calls=");
 
     /// <summary>Returns the number of MOVED or ASK replies that the servers have sent since their statistics were reset.</summary>
     private static async Task<long> CountRedirectionsAsync(FormedTopology topology, string code)

@@ -13,10 +13,10 @@ public sealed class OpenSlotTests
     private const string Tag = "{open}";
 
     [Fact]
-    public async Task A_key_of_an_open_slot_is_found_wherever_it_is()
+    public async Task A_key_in_a_migrating_slot_is_found_on_either_master()
     {
         var servers = await ClusterServers.StartAsync();
-        await using var topology = await FormedTopology.CreateAsync(servers, PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(servers, TestTimeouts.WithLongTimeouts);
         await topology.WriteAsync($"{Tag}before", "stays");
         var (source, target) = await servers.OpenSlotAsync(HashSlot.Of(Tag));
 
@@ -36,10 +36,10 @@ public sealed class OpenSlotTests
     }
 
     [Fact]
-    public async Task An_open_slot_is_named_for_as_long_as_it_is_open()
+    public async Task A_migrating_slot_is_reported_until_it_is_stable()
     {
         var servers = await ClusterServers.StartAsync();
-        await using var topology = await FormedTopology.CreateAsync(servers, PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(servers, TestTimeouts.WithLongTimeouts);
         var slot = HashSlot.Of(Tag);
         await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Health == TopologyHealth.Healthy);
         var (source, target) = await servers.OpenSlotAsync(slot);
@@ -54,7 +54,7 @@ public sealed class OpenSlotTests
     }
 
     [Fact]
-    public async Task That_there_is_no_such_key_is_said_by_a_replica_while_its_master_is_dead()
+    public async Task A_replica_reports_a_missing_key_while_its_master_is_dead()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         var master = (await topology.WriteAsync(Tag, "value")).ServedBy;

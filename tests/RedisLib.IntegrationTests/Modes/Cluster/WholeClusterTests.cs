@@ -12,10 +12,10 @@ public sealed class WholeClusterTests
     private const int Keys = 50;
 
     /// <summary>Commands that have routing tips only in Redis versions newer than the test server.</summary>
-    private static readonly string[] OfNewerServers = ["acl|setuser", "acl|deluser", "acl|load", "acl|save", "config|resetstat", "config|rewrite", "latency|reset"];
+    private static readonly string[] CommandsWithNewerTips = ["acl|setuser", "acl|deluser", "acl|load", "acl|save", "config|resetstat", "config|rewrite", "latency|reset"];
 
     [Fact]
-    public async Task Who_runs_a_command_is_what_the_servers_own_tips_say()
+    public async Task Command_routing_matches_the_servers_command_tips()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = new NodeConnection(new() { Endpoint = server.Endpoint });
@@ -23,24 +23,24 @@ public sealed class WholeClusterTests
         var commands = (await connection.ExecuteAsync(RedisCommand.Create("COMMAND"))).AsArray().SelectMany(WithSubcommands).ToList();
 
         var differing = commands
-            .Where(command => !OfNewerServers.Contains(command.AsArray()[0].AsString()))
-            .Select(command => (Command: CommandOf(command), Tips: command.AsArray()[7].AsArray().Select(tip => tip.AsString()).ToList()))
-            .Where(command => SharedConnectionRules.Problem(command.Command) is null)
-            .Where(command => CommandPolicy.Of(command.Command) != PolicyOf(command.Command, command.Tips))
-            .Select(command => $"{command.Command.Name} {string.Join(' ', command.Tips)}: {CommandPolicy.Of(command.Command)}");
+            .Where(command => !CommandsWithNewerTips.Contains(command.AsArray()[0].AsString()))
+            .Select(command => (Command: ToCommand(command), Tips: command.AsArray()[7].AsArray().Select(tip => tip.AsString()).ToList()))
+            .Where(command => SharedConnectionRules.GetError(command.Command) is null)
+            .Where(command => CommandPolicy.Find(command.Command) != GetExpectedPolicy(command.Command, command.Tips))
+            .Select(command => $"{command.Command.Name} {string.Join(' ', command.Tips)}: {CommandPolicy.Find(command.Command)}");
 
         Assert.True(commands.Count > 300);
         Assert.Empty(differing);
         Assert.Equal(
             commands.Where(command => command.AsArray()[7].AsArray().Any(tip => tip.AsString() == "request_policy:multi_shard"))
-                .Select(command => CommandOf(command).Name).Except(["MSETNX"]),
-            commands.Select(command => SplitCommand.Of(CommandOf(command))?.Name).OfType<string>());
+                .Select(command => ToCommand(command).Name).Except(["MSETNX"]),
+            commands.Select(command => SplitCommand.TryCreate(ToCommand(command))?.Name).OfType<string>());
     }
 
     [Fact]
-    public async Task Keys_of_several_slots_get_the_replies_of_a_single_server_and_a_refused_part_hides_no_write()
+    public async Task Cross_slot_commands_behave_as_on_a_single_server_and_report_partial_writes()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
         string[] keys = [.. Enumerable.Range(0, 2000).Select(i => $"key:{i}"), "key:0"];
 
         Assert.Equal("OK", (await ExecuteAsync(topology, "MSET", [.. keys.SelectMany(key => new[] { key, key })])).AsString());
@@ -62,7 +62,7 @@ public sealed class WholeClusterTests
     [Fact]
     public async Task Keys_are_counted_listed_and_deleted_on_all_shards()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
         await ExecuteAsync(topology, "FLUSHALL");
         for (var i = 0; i < Keys; i++)
         {
@@ -98,7 +98,7 @@ public sealed class WholeClusterTests
     }
 
     [Fact]
-    public async Task SCAN_is_refused_since_a_cursor_is_that_of_one_node()
+    public async Task SCAN_is_rejected_because_a_cursor_is_specific_to_one_node()
     {
         await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.Cluster, Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next())] });
 
@@ -108,9 +108,9 @@ public sealed class WholeClusterTests
     }
 
     [Fact]
-    public async Task A_command_that_not_all_shards_have_run_is_not_reported_as_done()
+    public async Task A_broadcast_command_fails_if_a_shard_is_unavailable()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Briefly);
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithShortTimeout);
         var master = topology.Servers.DataNodes[2].Endpoint;
         var shard = (await topology.Connection.DescribeAsync()).Nodes.Where(node => node.Endpoint == master || node.MasterEndpoint == master).ToList();
         await Task.WhenAll(shard.Select(node => topology.Server(node.Endpoint).KillAsync()));
@@ -121,7 +121,7 @@ public sealed class WholeClusterTests
     }
 
     [Fact]
-    public async Task A_refusal_of_one_shard_does_not_hide_that_others_have_run_the_command()
+    public async Task A_command_that_one_shard_rejects_is_reported_as_possibly_applied()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         await topology.RunAsync(topology.Servers.DataNodes[0].Endpoint, RedisCommand.Create("ACL", "SETUSER", "default", "-flushall"));
@@ -138,10 +138,10 @@ public sealed class WholeClusterTests
     private static IEnumerable<RespValue> WithSubcommands(RespValue command) => [command, .. command.AsArray()[9].AsArray()];
 
     /// <summary>Creates a command from a <c>COMMAND</c> reply entry. Subcommand names have the form <c>config|set</c>.</summary>
-    private static RedisCommand CommandOf(RespValue command) =>
+    private static RedisCommand ToCommand(RespValue command) =>
         command.AsArray()[0].AsString().Split('|') is [var container, var name] ? RedisCommand.Create(container, name) : RedisCommand.Create(command.AsArray()[0].AsString());
 
-    private static CommandPolicy? PolicyOf(RedisCommand command, List<string> tips)
+    private static CommandPolicy? GetExpectedPolicy(RedisCommand command, List<string> tips)
     {
         if (command.Name == "PING" || (tips.Contains("response_policy:special") && command.Name is not ("SCAN" or "RANDOMKEY")))
         {

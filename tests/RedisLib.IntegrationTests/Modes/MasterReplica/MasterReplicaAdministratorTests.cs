@@ -25,7 +25,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task A_server_that_still_loads_is_waited_for_and_becomes_the_master_when_it_has_most()
+    public async Task Formation_waits_for_a_loading_server_and_makes_it_master_if_it_has_the_most_keys()
     {
         const int Keys = 50_000;
         await using var servers = await MasterReplicaServers.StartAsync();
@@ -33,13 +33,13 @@ public sealed class MasterReplicaAdministratorTests
         await other.WaitUntilConnectedAsync();
         await other.ExecuteAsync(RedisCommand.Create("DEBUG", "POPULATE", Keys / 2));
         await using var loading = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint, CommandTimeout = Eventually.DefaultDeadline });
-        await using var asking = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint });
+        await using var probe = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint });
         await loading.WaitUntilConnectedAsync();
         await loading.ExecuteAsync(RedisCommand.Create("DEBUG", "POPULATE", Keys));
         await loading.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "loading-process-events-interval-bytes", 1024));
         await loading.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "key-load-delay", 1));
         var reload = loading.ExecuteAsync(RedisCommand.Create("DEBUG", "RELOAD")).AsTask();
-        await Eventually.Is(async () => (await asking.SendAsync(RedisCommand.Create("PING"))).ErrorCode == "LOADING");
+        await Eventually.Is(async () => (await probe.SendAsync(RedisCommand.Create("PING"))).ErrorCode == "LOADING");
 
         await using var administrator = TopologyAdministrator.Create(
             servers.Specification with { LastInSync = [.. servers.DataNodes.Select(server => server.Endpoint)] });
@@ -47,7 +47,7 @@ public sealed class MasterReplicaAdministratorTests
 
         await reload;
         Assert.Equal([servers.DataNodes[1].Endpoint], (await administrator.DescribeAsync(CancellationToken.None)).Masters);
-        Assert.Equal(Keys, (await asking.ExecuteAsync(RedisCommand.Create("DBSIZE"))).AsInt64());
+        Assert.Equal(Keys, (await probe.ExecuteAsync(RedisCommand.Create("DBSIZE"))).AsInt64());
     }
 
     [Fact]
@@ -56,19 +56,19 @@ public sealed class MasterReplicaAdministratorTests
         await using var servers = await MasterReplicaServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
-        var wanted = servers.DataNodes[2].Endpoint;
+        var requested = servers.DataNodes[2].Endpoint;
 
-        var result = await administrator.FailOverAsync(wanted, CancellationToken.None);
+        var result = await administrator.FailOverAsync(requested, CancellationToken.None);
         await administrator.FormAsync(CancellationToken.None);
 
         var description = await administrator.DescribeAsync(CancellationToken.None);
-        Assert.Equal(new FailoverResult(servers.DataNodes[0].Endpoint, wanted), result);
-        Assert.Equal([wanted], description.Masters);
+        Assert.Equal(new FailoverResult(servers.DataNodes[0].Endpoint, requested), result);
+        Assert.Equal([requested], description.Masters);
         Assert.Equal(TopologyHealth.Healthy, description.Health);
     }
 
     [Fact]
-    public async Task A_replica_takes_over_from_a_dead_master_which_follows_it_when_it_comes_back()
+    public async Task A_replica_replaces_a_dead_master_and_the_old_master_rejoins_as_a_replica()
     {
         await using var servers = await MasterReplicaServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -87,7 +87,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task A_master_that_is_silent_for_a_moment_hands_over_when_it_answers_again()
+    public async Task A_failover_waits_for_a_briefly_unresponsive_master_and_loses_no_writes()
     {
         await using var servers = await MasterReplicaServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -103,43 +103,43 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task A_master_that_stays_silent_and_has_not_ended_is_not_replaced()
+    public async Task An_unresponsive_master_that_is_still_running_is_not_replaced()
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 1);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
         servers.DataNodes[0].Pause();
 
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(null, CancellationToken.None));
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(null, CancellationToken.None));
 
-        Assert.Contains($"{servers.DataNodes[0].Endpoint} has not responded", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"{servers.DataNodes[0].Endpoint} has not responded", error.Message, StringComparison.Ordinal);
         servers.DataNodes[0].Resume();
         await Eventually.Is(async () => (await administrator.DescribeAsync(CancellationToken.None)).Health == TopologyHealth.Healthy);
         Assert.Equal([servers.DataNodes[0].Endpoint], (await administrator.DescribeAsync(CancellationToken.None)).Masters);
     }
 
     [Fact]
-    public async Task A_promotion_by_hand_is_told_and_not_undone()
+    public async Task A_manual_promotion_is_reported_and_not_undone()
     {
         await using var servers = await MasterReplicaServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
-        await using var promoted = await FormAndPromoteByHandAsync(administrator, servers.DataNodes[1]);
+        await using var promoted = await FormAndPromoteManuallyAsync(administrator, servers.DataNodes[1]);
         await promoted.ExecuteAsync(RedisCommand.Create("SET", "key", "dear"));
 
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
 
         var (old, now) = (servers.DataNodes[0].Endpoint, servers.DataNodes[1].Endpoint);
-        Assert.Contains($"run REPLICAOF {old.Host} {old.Port} on {now}", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"run REPLICAOF {now.Host} {now.Port} on {old}", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"run REPLICAOF {old.Host} {old.Port} on {now}", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"run REPLICAOF {now.Host} {now.Port} on {old}", error.Message, StringComparison.Ordinal);
         Assert.Equal("dear", (await promoted.ExecuteAsync(RedisCommand.Create("GET", "key"))).AsString());
     }
 
     [Fact]
-    public async Task The_choice_between_two_masters_can_be_made_by_the_command_that_is_told()
+    public async Task The_suggested_REPLICAOF_command_resolves_a_conflict_between_two_masters()
     {
         await using var servers = await MasterReplicaServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
-        await using var promoted = await FormAndPromoteByHandAsync(administrator, servers.DataNodes[1]);
+        await using var promoted = await FormAndPromoteManuallyAsync(administrator, servers.DataNodes[1]);
         await promoted.ExecuteAsync(RedisCommand.Create("SET", "key", "dear"));
         await using var old = await ConnectAsync(servers.DataNodes[0]);
         await old.ExecuteAsync(RedisCommand.Create("REPLICAOF", promoted.Endpoint.Host, promoted.Endpoint.Port));
@@ -153,7 +153,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task A_master_that_came_back_and_took_a_write_before_it_was_made_a_replica_keeps_it()
+    public async Task An_old_master_that_accepted_a_write_after_restarting_is_not_overwritten()
     {
         await using var servers = await MasterReplicaServers.StartAsync(configLines: ["appendonly yes"]);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -173,11 +173,11 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task What_a_master_took_beside_one_that_was_promoted_by_hand_is_not_dropped_when_it_is_started_again()
+    public async Task Writes_that_an_old_master_accepted_after_a_manual_promotion_survive_its_restart()
     {
         await using var servers = await MasterReplicaServers.StartAsync(configLines: ["appendonly yes"]);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
-        await using var promoted = await FormAndPromoteByHandAsync(administrator, servers.DataNodes[1]);
+        await using var promoted = await FormAndPromoteManuallyAsync(administrator, servers.DataNodes[1]);
         await using var third = await ConnectAsync(servers.DataNodes[2]);
         await third.ExecuteAsync(RedisCommand.Create("REPLICAOF", promoted.Endpoint.Host, promoted.Endpoint.Port));
         await using var old = await ConnectAsync(servers.DataNodes[0]);
@@ -193,7 +193,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task Of_the_replicas_of_a_dead_master_the_one_that_has_most_takes_over()
+    public async Task The_most_up_to_date_replica_replaces_a_dead_master()
     {
         await using var servers = await MasterReplicaServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -218,7 +218,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task Where_several_hold_data_that_had_all_fallen_behind_each_is_told_with_its_keys_and_none_recommended()
+    public async Task If_only_stale_nodes_have_data_the_error_lists_their_key_counts_and_recommends_none()
     {
         await using var servers = await MasterReplicaServers.StartAsync();
         var nodes = servers.DataNodes.Select(node => node.Endpoint).ToArray();
@@ -228,14 +228,14 @@ public sealed class MasterReplicaAdministratorTests
         await third.ExecuteAsync(RedisCommand.Create("MSET", "a", "value", "b", "value"));
         await using var administrator = TopologyAdministrator.Create(servers.Specification with { LastInSync = nodes, LastCurrent = [nodes[0]] });
 
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
 
-        Assert.StartsWith($"Only {nodes[1]} (keys: 1) and {nodes[2]} (keys: 2) hold data, but that data was behind", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("run REPLICAOF with the address of the node to keep on all others", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"Only {nodes[1]} (keys: 1) and {nodes[2]} (keys: 2) hold data, but that data was behind", error.Message, StringComparison.Ordinal);
+        Assert.Contains("run REPLICAOF with the address of the node to keep on all others", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_replica_under_which_others_would_lose_their_data_is_refused_before_it_is_promoted()
+    public async Task A_replica_is_not_promoted_if_other_nodes_would_lose_their_data()
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 3);
         await using var full = await ConnectAsync(servers.DataNodes[0]);
@@ -251,9 +251,9 @@ public sealed class MasterReplicaAdministratorTests
         await servers.DataNodes[3].KillAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification with { DataNodes = [.. servers.Specification.DataNodes.Take(3)] });
 
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(copyOfEmptied.Endpoint, CancellationToken.None));
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(copyOfEmptied.Endpoint, CancellationToken.None));
 
-        Assert.Contains($"{copyOfFull.Endpoint} holds data", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"{copyOfFull.Endpoint} holds data", error.Message, StringComparison.Ordinal);
         Assert.Equal("slave", (await copyOfEmptied.ExecuteAsync(RedisCommand.Create("ROLE"))).AsArray()[0].AsString());
     }
 
@@ -268,20 +268,20 @@ public sealed class MasterReplicaAdministratorTests
             await two.FormAsync(CancellationToken.None);
         }
 
-        await using var stranger = new NodeConnection(new() { Endpoint = servers.DataNodes[2].Endpoint });
-        await stranger.WaitUntilConnectedAsync();
-        await stranger.SendBatchAsync([RedisCommand.Create("SELECT", database), RedisCommand.Create("SET", "key", "dear")]);
+        await using var outsider = new NodeConnection(new() { Endpoint = servers.DataNodes[2].Endpoint });
+        await outsider.WaitUntilConnectedAsync();
+        await outsider.SendBatchAsync([RedisCommand.Create("SELECT", database), RedisCommand.Create("SET", "key", "dear")]);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
 
         var exception = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
 
-        Assert.Contains(stranger.Endpoint.ToString(), exception.Message, StringComparison.Ordinal);
-        Assert.Contains($"run REPLICAOF {servers.DataNodes[0].Endpoint.Host} {servers.DataNodes[0].Endpoint.Port} on {stranger.Endpoint}", exception.Message, StringComparison.Ordinal);
-        Assert.Equal("dear", (await stranger.ExecuteAsync(RedisCommand.Create("GET", "key"))).AsString());
+        Assert.Contains(outsider.Endpoint.ToString(), exception.Message, StringComparison.Ordinal);
+        Assert.Contains($"run REPLICAOF {servers.DataNodes[0].Endpoint.Host} {servers.DataNodes[0].Endpoint.Port} on {outsider.Endpoint}", exception.Message, StringComparison.Ordinal);
+        Assert.Equal("dear", (await outsider.ExecuteAsync(RedisCommand.Create("GET", "key"))).AsString());
     }
 
     [Fact]
-    public async Task A_master_takes_no_writes_from_before_it_is_looked_at_until_it_is_a_replica()
+    public async Task Formation_pauses_writes_before_inspecting_a_master_and_resumes_them_after_REPLICAOF()
     {
         await using var servers = await MasterReplicaServers.StartAsync(configLines: ["slowlog-log-slower-than 0", "slowlog-max-len 1000"]);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -290,16 +290,16 @@ public sealed class MasterReplicaAdministratorTests
 
         await using var node = await ConnectAsync(servers.DataNodes[1]);
         var log = (await node.ExecuteAsync(RedisCommand.Create("SLOWLOG", "GET", 1000))).AsArray();
-        string[] looksAndChanges = ["CLIENT PAUSE", "INFO", "REPLICAOF", "CLIENT UNPAUSE"];
+        string[] expectedCommands = ["CLIENT PAUSE", "INFO", "REPLICAOF", "CLIENT UNPAUSE"];
         var commands = log.Reverse().Select(entry => string.Join(' ', entry.AsArray()[3].AsArray().Select(argument => argument.AsString())))
-            .Select(command => Array.Find(looksAndChanges, name => command.StartsWith(name, StringComparison.Ordinal)))
+            .Select(command => Array.Find(expectedCommands, name => command.StartsWith(name, StringComparison.Ordinal)))
             .OfType<string>()
             .SkipWhile(name => name != "CLIENT PAUSE");
-        Assert.Equal(looksAndChanges, commands.Distinct());
+        Assert.Equal(expectedCommands, commands.Distinct());
     }
 
     [Fact]
-    public async Task A_write_that_was_held_is_refused_by_the_replica()
+    public async Task A_paused_write_is_rejected_after_the_node_becomes_a_replica()
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 1);
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
@@ -318,7 +318,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task Of_new_servers_the_one_that_holds_data_becomes_the_master_whatever_its_place()
+    public async Task The_new_server_that_has_data_becomes_the_master_regardless_of_its_position()
     {
         await using var servers = await MasterReplicaServers.StartAsync();
         await using var holder = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint });
@@ -333,7 +333,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task A_dead_master_that_comes_back_with_its_data_follows_the_new_one()
+    public async Task A_dead_master_that_restarts_with_its_data_becomes_a_replica_of_the_new_master()
     {
         await using var servers = await MasterReplicaServers.StartAsync(configLines: ["appendonly yes"]);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -356,7 +356,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
-    public async Task A_wrong_password_is_told_at_once()
+    public async Task A_wrong_password_is_reported_immediately()
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 1, password: "right");
         await using var administrator = TopologyAdministrator.Create(servers.Specification with { Password = "wrong" });
@@ -365,7 +365,7 @@ public sealed class MasterReplicaAdministratorTests
         Assert.Contains("WRONGPASS", exception.Message, StringComparison.Ordinal);
     }
 
-    private static async Task<NodeConnection> FormAndPromoteByHandAsync(ITopologyAdministrator administrator, RedisProcess replica)
+    private static async Task<NodeConnection> FormAndPromoteManuallyAsync(ITopologyAdministrator administrator, RedisProcess replica)
     {
         await administrator.FormAsync(CancellationToken.None);
         var promoted = await ConnectAsync(replica);

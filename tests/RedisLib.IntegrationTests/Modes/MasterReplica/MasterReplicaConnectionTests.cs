@@ -10,7 +10,7 @@ public sealed class MasterReplicaConnectionTests
     public async Task Writes_go_to_the_master_and_reads_to_all_replicas()
     {
         await using var topology = await FormedTopology.CreateAsync(
-            await MasterReplicaServers.StartAsync(password: "secret"), PatientOptions.Patiently);
+            await MasterReplicaServers.StartAsync(password: "secret"), TestTimeouts.WithLongTimeouts);
 
         var write = await topology.WriteAsync("key", "value");
         foreach (var replica in topology.Servers.DataNodes.Skip(1))
@@ -46,7 +46,7 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task Reads_fall_back_to_the_master_when_no_replica_answers()
+    public async Task Reads_fall_back_to_the_master_when_no_replica_responds()
     {
         await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync());
         await topology.WriteAsync("key", "value");
@@ -74,7 +74,7 @@ public sealed class MasterReplicaConnectionTests
     public async Task Reads_between_writes_are_spread_over_all_replicas()
     {
         const int reads = 200;
-        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), TestTimeouts.WithLongTimeouts);
         foreach (var replica in topology.Servers.DataNodes.Skip(1))
         {
             await Eventually.Is(async () => (await topology.Connection.ReadAsync("key")).ServedBy == replica.Endpoint);
@@ -93,7 +93,7 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task No_write_goes_to_an_old_master_that_came_back_while_the_new_one_is_slow_to_answer()
+    public async Task Writes_do_not_go_to_a_restarted_old_master_while_the_new_master_is_slow()
     {
         await using var topology = await FormedTopology.CreateAsync(
             await MasterReplicaServers.StartAsync(), options => options with { CommandTimeout = TimeSpan.FromSeconds(10), OperationTimeout = TimeSpan.FromSeconds(10) });
@@ -116,7 +116,7 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task Nothing_is_written_to_a_paused_master_that_was_replaced_by_hand_when_it_goes_on()
+    public async Task A_manually_replaced_master_gets_no_writes_after_it_resumes()
     {
         await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync());
         var (old, now, other) = (topology.Servers.DataNodes[0], topology.Servers.DataNodes[1], topology.Servers.DataNodes[2]);
@@ -136,11 +136,11 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task Reads_go_on_from_replicas_while_the_master_is_dead_and_writes_say_so_in_time()
+    public async Task Replicas_serve_reads_and_writes_time_out_while_the_master_is_dead()
     {
-        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), PatientOptions.Briefly);
+        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), TestTimeouts.WithShortTimeout);
         await topology.WriteAsync("key", "value");
-        await topology.EveryReplicaHasAllAsync();
+        await topology.WaitForReplicationAsync();
 
         await topology.Servers.DataNodes[0].KillAsync();
         var failure = await Assert.ThrowsAsync<RedisUnavailableException>(async () =>
@@ -157,7 +157,7 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task A_dead_seed_among_good_ones_does_no_harm()
+    public async Task An_unreachable_seed_endpoint_does_not_prevent_connecting()
     {
         var dead = new RedisEndpoint("127.0.0.1", FreePorts.Next());
         await using var topology = await FormedTopology.CreateAsync(
@@ -169,7 +169,7 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task A_wrong_password_is_named_in_the_error()
+    public async Task A_wrong_password_is_reported_in_the_error()
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 1, password: "right");
         await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers) with { Password = "wrong" });
@@ -181,7 +181,7 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task A_write_to_a_stopped_master_ends_in_time_and_says_that_it_may_have_been_applied()
+    public async Task A_write_to_a_paused_master_times_out_and_reports_that_it_may_have_been_applied()
     {
         await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync());
         topology.Servers.DataNodes[0].Pause();
@@ -193,9 +193,9 @@ public sealed class MasterReplicaConnectionTests
     }
 
     [Fact]
-    public async Task An_error_of_the_server_is_handed_over_as_it_is()
+    public async Task A_server_error_is_passed_to_the_caller_unchanged()
     {
-        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), PatientOptions.Patiently);
+        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), TestTimeouts.WithLongTimeouts);
         await topology.Connection.ExecuteAsync(RedisCommand.Create("LPUSH", "list", "item"));
 
         var exception = await Assert.ThrowsAsync<RedisServerException>(

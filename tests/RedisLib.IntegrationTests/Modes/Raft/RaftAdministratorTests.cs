@@ -9,9 +9,9 @@ namespace RedisLib.IntegrationTests.Modes.Raft;
 public sealed class RaftAdministratorTests
 {
     [Fact]
-    public async Task Servers_become_a_group_that_all_of_them_vote_in()
+    public async Task Servers_form_a_group_in_which_every_node_is_a_voter()
     {
-        await using var servers = await InProcess.StartMembersAsync(3, "--requirepass", "secret");
+        await using var servers = await InProcess.StartNodesAsync(3, "--requirepass", "secret");
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
 
         await administrator.FormAsync(CancellationToken.None);
@@ -25,13 +25,13 @@ public sealed class RaftAdministratorTests
     }
 
     [Fact]
-    public async Task Forming_again_changes_nothing_not_even_after_all_were_restarted()
+    public async Task Forming_again_changes_nothing_even_after_all_nodes_restart()
     {
         await using var servers = await RaftGroupServers.StartAsync(3);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
         var group = await RaftGroupServers.InfoAsync(servers.Servers[0], "raft_dbid");
-        await RaftGroupServers.AskAsync(servers.Servers[0], "SET", "a", "1");
+        await RaftGroupServers.SendAsync(servers.Servers[0], "SET", "a", "1");
 
         await administrator.FormAsync(CancellationToken.None);
         foreach (var server in servers.Servers)
@@ -47,37 +47,37 @@ public sealed class RaftAdministratorTests
         await administrator.FormAsync(CancellationToken.None);
 
         Assert.Equal(group, await RaftGroupServers.InfoAsync(servers.Servers[2], "raft_dbid"));
-        Assert.Equal("1", (await RaftGroupServers.AskAsync(await servers.LeaderAsync(), "GET", "a")).AsString());
+        Assert.Equal("1", (await RaftGroupServers.SendAsync(await servers.LeaderAsync(), "GET", "a")).AsString());
         Assert.Equal("3", await RaftGroupServers.InfoAsync(servers.Servers[0], "raft_num_nodes"));
     }
 
     [Fact]
-    public async Task No_group_is_founded_while_one_is_down()
+    public async Task No_group_is_bootstrapped_while_a_server_is_down()
     {
-        await using var servers = await InProcess.StartMembersAsync(3);
+        await using var servers = await InProcess.StartNodesAsync(3);
         await servers.Servers[2].KillAsync();
-        await using var administrator = Impatient(servers);
+        await using var administrator = CreateWithShortTimeout(servers);
 
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
 
-        Assert.Contains($"{servers.Servers[2].Endpoint}", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"{servers.Servers[2].Endpoint}", error.Message, StringComparison.Ordinal);
         Assert.Equal("uninitialized", await RaftGroupServers.InfoAsync(servers.Servers[0], "raft_state"));
     }
 
     [Fact]
-    public async Task A_server_joins_a_group_that_has_one_down_and_the_group_is_degraded()
+    public async Task A_server_can_join_a_degraded_group_that_has_a_node_down()
     {
         await using var servers = await InProcess.FormGroupAsync();
         await servers.Servers[0].KillAsync();
         await servers.LeaderAsync();
-        var newcomer = await servers.AddServerAsync();
-        await using var administrator = Impatient(servers);
+        var newNode = await servers.AddServerAsync();
+        await using var administrator = CreateWithShortTimeout(servers);
 
         await administrator.FormAsync(CancellationToken.None);
 
         var description = await administrator.DescribeAsync(CancellationToken.None);
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains(newcomer.Endpoint, description.Replicas);
+        Assert.Contains(newNode.Endpoint, description.Replicas);
         Assert.Single(description.Problems);
         await servers.RestartAsync(servers.Servers[0]);
         await administrator.FormAsync(CancellationToken.None);
@@ -89,15 +89,15 @@ public sealed class RaftAdministratorTests
     }
 
     [Fact]
-    public async Task A_server_that_lost_its_data_takes_the_place_of_the_member_that_it_was()
+    public async Task A_server_that_lost_its_data_rejoins_as_a_new_node()
     {
-        await using var servers = await InProcess.StartMembersAsync(3);
+        await using var servers = await InProcess.StartNodesAsync(3);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
-        await RaftGroupServers.AskAsync(servers.Servers[0], "SET", "a", "1");
+        await RaftGroupServers.SendAsync(servers.Servers[0], "SET", "a", "1");
         var wiped = servers.Servers[2];
         await wiped.KillAsync();
-        foreach (var file in Directory.EnumerateFileSystemEntries(wiped.Folder).ToArray())
+        foreach (var file in Directory.EnumerateFileSystemEntries(wiped.DataDirectory).ToArray())
         {
             Delete(file);
         }
@@ -112,17 +112,17 @@ public sealed class RaftAdministratorTests
     }
 
     [Fact]
-    public async Task A_group_takes_a_server_in_and_lets_members_go_the_leader_and_a_dead_one_too()
+    public async Task Nodes_can_be_added_and_removed_including_the_leader_and_a_dead_node()
     {
         await using var servers = await InProcess.FormGroupAsync();
         await using var administrator = (IGroupAdministrator)TopologyAdministrator.Create(servers.Specification);
-        var newcomer = await servers.AddServerAsync();
+        var newNode = await servers.AddServerAsync();
         administrator.Expect([.. servers.Servers.Select(server => server.Endpoint)]);
         await administrator.FormAsync(CancellationToken.None);
         Assert.Equal(4, (await administrator.DescribeAsync(CancellationToken.None)).Nodes.Count(node => node.Raft is { IsVoting: true }));
         var leader = servers.Servers[0];
         Assert.Equal(leader, await servers.LeaderAsync());
-        await RaftGroupServers.AskAsync(leader, "SET", "a", "1");
+        await RaftGroupServers.SendAsync(leader, "SET", "a", "1");
 
         await administrator.RemoveAsync(leader.Endpoint, CancellationToken.None);
         await leader.KillAsync();
@@ -131,13 +131,13 @@ public sealed class RaftAdministratorTests
 
         var description = await administrator.DescribeAsync(CancellationToken.None);
         Assert.Equal(TopologyHealth.Healthy, description.Health);
-        Assert.Equal([servers.Servers[2].Endpoint, newcomer.Endpoint], description.Nodes.Select(node => node.Endpoint));
-        Assert.Equal("1", (await RaftGroupServers.AskAsync(await servers.LeaderAsync(), "GET", "a")).AsString());
+        Assert.Equal([servers.Servers[2].Endpoint, newNode.Endpoint], description.Nodes.Select(node => node.Endpoint));
+        Assert.Equal("1", (await RaftGroupServers.SendAsync(await servers.LeaderAsync(), "GET", "a")).AsString());
         await administrator.RemoveAsync(leader.Endpoint, CancellationToken.None);
     }
 
     [Fact]
-    public async Task The_lead_is_handed_to_the_one_that_is_named_or_to_any()
+    public async Task Leadership_is_transferred_to_the_requested_node_or_to_any_follower()
     {
         await using var servers = await InProcess.FormGroupAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -152,32 +152,32 @@ public sealed class RaftAdministratorTests
         Assert.Equal(TopologyHealth.Healthy, description.Health);
         Assert.Equal(third, any.OldMaster);
         Assert.NotEqual(third, any.NewMaster);
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(any.NewMaster, CancellationToken.None));
-        Assert.Contains("is already the leader", refusal.Message, StringComparison.Ordinal);
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(any.NewMaster, CancellationToken.None));
+        Assert.Contains("is already the leader", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Two_groups_are_not_merged_and_a_server_without_raft_is_refused()
+    public async Task Two_groups_are_not_merged_and_a_server_without_Raft_is_rejected()
     {
         await using var one = await InProcess.FormGroupAsync(1);
         await using var two = await InProcess.FormGroupAsync(1);
         await using var plain = await InProcess.StartAsync();
 
-        Assert.Contains("different Raft groups", await RefusalAsync(one.Servers[0].Endpoint, two.Servers[0].Endpoint), StringComparison.Ordinal);
-        Assert.Contains("raft.enabled", await RefusalAsync(one.Servers[0].Endpoint, plain.Endpoint), StringComparison.Ordinal);
+        Assert.Contains("different Raft groups", await GetFormErrorAsync(one.Servers[0].Endpoint, two.Servers[0].Endpoint), StringComparison.Ordinal);
+        Assert.Contains("raft.enabled", await GetFormErrorAsync(one.Servers[0].Endpoint, plain.Endpoint), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_wrong_password_is_told_at_once()
+    public async Task A_wrong_password_is_reported_immediately()
     {
-        await using var servers = await InProcess.StartMembersAsync(1, "--requirepass", "secret");
+        await using var servers = await InProcess.StartNodesAsync(1, "--requirepass", "secret");
         await using var administrator = TopologyAdministrator.Create(servers.Specification with { Password = "wrong" });
 
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
-        Assert.Contains("WRONGPASS", refusal.Message, StringComparison.Ordinal);
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
+        Assert.Contains("WRONGPASS", error.Message, StringComparison.Ordinal);
     }
 
-    private static async Task<string> RefusalAsync(params RedisEndpoint[] endpoints)
+    private static async Task<string> GetFormErrorAsync(params RedisEndpoint[] endpoints)
     {
         await using var administrator = TopologyAdministrator.Create(
             new TopologySpecification { Mode = RedisMode.Raft, DataNodes = [.. endpoints.Select(endpoint => new TopologyNode(endpoint))] });
@@ -185,7 +185,7 @@ public sealed class RaftAdministratorTests
     }
 
     /// <summary>Creates an administrator with a short timeout, so that tests don't wait a full minute for a server that is down.</summary>
-    private static RaftAdministrator Impatient(RaftGroupServers servers) =>
+    private static RaftAdministrator CreateWithShortTimeout(RaftGroupServers servers) =>
         new(servers.Specification, new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance)) { Timeout = TimeSpan.FromSeconds(10) };
 
     private static void Delete(string path)

@@ -8,7 +8,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task Writes_and_reads_go_to_the_leader()
     {
-        await using var group = await RaftGroup.CreateSteadyAsync();
+        await using var group = await RaftGroup.CreateStableAsync();
         var leader = await group.Servers.LeaderAsync();
 
         var written = await group.WriteAsync("key", "value");
@@ -22,9 +22,9 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
-    public async Task Pipelined_writes_of_a_key_keep_their_order_through_the_death_of_the_leader()
+    public async Task Pipelined_writes_to_a_key_keep_their_order_when_the_leader_dies()
     {
-        await using var group = await RaftGroup.CreateAsync(PatientOptions.Patiently);
+        await using var group = await RaftGroup.CreateAsync(TestTimeouts.WithLongTimeouts);
         await group.WriteAsync("key", "");
         var leader = await group.Servers.LeaderAsync();
         var numbers = Enumerable.Range(0, 400).ToList();
@@ -40,9 +40,9 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
-    public async Task One_member_is_enough_to_find_the_others()
+    public async Task One_endpoint_is_enough_to_discover_the_other_nodes()
     {
-        await using var group = await RaftGroup.CreateSteadyAsync();
+        await using var group = await RaftGroup.CreateStableAsync();
         var follower = group.Servers.Servers.First(server => server.Endpoint != group.Connection.MasterEndpoint);
         await using var connection = RedisConnection.Create(RaftGroup.OptionsFor(group.Servers) with { Endpoints = [follower.Endpoint] });
 
@@ -54,29 +54,29 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
-    public async Task Reads_from_replicas_are_answered_by_followers_and_see_every_write_that_was_acknowledged()
+    public async Task Replica_reads_are_served_by_followers_and_see_every_acknowledged_write()
     {
-        await using var group = await RaftGroup.CreateSteadyAsync(ReadPreference.Replica);
+        await using var group = await RaftGroup.CreateStableAsync(ReadPreference.Replica);
         var readers = new HashSet<RedisEndpoint>();
-        var readsOfFollowers = 0;
+        var followerReads = 0;
         for (var i = 0; i < 200; i++)
         {
             await group.WriteAsync("key", $"{i}");
             var read = await group.Connection.ReadAsync("key");
             Assert.Equal($"{i}", read.Text);
             readers.Add(read.ServedBy);
-            readsOfFollowers += read.ServedBy != read.Master ? 1 : 0;
+            followerReads += read.ServedBy != read.Master ? 1 : 0;
         }
 
         // On a busy machine, a follower may reply too late, in which case the leader serves the read.
-        Assert.InRange(readsOfFollowers, 100, 200);
+        Assert.InRange(followerReads, 100, 200);
         Assert.True(readers.Count >= 2);
     }
 
     [Fact]
-    public async Task Random_reads_are_answered_by_all_members()
+    public async Task Random_reads_are_served_by_all_nodes()
     {
-        await using var group = await RaftGroup.CreateSteadyAsync();
+        await using var group = await RaftGroup.CreateStableAsync();
         await group.WriteAsync("key", "value");
         var readers = new HashSet<RedisEndpoint>();
 
@@ -90,9 +90,9 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
-    public async Task Reads_from_replicas_fall_back_to_the_leader_when_no_follower_answers()
+    public async Task Replica_reads_succeed_while_a_follower_is_dead()
     {
-        await using var group = await RaftGroup.CreateSteadyAsync(ReadPreference.Replica);
+        await using var group = await RaftGroup.CreateStableAsync(ReadPreference.Replica);
         var leader = await group.Servers.LeaderAsync();
         await group.WriteAsync("key", "value");
         var followers = group.Servers.Servers.Where(server => server != leader).ToArray();
@@ -107,23 +107,23 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
-    public async Task Commands_on_the_server_itself_are_executed_though_they_cannot_be_numbered()
+    public async Task Server_commands_run_even_though_they_cannot_be_deduplicated()
     {
-        await using var group = await RaftGroup.CreateSteadyAsync();
+        await using var group = await RaftGroup.CreateStableAsync();
 
         Assert.Contains("raft_role:leader", (await group.RunAsync("RAFT.INFO")).AsString(), StringComparison.Ordinal);
         Assert.Contains("raft_role:leader", (await group.RunAsync("RAFT.INFO")).AsString(), StringComparison.Ordinal);
         Assert.Equal("PONG", (await group.RunAsync("PING")).AsString());
         Assert.Equal(1, (await group.RunAsync("INCR", "counter")).AsInt64());
         Assert.Equal("1", (await group.RunAsync("GET", "counter")).AsString());
-        var refusal = await Assert.ThrowsAsync<RedisServerException>(async () => await group.RunAsync("LPUSH", "counter", "x"));
-        Assert.Equal("WRONGTYPE", refusal.Code);
+        var error = await Assert.ThrowsAsync<RedisServerException>(async () => await group.RunAsync("LPUSH", "counter", "x"));
+        Assert.Equal("WRONGTYPE", error.Code);
     }
 
     [Fact]
-    public async Task A_group_without_a_majority_is_told_within_the_deadline_and_the_outcome_of_a_write_is_called_unknown()
+    public async Task Calls_time_out_without_a_quorum_and_a_write_reports_an_unknown_outcome()
     {
-        await using var group = await RaftGroup.CreateAsync(PatientOptions.Briefly);
+        await using var group = await RaftGroup.CreateAsync(TestTimeouts.WithShortTimeout);
         var leader = await group.Servers.LeaderAsync();
         await group.WriteAsync("key", "value");
         foreach (var server in group.Servers.Servers.Where(server => server != leader))

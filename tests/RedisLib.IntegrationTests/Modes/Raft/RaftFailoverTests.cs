@@ -9,12 +9,12 @@ namespace RedisLib.IntegrationTests.Modes.Raft;
 public sealed class RaftFailoverTests
 {
     private const int Writers = 8;
-    private const int Rounds = 3;
+    private const int Failovers = 3;
 
     /// <summary>A timeout that is longer than an election takes on a busy build machine, so that calls survive a failover.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    public enum Loss
+    public enum Fault
     {
         Kill,
         Pause,
@@ -22,29 +22,29 @@ public sealed class RaftFailoverTests
     }
 
     [Theory]
-    [InlineData(Loss.Kill)]
-    [InlineData(Loss.Pause)]
-    [InlineData(Loss.Transfer)]
+    [InlineData(Fault.Kill)]
+    [InlineData(Fault.Pause)]
+    [InlineData(Fault.Transfer)]
     [Trait("Duration", "Long")]
-    public async Task Every_increment_counts_once_across_failovers(Loss loss)
+    public async Task Every_increment_counts_once_across_failovers(Fault fault)
     {
-        await using var group = await RaftGroup.CreateAsync(Patient);
-        var calls = await WriteDuringAsync(group, loss, async (_, _) => await group.RunAsync("INCR", "counter"));
+        await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
+        var calls = await WriteDuringAsync(group, fault, async (_, _) => await group.RunAsync("INCR", "counter"));
 
         Assert.Equal($"{calls}", (await group.Connection.ReadAsync("counter")).Text);
         await Eventually.Is(async () => (await Task.WhenAll(group.Servers.Servers.Select(DigestAsync))).Distinct().Count() == 1);
     }
 
     [Theory]
-    [InlineData(Loss.Kill)]
-    [InlineData(Loss.Pause)]
-    [InlineData(Loss.Transfer)]
+    [InlineData(Fault.Kill)]
+    [InlineData(Fault.Pause)]
+    [InlineData(Fault.Transfer)]
     [Trait("Duration", "Long")]
-    public async Task No_acknowledged_write_is_lost_by_callers_with_little_patience(Loss loss)
+    public async Task No_acknowledged_write_is_lost_with_the_default_timeouts(Fault fault)
     {
         await using var group = await RaftGroup.CreateAsync();
         var acknowledged = new ConcurrentBag<string>();
-        await WriteDuringAsync(group, loss, async (writer, number) =>
+        await WriteDuringAsync(group, fault, async (writer, number) =>
         {
             try
             {
@@ -66,7 +66,7 @@ public sealed class RaftFailoverTests
     }
 
     [Fact]
-    public async Task A_write_on_its_way_to_a_paused_leader_is_answered_by_the_next_one()
+    public async Task A_pending_write_to_a_paused_leader_is_completed_by_the_new_leader()
     {
         await using var group = await RaftGroup.CreateAsync(options => options with { OperationTimeout = TimeSpan.FromHours(1), CommandTimeout = TimeSpan.FromHours(1) });
         await group.WriteAsync("key", "before");
@@ -83,10 +83,10 @@ public sealed class RaftFailoverTests
     [Fact]
     public async Task Reads_from_replicas_never_go_back_in_time_across_a_failover()
     {
-        await using var group = await RaftGroup.CreateAsync(options => Patient(options) with { ReadFrom = ReadPreference.Replica });
+        await using var group = await RaftGroup.CreateAsync(options => WithLongTimeout(options) with { ReadFrom = ReadPreference.Replica });
         var last = 0L;
         await group.WriteAsync("counter", "0");
-        for (var round = 0; round < Rounds; round++)
+        for (var iteration = 0; iteration < Failovers; iteration++)
         {
             var old = await group.Servers.LeaderAsync();
             await old.KillAsync();
@@ -100,37 +100,37 @@ public sealed class RaftFailoverTests
         }
     }
 
-    private static async Task<string> DigestAsync(RaftNodeProcess server) => (await RaftGroupServers.AskAsync(server, "DEBUG", "DIGEST")).AsString();
+    private static async Task<string> DigestAsync(RaftNodeProcess server) => (await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString();
 
-    private static RedisOptions Patient(RedisOptions options) => options with { OperationTimeout = Timeout };
+    private static RedisOptions WithLongTimeout(RedisOptions options) => options with { OperationTimeout = Timeout };
 
     /// <summary>
     /// Writes from several concurrent callers while the leader is repeatedly replaced, and returns the total number of calls.
     /// </summary>
-    private static async Task<int> WriteDuringAsync(RaftGroup group, Loss loss, Func<int, int, Task> write)
+    private static async Task<int> WriteDuringAsync(RaftGroup group, Fault fault, Func<int, int, Task> write)
     {
-        using var ending = new CancellationTokenSource();
+        using var stop = new CancellationTokenSource();
         var count = 0;
         var writers = Enumerable.Range(0, Writers).Select(writer => Task.Run(async () =>
         {
-            for (var number = 0; !ending.IsCancellationRequested; number++)
+            for (var number = 0; !stop.IsCancellationRequested; number++)
             {
                 await write(writer, number);
                 Interlocked.Increment(ref count);
             }
         })).ToArray();
-        for (var round = 0; round < Rounds; round++)
+        for (var iteration = 0; iteration < Failovers; iteration++)
         {
-            await GrowAsync();
-            await LoseAsync(group, loss);
-            await GrowAsync();
+            await WaitForWritesAsync();
+            await ReplaceLeaderAsync(group, fault);
+            await WaitForWritesAsync();
         }
 
-        await ending.CancelAsync();
+        await stop.CancelAsync();
         await Task.WhenAll(writers);
         return count;
 
-        Task GrowAsync()
+        Task WaitForWritesAsync()
         {
             var goal = Volatile.Read(ref count) + 50;
             return Eventually.Is(() => Volatile.Read(ref count) >= goal, Timeout);
@@ -138,19 +138,19 @@ public sealed class RaftFailoverTests
     }
 
     /// <summary>Kills or pauses the leader, or transfers leadership, then waits until the group has a new leader and is healthy.</summary>
-    private static async Task LoseAsync(RaftGroup group, Loss loss)
+    private static async Task ReplaceLeaderAsync(RaftGroup group, Fault fault)
     {
         var old = await group.Servers.LeaderAsync();
-        switch (loss)
+        switch (fault)
         {
-            case Loss.Kill:
+            case Fault.Kill:
                 await old.KillAsync();
                 await group.Servers.LeaderAsync(except: old);
                 await group.Servers.RestartAsync(old);
                 break;
-            case Loss.Pause:
+            case Fault.Pause:
                 old.Pause();
-                await LeaderBesideAsync(group, old);
+                await WaitForNewLeaderAsync(group, old);
                 old.Resume();
                 break;
             default:
@@ -165,6 +165,6 @@ public sealed class RaftFailoverTests
         await Eventually.Is(async () => (await group.Connection.DescribeAsync()).Health == TopologyHealth.Healthy);
     }
 
-    private static Task LeaderBesideAsync(RaftGroup group, RaftNodeProcess paused) =>
+    private static Task WaitForNewLeaderAsync(RaftGroup group, RaftNodeProcess paused) =>
         Eventually.Is(() => group.Connection.MasterEndpoint is { } leader && leader != paused.Endpoint);
 }

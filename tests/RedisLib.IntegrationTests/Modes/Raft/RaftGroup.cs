@@ -21,12 +21,12 @@ internal sealed class RaftGroup : IAsyncDisposable
     /// <summary>
     /// Creates a group with long election and client timeouts, so that stalls on a busy machine don't change the leader or fail calls.
     /// </summary>
-    public static async Task<RaftGroup> CreateSteadyAsync(ReadPreference? readFrom = null) => await ConnectAsync(
-        await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000"), options => options.Patiently() with { ReadFrom = readFrom });
+    public static async Task<RaftGroup> CreateStableAsync(ReadPreference? readFrom = null) => await ConnectAsync(
+        await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000"), options => options.WithLongTimeouts() with { ReadFrom = readFrom });
 
     /// <summary>Creates a group of separate RaftNode processes that use the default timeouts.</summary>
-    public static async Task<RaftGroup> CreateAsync(Func<RedisOptions, RedisOptions>? change = null, int count = 3) =>
-        await ConnectAsync(await RaftGroupServers.FormAsync(count), change);
+    public static async Task<RaftGroup> CreateAsync(Func<RedisOptions, RedisOptions>? configure = null, int count = 3) =>
+        await ConnectAsync(await RaftGroupServers.FormAsync(count), configure);
 
     public static RedisOptions OptionsFor(RaftGroupServers servers) => new()
     {
@@ -53,12 +53,12 @@ internal sealed class RaftGroup : IAsyncDisposable
         await Servers.DisposeAsync();
     }
 
-    private static async Task<RaftGroup> ConnectAsync(RaftGroupServers servers, Func<RedisOptions, RedisOptions>? change)
+    private static async Task<RaftGroup> ConnectAsync(RaftGroupServers servers, Func<RedisOptions, RedisOptions>? configure)
     {
         var options = OptionsFor(servers);
-        var connection = RedisConnection.Create(change?.Invoke(options) ?? options);
-        var isAlone = servers.Servers.Count == 1;
-        await Eventually.Is(() => connection.MasterEndpoint is not null && (isAlone || connection.ReplicaEndpoint is not null));
+        var connection = RedisConnection.Create(configure?.Invoke(options) ?? options);
+        var isSingleNode = servers.Servers.Count == 1;
+        await Eventually.Is(() => connection.MasterEndpoint is not null && (isSingleNode || connection.ReplicaEndpoint is not null));
         return new RaftGroup(servers, connection);
     }
 }

@@ -9,7 +9,7 @@ namespace RedisLib.IntegrationTests.Modes.Sentinel;
 public sealed class SentinelAdministratorTests
 {
     [Fact]
-    public async Task Servers_and_sentinels_become_a_watched_topology()
+    public async Task Servers_and_sentinels_form_a_monitored_topology()
     {
         await using var servers = await SentinelServers.StartAsync(password: "secret");
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -23,19 +23,19 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
-    public async Task A_failover_makes_the_wanted_replica_the_master_everywhere()
+    public async Task A_failover_promotes_the_requested_replica_and_all_sentinels_agree()
     {
         await using var servers = await SentinelServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
-        var wanted = servers.DataNodes[2].Endpoint;
+        var requested = servers.DataNodes[2].Endpoint;
 
-        var result = await administrator.FailOverAsync(wanted, CancellationToken.None);
+        var result = await administrator.FailOverAsync(requested, CancellationToken.None);
 
         var description = await administrator.DescribeAsync(CancellationToken.None);
-        Assert.Equal(new FailoverResult(servers.DataNodes[0].Endpoint, wanted), result);
-        Assert.Equal([wanted], description.Masters);
-        Assert.All(description.Nodes.Where(node => node.Role == NodeRole.Sentinel), node => Assert.Equal(wanted, node.MasterEndpoint));
+        Assert.Equal(new FailoverResult(servers.DataNodes[0].Endpoint, requested), result);
+        Assert.Equal([requested], description.Masters);
+        Assert.All(description.Nodes.Where(node => node.Role == NodeRole.Sentinel), node => Assert.Equal(requested, node.MasterEndpoint));
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class SentinelAdministratorTests
         await using var servers = await SentinelServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
-        var wanted = (await administrator.FailOverAsync(null, CancellationToken.None)).NewMaster;
+        var requested = (await administrator.FailOverAsync(null, CancellationToken.None)).NewMaster;
 
         foreach (var process in servers.DataNodes.Concat(servers.Sentinels))
         {
@@ -53,7 +53,7 @@ public sealed class SentinelAdministratorTests
 
         await administrator.FormAsync(CancellationToken.None);
 
-        Assert.Equal([wanted], (await administrator.DescribeAsync(CancellationToken.None)).Masters);
+        Assert.Equal([requested], (await administrator.DescribeAsync(CancellationToken.None)).Masters);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
-    public async Task A_master_whose_failover_is_no_longer_waited_for_takes_no_write_before_it_is_a_replica()
+    public async Task The_old_master_accepts_no_writes_after_the_caller_cancels_a_failover_in_progress()
     {
         await using var servers = await SentinelServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -96,11 +96,11 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
-    public async Task A_master_takes_writes_again_when_the_sentinel_that_was_to_replace_it_has_ended()
+    public async Task A_master_accepts_writes_again_if_the_sentinel_leading_the_failover_dies()
     {
         await using var servers = await SentinelServers.StartAsync();
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
-        await using var remaining = new RemainingFences();
+        await using var remaining = new PendingFences();
         await using (var administrator = TopologyAdministrator.Create(servers.Specification))
         {
             await administrator.FormAsync(CancellationToken.None);
@@ -125,7 +125,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
-    public async Task A_fence_that_could_not_be_removed_is_removed_when_its_master_answers_as_a_replica()
+    public async Task A_leftover_write_fence_is_removed_once_the_old_master_responds_as_a_replica()
     {
         await using var servers = await SentinelServers.StartAsync();
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
@@ -149,7 +149,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
-    public async Task A_preferred_replica_that_ends_hides_neither_success_nor_the_first_failure()
+    public async Task Restoring_replica_priorities_does_not_throw_if_the_preferred_replica_is_dead()
     {
         await using var servers = await SentinelServers.StartAsync();
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
@@ -168,7 +168,7 @@ public sealed class SentinelAdministratorTests
     [Theory]
     [InlineData("min-replicas-to-write 1", "min-replicas-max-lag 0", "1", "0")]
     [InlineData("min-replicas-to-write 0", "min-replicas-max-lag 7", "0", "7")]
-    public async Task A_failover_leaves_a_servers_settings_as_they_were(string replicasLine, string lagLine, string replicas, string lag)
+    public async Task A_failover_preserves_the_servers_settings(string replicasLine, string lagLine, string replicas, string lag)
     {
         await using var servers = await SentinelServers.StartAsync(configLines: [replicasLine, lagLine]);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -184,7 +184,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
-    public async Task A_sentinel_that_is_gone_leaves_the_topology_degraded()
+    public async Task A_dead_sentinel_degrades_the_topology()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 1);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -196,5 +196,5 @@ public sealed class SentinelAdministratorTests
     }
 
     private static Task<SentinelReport[]> ReadSentinelsAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
-        SentinelReport.ReadAsync(nodes.SentinelConnections, SentinelServers.ServiceName, AdministeredNodes.AnswerTimeout, cancellationToken);
+        SentinelReport.ReadAsync(nodes.SentinelConnections, SentinelServers.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken);
 }

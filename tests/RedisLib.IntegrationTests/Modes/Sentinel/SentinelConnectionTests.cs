@@ -8,7 +8,7 @@ namespace RedisLib.IntegrationTests.Modes.Sentinel;
 public sealed class SentinelConnectionTests
 {
     [Fact]
-    public async Task Writes_go_on_at_the_new_master_after_the_old_one_was_killed()
+    public async Task Writes_move_to_the_new_master_after_the_old_master_is_killed()
     {
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync(password: "secret"));
         var before = topology.Connection.MasterEndpoint!.Value;
@@ -20,7 +20,7 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task Writes_go_on_at_the_new_master_after_the_old_one_stopped_answering()
+    public async Task Writes_move_to_the_new_master_after_the_old_master_stops_responding()
     {
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync());
         var before = topology.Connection.MasterEndpoint!.Value;
@@ -32,11 +32,11 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task Reads_are_answered_by_replicas_all_through_a_failover()
+    public async Task Replicas_serve_reads_throughout_a_failover()
     {
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync());
         await topology.WriteAsync("key", "value");
-        await topology.EveryReplicaHasAllAsync();
+        await topology.WaitForReplicationAsync();
         var before = topology.Connection.MasterEndpoint!.Value;
 
         await topology.Server(before).KillAsync();
@@ -66,7 +66,7 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task Nothing_is_written_to_a_paused_master_that_was_replaced_when_it_goes_on_and_reads_are_when_it_is_a_replica()
+    public async Task A_replaced_master_that_resumes_gets_no_writes_and_serves_reads_once_it_is_a_replica()
     {
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync());
         var old = topology.Connection.MasterEndpoint!.Value;
@@ -76,7 +76,7 @@ public sealed class SentinelConnectionTests
         topology.Server(old).Resume();
         await using var superseded = new NodeConnection(new() { Endpoint = old });
         await superseded.WaitUntilConnectedAsync();
-        var (written, rounds) = (0, 0);
+        var (written, polls) = (0, 0);
         var masters = new HashSet<RedisEndpoint>();
         var strays = new HashSet<string>();
 
@@ -92,13 +92,13 @@ public sealed class SentinelConnectionTests
                     return true;
                 }
 
-                rounds++;
+                polls++;
                 strays.UnionWith(replies[0].AsArray().Select(key => key.AsString()));
                 return false;
             },
             TimeSpan.FromSeconds(60),
             "the old master is a replica");
-        Assert.NotEqual(0, rounds);
+        Assert.NotEqual(0, polls);
         Assert.Equal([now], masters);
         Assert.Empty(strays);
 
@@ -109,7 +109,7 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task A_dead_sentinel_among_good_ones_does_no_harm()
+    public async Task An_unreachable_sentinel_endpoint_does_not_prevent_a_failover()
     {
         await using var topology = await FormedTopology.CreateAsync(
             await SentinelServers.StartAsync(), options => options with { Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next()), options.Endpoints[0]] });
@@ -121,7 +121,7 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task A_node_that_the_sentinels_name_is_not_written_to_unless_it_says_that_it_is_a_master()
+    public async Task The_master_reported_by_the_sentinels_gets_no_writes_unless_it_confirms_its_role()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 1, sentinels: 1);
         var (master, replica, sentinel) = (servers.DataNodes[0], servers.DataNodes[1], servers.Sentinels[0]);
@@ -133,7 +133,7 @@ public sealed class SentinelConnectionTests
         await using var watcher = new NodeConnection(new() { Endpoint = sentinel.Endpoint });
         await watcher.WaitUntilConnectedAsync();
         await watcher.ExecuteAsync(RedisCommand.Create("SENTINEL", "MONITOR", SentinelServers.ServiceName, replica.Endpoint.Host, replica.Endpoint.Port, 1));
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).Briefly());
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).WithShortTimeout());
 
         await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.WriteAsync("key", "value"u8.ToArray()));
 
@@ -142,7 +142,7 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task A_wrong_password_of_the_data_nodes_is_named_in_the_error()
+    public async Task A_wrong_data_node_password_is_reported_in_the_error()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 1, password: "right");
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -157,10 +157,10 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task A_wrong_password_of_the_sentinels_is_named_in_the_error()
+    public async Task A_wrong_sentinel_password_is_reported_in_the_error()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 0, sentinels: 1, password: "right");
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).Briefly() with { SentinelPassword = "wrong" });
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).WithShortTimeout() with { SentinelPassword = "wrong" });
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
@@ -169,10 +169,10 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
-    public async Task An_unknown_service_name_is_named_in_the_error()
+    public async Task An_unknown_service_name_is_reported_in_the_error()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 0, sentinels: 1);
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).Briefly() with { ServiceName = "nobody" });
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).WithShortTimeout() with { ServiceName = "nobody" });
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
@@ -187,15 +187,15 @@ public sealed class SentinelConnectionTests
     private static async Task<RedisEndpoint> FailOverOnceAsync(FormedTopology topology, RedisEndpoint old)
     {
         await topology.WriteToAnotherMasterAsync(old);
-        await Eventually.Is(async () => (await AskAllAsync("MASTER")).All(IsSettled), TimeSpan.FromSeconds(60));
-        await AskAllAsync("SET", "quorum", topology.Servers.Sentinels.Count + 1);
-        await Eventually.Is(async () => (await AskAllAsync("MASTER")).All(IsSettled), TimeSpan.FromSeconds(60));
+        await Eventually.Is(async () => (await SendToAllAsync("MASTER")).All(IsSettled), TimeSpan.FromSeconds(60));
+        await SendToAllAsync("SET", "quorum", topology.Servers.Sentinels.Count + 1);
+        await Eventually.Is(async () => (await SendToAllAsync("MASTER")).All(IsSettled), TimeSpan.FromSeconds(60));
         return await topology.WriteToAnotherMasterAsync(old);
 
         bool IsSettled(RespValue master) =>
             master.AsMap()["flags"].AsString() == "master" && master.AsMap()["port"].AsInt64() == topology.Connection.MasterEndpoint?.Port;
 
-        Task<RespValue[]> AskAllAsync(string subcommand, params RedisArgument[] arguments)
+        Task<RespValue[]> SendToAllAsync(string subcommand, params RedisArgument[] arguments)
         {
             var command = RedisCommand.Create("SENTINEL", [subcommand, SentinelServers.ServiceName, .. arguments]);
             return Task.WhenAll(topology.Servers.Sentinels.Select(sentinel => topology.RunAsync(sentinel.Endpoint, command)));

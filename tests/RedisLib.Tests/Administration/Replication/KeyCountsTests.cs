@@ -20,22 +20,22 @@ public sealed class KeyCountsTests
     [InlineData(9, 10)]
     [InlineData(1, 1000)]
     [InlineData(0, 0)]
-    public void The_last_master_is_gone_on_from_however_few_keys_it_has(long master, long replica) =>
-        Assert.Equal(Master, new KeyCounts([(Replica, replica), (Master, master)]).Best(Master, [Master, Replica]));
+    public void The_last_master_is_chosen_even_if_a_replica_has_more_keys(long master, long replica) =>
+        Assert.Equal(Master, new KeyCounts([(Replica, replica), (Master, master)]).ChooseMaster(Master, [Master, Replica]));
 
     [Fact]
-    public void Where_the_last_master_has_lost_its_data_it_is_the_fullest_that_was_not_behind() =>
-        Assert.Equal(Replica, new KeyCounts([(Master, 0), (Replica, 5), (Third, 4), (Old, 1000)]).Best(Master, [Master, Replica, Third]));
+    public void The_up_to_date_node_with_the_most_keys_is_chosen_if_the_last_master_lost_its_data() =>
+        Assert.Equal(Replica, new KeyCounts([(Master, 0), (Replica, 5), (Third, 4), (Old, 1000)]).ChooseMaster(Master, [Master, Replica, Third]));
 
     [Fact]
-    public void Who_had_fallen_behind_is_not_the_last_master_either() =>
-        Assert.Equal(Replica, new KeyCounts([(Old, 1000), (Replica, 5)]).Best(Old, [Replica]));
+    public void A_stale_node_is_not_chosen_even_if_it_was_the_last_master() =>
+        Assert.Equal(Replica, new KeyCounts([(Old, 1000), (Replica, 5)]).ChooseMaster(Old, [Replica]));
 
     [Fact]
-    public void Nobody_is_gone_on_from_where_only_nodes_hold_data_that_had_fallen_behind() =>
-        Assert.Null(new KeyCounts([(Master, 0), (Replica, 0), (Old, 1000)]).Best(Master, [Master, Replica]));
+    public void No_master_is_chosen_if_only_stale_nodes_have_data() =>
+        Assert.Null(new KeyCounts([(Master, 0), (Replica, 0), (Old, 1000)]).ChooseMaster(Master, [Master, Replica]));
 
     [Fact]
-    public void Where_nobody_knows_who_had_fallen_behind_it_is_the_fullest() =>
-        Assert.Equal(Old, new KeyCounts([(Master, 0), (Replica, 5), (Old, 1000)]).Best(Master, current: null));
+    public void The_node_with_the_most_keys_is_chosen_if_staleness_is_unknown() =>
+        Assert.Equal(Old, new KeyCounts([(Master, 0), (Replica, 5), (Old, 1000)]).ChooseMaster(Master, current: null));
 }

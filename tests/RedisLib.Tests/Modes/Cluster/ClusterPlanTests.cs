@@ -33,7 +33,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void Nodes_that_know_each_other_are_made_replicas_when_they_have_no_slots()
+    public void Nodes_without_slots_become_replicas_after_all_nodes_have_met()
     {
         ClusterNode[] all = [Line(1, slots: new SlotRange(0, 8191)), Line(2, slots: new SlotRange(8192, 16383)), Line(3)];
 
@@ -43,28 +43,28 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void A_formed_cluster_needs_nothing_even_when_the_roles_have_moved()
+    public void A_formed_cluster_needs_no_steps_even_after_a_failover()
     {
         ClusterNode[] all = [Line(1, masterId: "id3"), Line(2, slots: new SlotRange(8192, 16383)), Line(3, slots: new SlotRange(0, 8191))];
         ClusterNodeReport[] reports = [Report(1, all), Report(2, all), Report(3, all)];
 
         Assert.Empty(ClusterPlan.Next(Specification, reports));
-        Assert.Null(ClusterPlan.Problem(reports));
+        Assert.Null(ClusterPlan.GetPendingReason(reports));
     }
 
     [Theory]
     [InlineData("127.0.0.2", 3, "h:1: CLUSTER REPLICATE id3")]
     [InlineData("127.0.0.3", 4, "h:1: CLUSTER REPLICATE id3")]
     [InlineData("127.0.0.3", 3, null)]
-    public void A_replica_that_connects_to_a_former_address_of_its_master_is_pointed_at_it_again(string host, int port, string? step) =>
-        Assert.Equal(step, ClusterPlan.Next(Specification, CutOff(new(host, port), isCopying: false)).SingleOrDefault()?.ToString());
+    public void A_replica_that_uses_its_masters_old_address_is_reconfigured(string host, int port, string? step) =>
+        Assert.Equal(step, ClusterPlan.Next(Specification, DisconnectedReplica(new(host, port), isCopying: false)).SingleOrDefault()?.ToString());
 
     [Fact]
-    public void A_replica_that_is_copying_from_another_port_of_its_master_is_left_alone() =>
-        Assert.Empty(ClusterPlan.Next(Specification, CutOff(new("127.0.0.3", 4), isCopying: true)));
+    public void A_replica_that_is_syncing_from_another_port_of_its_master_is_not_reconfigured() =>
+        Assert.Empty(ClusterPlan.Next(Specification, DisconnectedReplica(new("127.0.0.3", 4), isCopying: true)));
 
     [Fact]
-    public void Slots_that_nobody_serves_after_an_interrupted_formation_are_given_out()
+    public void Slots_left_unassigned_by_an_interrupted_formation_are_assigned()
     {
         ClusterNode[] all = [Line(1, slots: new SlotRange(0, 8191)), Line(2, slots: new SlotRange(8192, 10000)), Line(3)];
 
@@ -74,7 +74,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void Two_clusters_are_not_joined()
+    public void Two_separate_clusters_are_not_merged()
     {
         ClusterNode[] one = [Line(1, slots: new SlotRange(0, 16383)), Line(3)];
         ClusterNode[] two = [Line(2, slots: new SlotRange(0, 100))];
@@ -85,7 +85,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void Groups_that_are_just_getting_to_know_each_other_are_let_be()
+    public void Nodes_that_have_not_all_met_yet_are_only_sent_CLUSTER_MEET()
     {
         ClusterNode[] one = [Line(1, slots: new SlotRange(0, 8191)), Line(3)];
         ClusterNode[] two = [Line(2, slots: new SlotRange(8192, 16383)), Line(4)];
@@ -97,7 +97,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void A_replica_of_a_master_that_is_gone_takes_its_place_before_the_new_node_is_made_a_replica()
+    public void A_lost_masters_replica_is_promoted_before_the_new_node_becomes_a_replica()
     {
         // Node 1 restarted without its data, so it has a new node ID.
         ClusterNode[] all =
@@ -105,7 +105,7 @@ public sealed class ClusterPlanTests
         ClusterNodeReport[] reports = [Report(1, all), Report(2, all), Report(3, all) with { Copy = new(Offset: 0, Keys: 1) }];
 
         Assert.Equal("h:3: CLUSTER FAILOVER FORCE", Assert.Single(ClusterPlan.Next(Specification, reports)).ToString());
-        Assert.NotNull(ClusterPlan.Problem(reports));
+        Assert.NotNull(ClusterPlan.GetPendingReason(reports));
     }
 
     [Theory]
@@ -114,36 +114,36 @@ public sealed class ClusterPlanTests
     [InlineData(0, 0, 0, 5, 4)]
     [InlineData(0, 5, 0, 5, 3)]
     [InlineData(0, 4, 9, 5, 4)]
-    public void Of_two_replicas_of_a_master_that_is_gone_the_one_that_has_most_takes_its_place(long offset3, long keys3, long offset4, long keys4, int heir) => Assert.Equal(
-        $"h:{heir}: CLUSTER FAILOVER FORCE",
+    public void The_most_up_to_date_replica_replaces_a_lost_master(long offset3, long keys3, long offset4, long keys4, int promoted) => Assert.Equal(
+        $"h:{promoted}: CLUSTER FAILOVER FORCE",
         Assert.Single(ClusterPlan.Next(TwoOrphans, Orphans(new StaleCopy(offset3, keys3), new StaleCopy(offset4, keys4)))).ToString());
 
     [Fact]
-    public void Replicas_of_which_none_is_the_best_are_named_and_none_is_forced()
+    public void No_failover_is_forced_and_the_replicas_are_listed_if_none_is_clearly_best()
     {
-        var refusal = Assert.Throws<RedisAdministrationException>(
+        var error = Assert.Throws<RedisAdministrationException>(
             () => ClusterPlan.Next(TwoOrphans, Orphans(new StaleCopy(0, 5), new StaleCopy(0, 4))));
 
-        Assert.Contains("h:3 (5 keys) and h:4 (4 keys)", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("h:3 (5 keys) and h:4 (4 keys)", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_replica_that_has_not_said_what_it_has_is_waited_for() =>
+    public void Failover_waits_until_every_replica_has_reported_its_offset_and_key_count() =>
         Assert.Empty(ClusterPlan.Next(TwoOrphans, Orphans(new StaleCopy(0, 5), null)));
 
     [Fact]
-    public void Slots_of_a_master_that_is_gone_without_a_replica_are_named_as_soon_as_nothing_else_is_left_to_do()
+    public void The_slots_of_a_lost_master_without_a_replica_are_reported_when_no_other_steps_remain()
     {
         ClusterNode gone = Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" };
         ClusterNode[] all = [Line(1, masterId: "id2"), Line(2, slots: new SlotRange(8192, 16383)), Line(3, masterId: "id2"), gone];
         ClusterNodeReport[] reports = [Report(1, all), Report(2, all), Report(3, all)];
 
-        Assert.Contains("the slots 0-8191 belong to", ClusterPlan.Problem(reports), StringComparison.Ordinal);
+        Assert.Contains("the slots 0-8191 belong to", ClusterPlan.GetPendingReason(reports), StringComparison.Ordinal);
         Assert.Contains("0-8191", Assert.Throws<RedisAdministrationException>(() => ClusterPlan.Next(Specification, reports)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_owner_of_before_that_some_nodes_still_name_is_no_loss()
+    public void A_former_slot_owner_that_some_nodes_still_list_is_not_treated_as_data_loss()
     {
         ClusterNode gone = Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" };
         ClusterNode[] old = [Line(1, masterId: "id3"), Line(2, slots: new SlotRange(8192, 16383)), Line(3), gone];
@@ -169,12 +169,12 @@ public sealed class ClusterPlanTests
     /// Creates reports for a cluster in which node 1 is a replica that is disconnected from its master, node 3. The master's current
     /// address is 127.0.0.3:3.
     /// </summary>
-    private static ClusterNodeReport[] CutOff(RedisEndpoint dialled, bool isCopying)
+    private static ClusterNodeReport[] DisconnectedReplica(RedisEndpoint masterAddress, bool isCopying)
     {
         var moved = new RedisEndpoint("127.0.0.3", 3);
         var master = Line(3, slots: new SlotRange(0, 8191)) with { Endpoint = moved };
         ClusterNode[] all = [Line(1, masterId: "id3"), Line(2, slots: new SlotRange(8192, 16383)), master];
-        var role = new RoleReply(NodeRole.Replica, dialled, IsLinkUp: false, isCopying, 0, []);
+        var role = new RoleReply(NodeRole.Replica, masterAddress, IsLinkUp: false, isCopying, 0, []);
         return [Report(1, all) with { Role = role }, Report(2, all), Report(3, all) with { Endpoint = moved }];
     }
 

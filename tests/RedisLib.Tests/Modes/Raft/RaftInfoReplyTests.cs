@@ -5,7 +5,7 @@ namespace RedisLib.Tests.Modes.Raft;
 public sealed class RaftInfoReplyTests
 {
     [Fact]
-    public void A_member_tells_of_itself_and_of_the_others()
+    public void The_state_of_the_node_and_its_peers_is_parsed()
     {
         var info = RaftInfoReply.Parse(
             "raft_version:1\r\nraft_dbid:abc\r\nraft_node_id:2\r\nraft_state:up\r\nraft_role:follower\r\nraft_is_voting:yes\r\nraft_leader_id:1\r\n"
@@ -22,7 +22,7 @@ public sealed class RaftInfoReplyTests
     }
 
     [Fact]
-    public void A_server_that_is_a_member_of_nothing_says_so()
+    public void The_reply_of_an_uninitialized_node_is_parsed()
     {
         var info = RaftInfoReply.Parse("raft_version:1\r\nraft_state:uninitialized\r\nraft_role:(none)\r\nraft_node_id:0\r\n");
 

@@ -13,15 +13,15 @@ internal static class RaftReports
 
     public static RaftNodeReport Follower(int port, int of, params int[] others) => Report(port, "follower", leader: of, others);
 
-    public static RaftNodeReport Newcomer(int port, string state = "uninitialized") => new(
+    public static RaftNodeReport NewNode(int port, string state = "uninitialized") => new(
         At(port), new RaftInfoReply(state, "", 0, "(none)", IsVoting: false, -1, 0, 0, 0, []), IsServing: false, null);
 
-    public static RaftNodeReport Silent(int port) => new(At(port), null, IsServing: false, $"h:{port} is silent");
+    public static RaftNodeReport Unresponsive(int port) => new(At(port), null, IsServing: false, $"h:{port} is silent");
 
     public static RaftNodeReport With(this RaftNodeReport report, Func<RaftInfoReply, RaftInfoReply> change) => report with { Info = change(report.Info!) };
 
     /// <summary>Formats a step as the target node's endpoint followed by the command line.</summary>
-    public static string? TextOf(RaftStep? step) => step is null
+    public static string? FormatStep(RaftStep? step) => step is null
         ? null
         : string.Join(' ', Enumerable.Range(0, step.Command.ArgumentCount).Select(index => Encoding.UTF8.GetString(step.Command.Argument(index))).Prepend($"{step.Node} {step.Command.Name}"));
 

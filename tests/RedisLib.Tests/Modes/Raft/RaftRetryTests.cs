@@ -19,7 +19,7 @@ public sealed class RaftRetryTests
     [InlineData("-TIMEOUT not committed yet: whether what was asked has happened is not known\r\n")]
     [InlineData("-CLUSTERDOWN No raft leader\r\n")]
     [InlineData("-NOTLEADER Failed to proxy command\r\n")]
-    public async Task A_write_of_unknown_outcome_is_sent_again_under_the_same_number(string firstReply)
+    public async Task A_write_with_an_unknown_outcome_is_retried_with_the_same_sequence_number(string firstReply)
     {
         await using var peer = Serve(firstReply, "+OK\r\n");
         await using var connection = Connect(peer);
@@ -47,7 +47,7 @@ public sealed class RaftRetryTests
     }
 
     [Fact]
-    public async Task The_next_write_has_the_next_number_and_acknowledges_the_one_before()
+    public async Task Each_write_increments_the_sequence_number_and_acknowledges_the_previous_write()
     {
         await using var peer = Serve("+OK\r\n", "+OK\r\n");
         await using var connection = Connect(peer);
@@ -60,7 +60,7 @@ public sealed class RaftRetryTests
     }
 
     [Fact]
-    public async Task A_server_that_knows_no_numbers_is_written_to_without_from_then_on()
+    public async Task Deduplication_is_turned_off_after_the_server_rejects_RAFT_ONCE()
     {
         await using var peer = Serve(UnknownCommand, "+OK\r\n", "+OK\r\n");
         await using var connection = Connect(peer);
@@ -74,7 +74,7 @@ public sealed class RaftRetryTests
     [Theory]
     [InlineData("")]
     [InlineData("-TIMEOUT not committed yet: whether what was asked has happened is not known\r\n")]
-    public async Task Without_numbers_a_write_of_unknown_outcome_is_not_sent_again(string reply)
+    public async Task A_write_with_an_unknown_outcome_is_not_retried_without_deduplication(string reply)
     {
         await using var peer = Serve(UnknownCommand, reply, "+OK\r\n");
         await using var connection = Connect(peer);
@@ -86,7 +86,7 @@ public sealed class RaftRetryTests
     }
 
     [Fact]
-    public async Task That_one_server_knows_no_numbers_says_nothing_about_another_that_may_have_applied_the_write()
+    public async Task A_write_that_may_have_been_applied_fails_if_the_server_rejects_RAFT_ONCE_on_retry()
     {
         await using var peer = Serve("", UnknownCommand, "+OK\r\n");
         await using var connection = Connect(peer);
@@ -102,7 +102,7 @@ public sealed class RaftRetryTests
     [InlineData("TIMEOUT of the order")]
     [InlineData("ERR the job cannot be executed within an hour")]
     [InlineData("MOVED 7 shelf:3")]
-    public async Task The_error_of_a_script_is_its_answer(string error)
+    public async Task A_script_error_is_returned_without_a_retry(string error)
     {
         await using var peer = Serve($"-{error}\r\n", "+OK\r\n");
         await using var connection = Connect(peer);

@@ -7,34 +7,34 @@ namespace RedisLib.Tests.Modes.Sentinel;
 public sealed class KnownSentinelsTests
 {
     [Fact]
-    public void Sentinels_are_known_by_the_addresses_that_the_others_have_of_them()
+    public void Sentinels_are_identified_by_the_addresses_that_their_peers_report()
     {
         // The sentinels are queried on ports 21 and 22, which represent configured addresses that differ from the announced ones.
-        var known = Of(Lists(21, 12, 13), Lists(22, 11, 13));
+        var known = Discover(ReportWithPeers(21, 12, 13), ReportWithPeers(22, 11, 13));
 
         Assert.Equal([At(11), At(12), At(13)], known.All.Order(ByPort));
     }
 
     [Fact]
-    public void A_sentinel_that_the_others_have_forgotten_is_not_known() =>
-        Assert.Equal([At(11), At(12)], Of(Lists(11, 12), Lists(12, 11), SilentSentinelAt(13)).All.Order(ByPort));
+    public void A_sentinel_that_no_peer_lists_is_dropped() =>
+        Assert.Equal([At(11), At(12)], Discover(ReportWithPeers(11, 12), ReportWithPeers(12, 11), UnresponsiveSentinel(13)).All.Order(ByPort));
 
     [Fact]
-    public void One_that_was_reset_and_has_a_short_list_takes_nobody_away() =>
-        Assert.Equal([At(11), At(12), At(13)], Of(Lists(11), Lists(12, 11, 13), Lists(13, 11, 12)).All.Order(ByPort));
+    public void A_reset_sentinel_with_an_empty_peer_list_does_not_remove_other_sentinels() =>
+        Assert.Equal([At(11), At(12), At(13)], Discover(ReportWithPeers(11), ReportWithPeers(12, 11, 13), ReportWithPeers(13, 11, 12)).All.Order(ByPort));
 
     [Fact]
-    public void The_only_one_that_answers_is_known_with_those_that_it_lists() =>
-        Assert.Equal([At(11), At(12), At(13)], Of(Lists(11, 12, 13), SilentSentinelAt(12), SilentSentinelAt(13)).All.Order(ByPort));
+    public void The_only_reachable_sentinel_is_kept_along_with_its_peers() =>
+        Assert.Equal([At(11), At(12), At(13)], Discover(ReportWithPeers(11, 12, 13), UnresponsiveSentinel(12), UnresponsiveSentinel(13)).All.Order(ByPort));
 
     [Fact]
-    public void One_that_all_take_for_down_stays_known_but_is_not_connected_to()
+    public void A_sentinel_that_all_peers_report_as_down_is_known_but_not_reachable()
     {
-        var known = KnownSentinels.Of(
-            Lists(11, 12),
+        var known = KnownSentinels.Create(
+            ReportWithPeers(11, 12),
             [
-                Lists(11, 12) with { Sentinels = [Instance(12, "sentinel"), Instance(13, "s_down,sentinel")] },
-                Lists(12, 11) with { Sentinels = [Instance(11, "sentinel"), Instance(13, "sentinel,disconnected")] },
+                ReportWithPeers(11, 12) with { Sentinels = [Instance(12, "sentinel"), Instance(13, "s_down,sentinel")] },
+                ReportWithPeers(12, 11) with { Sentinels = [Instance(11, "sentinel"), Instance(13, "sentinel,disconnected")] },
             ]);
 
         Assert.Contains(At(13), known.All);
@@ -42,18 +42,18 @@ public sealed class KnownSentinelsTests
     }
 
     [Fact]
-    public void Configured_addresses_are_done_without_once_a_majority_has_answered_under_its_own()
+    public void Configured_addresses_are_not_needed_once_a_majority_responds_at_announced_addresses()
     {
-        var byName = new[] { Lists(21, 12, 13), Lists(22, 11, 13) };
-        Assert.False(Of(byName).HasMajority(byName));
+        var byName = new[] { ReportWithPeers(21, 12, 13), ReportWithPeers(22, 11, 13) };
+        Assert.False(Discover(byName).HasMajority(byName));
 
-        var byAddress = new[] { Lists(11, 12, 13), Lists(12, 11, 13), SilentSentinelAt(13) };
-        Assert.True(Of(byAddress).HasMajority(byAddress));
+        var byAddress = new[] { ReportWithPeers(11, 12, 13), ReportWithPeers(12, 11, 13), UnresponsiveSentinel(13) };
+        Assert.True(Discover(byAddress).HasMajority(byAddress));
     }
 
     private static readonly Comparer<RedisEndpoint> ByPort = Comparer<RedisEndpoint>.Create((left, right) => left.Port.CompareTo(right.Port));
 
-    private static KnownSentinels Of(params SentinelReport[] reports) => KnownSentinels.Of(reports[0], reports);
+    private static KnownSentinels Discover(params SentinelReport[] reports) => KnownSentinels.Create(reports[0], reports);
 
-    private static SentinelReport Lists(int port, params int[] others) => SentinelAt(port, master: 1, [2, 3], others);
+    private static SentinelReport ReportWithPeers(int port, params int[] others) => SentinelAt(port, master: 1, [2, 3], others);
 }

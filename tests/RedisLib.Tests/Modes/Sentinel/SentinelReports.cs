@@ -15,7 +15,7 @@ internal static class SentinelReports
             [.. others.Select(other => Instance(other, "sentinel"))],
             null);
 
-    public static SentinelReport SilentSentinelAt(int port) => new(At(port), null, null, [], [], $"h:{port} is silent");
+    public static SentinelReport UnresponsiveSentinel(int port) => new(At(port), null, null, [], [], $"h:{port} is silent");
 
     public static SentinelInstance Instance(int port, string flags) => new(At(port), flags.Split(','), new Dictionary<string, string>());
 }

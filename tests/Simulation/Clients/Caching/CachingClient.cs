@@ -16,7 +16,7 @@ namespace Simulation.Clients.Caching;
 /// </remarks>
 internal sealed class CachingClient
 {
-    private readonly Life _life;
+    private readonly Simulator _simulator;
     private readonly Workload _workload;
     private readonly int _number;
     private readonly CacheTable _table = new(new NearCacheOptions());
@@ -24,19 +24,19 @@ internal sealed class CachingClient
 
     /// <summary>The read command for each key that this client has ever cached.</summary>
     private readonly Dictionary<string, string[]> _reads = [];
-    private LeaseLine _leases;
-    private DataLine _data;
+    private LeaseConnection _leases;
+    private DataConnection _data;
     private int _connections;
     private bool _isTracking;
     private bool _mayFill;
 
-    public CachingClient(Life life, Workload workload, int number)
+    public CachingClient(Simulator simulator, Workload workload, int number)
     {
-        (_life, _workload, _number) = (life, workload, number);
-        Process = new ClientProcess(life);
-        _local = new LocalReads(life, number, Process, _table);
+        (_simulator, _workload, _number) = (simulator, workload, number);
+        Process = new ClientProcess(simulator);
+        _local = new LocalReads(simulator, number, Process, _table);
         (_leases, _data) = Connect();
-        life.History.Answered += ReadCopies;
+        simulator.History.OnSuccess += ReadCopies;
         Step();
     }
 
@@ -57,26 +57,26 @@ internal sealed class CachingClient
     public void Break()
     {
         _leases.Break();
-        Lose(_connections);
+        OnConnectionLost(_connections);
     }
 
-    private (LeaseLine Leases, DataLine Data) Connect()
+    private (LeaseConnection Leases, DataConnection Data) Connect()
     {
-        var (connection, name, node) = (++_connections, $"client{_number}:1", _life.SomeNode(_ => true));
-        var source = Process.Has(ClientDefect.FillsAtAnyMember) ? _life.SomeNode(_ => true) : node;
+        var (connection, name, node) = (++_connections, $"client{_number}:1", _simulator.PickNode(_ => true));
+        var source = Process.Has(ClientDefect.FillsFromAnyNode) ? _simulator.PickNode(_ => true) : node;
         (_isTracking, _mayFill) = (false, Process.Has(ClientDefect.FillsUnconfirmed) || source != node);
-        return (new LeaseLine(_life, node, name, Process, _table, source == node ? Track : _ => { }, () => Lose(connection)),
-            new DataLine(_life, source, name, Process, () => Lose(connection)));
+        return (new LeaseConnection(_simulator, node, name, Process, _table, source == node ? Track : _ => { }, () => OnConnectionLost(connection)),
+            new DataConnection(_simulator, source, name, Process, () => OnConnectionLost(connection)));
     }
 
-    private void Track(long id) => _data.Ask(["CLIENT", "TRACKING", "ON", "REDIRECT", $"{id}", "OPTIN"], _ =>
+    private void Track(long id) => _data.Send(["CLIENT", "TRACKING", "ON", "REDIRECT", $"{id}", "OPTIN"], _ =>
     {
         _mayFill = _isTracking = true;
-        _reads.Values.ToList().ForEach(read => Fill(new Operation(_number, Workload.KeysOf([read]), [read])));
+        _reads.Values.ToList().ForEach(read => Fill(new Operation(_number, Workload.GetKeyGroup([read]), [read])));
     });
 
     /// <summary>Makes the client detect a lost connection, either immediately or after a random delay.</summary>
-    private void Lose(int connection) => _life.Agenda.In(Process.SomeTime() * _life.Random.Next(2), () => Reconnect(connection));
+    private void OnConnectionLost(int connection) => _simulator.Scheduler.Schedule(Process.RandomDuration() * _simulator.Random.Next(2), () => Reconnect(connection));
 
     private void Reconnect(int connection)
     {
@@ -93,15 +93,15 @@ internal sealed class CachingClient
             _data.Close();
         }
 
-        _life.Agenda.In(_isTracking ? TimeSpan.Zero : _life.ThinkTime(), () =>
+        _simulator.Scheduler.Schedule(_isTracking ? TimeSpan.Zero : _simulator.ThinkTime(), () =>
         {
             if (!IsStopped)
             {
                 (_leases, _data) = Connect();
-                Array.ForEach(kept, entry => StoreUnasked(entry.Key, entry.Value));
+                Array.ForEach(kept, entry => StoreUnchecked(entry.Key, entry.Value));
                 if (Process.Has(ClientDefect.KeepsLease))
                 {
-                    _leases.TakeLeaseOf(former);
+                    _leases.InheritLease(former);
                 }
             }
         });
@@ -117,10 +117,10 @@ internal sealed class CachingClient
         if (!Process.IsStalled(ClientThread.Application) && _mayFill && !_leases.Lease.IsClosed)
         {
             _leases.RenewIfDue();
-            Do(_workload.Draw(_number, watched: null));
+            Do(_workload.Next(_number, watched: null));
         }
 
-        _life.Agenda.In(_life.ThinkTime() / 3, Step);
+        _simulator.Scheduler.Schedule(_simulator.ThinkTime() / 3, Step);
     }
 
     private void Do(Operation operation)
@@ -136,14 +136,14 @@ internal sealed class CachingClient
         }
         else if (command is ["SET", var key, _] && _data.IsIdle)
         {
-            _data.Ask(Programs.RequestOf(command, operation.Runner), _ => _table.Invalidate(Encoding.ASCII.GetBytes(key)), operation);
+            _data.Send(LuaWrappers.BuildRequest(command, operation.Runner), _ => _table.Invalidate(Encoding.ASCII.GetBytes(key)), operation);
         }
     }
 
     private void Read(Operation operation)
     {
         Array.ForEach(operation.Commands, command => Fill(operation with { Commands = [command] }));
-        if (_life.Random.Next(4) > 0)
+        if (_simulator.Random.Next(4) > 0)
         {
             _local.Read(operation.Keys, operation.Commands[0]);
         }
@@ -168,29 +168,29 @@ internal sealed class CachingClient
         _reads[fill.Key] = command;
         if (!Process.Has(ClientDefect.TracksAfterReply) && _isTracking)
         {
-            data.Ask(["CLIENT", "CACHING", "YES"]);
+            data.Send(["CLIENT", "CACHING", "YES"]);
         }
 
-        data.Ask(Programs.RequestOf(command, read.Runner, isRead: true), Store, read);
+        data.Send(LuaWrappers.BuildRequest(command, read.Runner, isRead: true), Store, read);
 
         void Store(RespValue value)
         {
             if (Process.Has(ClientDefect.TracksAfterReply))
             {
-                data.Ask(["CLIENT", "CACHING", "YES"]);
-                data.Ask(command, _ => _table.Complete(fill, value, TimeSpan.MaxValue));
+                data.Send(["CLIENT", "CACHING", "YES"]);
+                data.Send(command, _ => _table.Complete(fill, value, TimeSpan.MaxValue));
                 return;
             }
 
             _table.Complete(fill, value, TimeSpan.MaxValue);
-            if (Process.Has(fill.Lease.IsClosed ? ClientDefect.KeepsRequests : ClientDefect.StoresOvertakenReply))
+            if (Process.Has(fill.Lease.IsClosed ? ClientDefect.KeepsRequests : ClientDefect.StoresInvalidatedReply))
             {
-                StoreUnasked(fill.Key, value);
+                StoreUnchecked(fill.Key, value);
             }
         }
     }
 
-    private void StoreUnasked(string key, RespValue value)
+    private void StoreUnchecked(string key, RespValue value)
     {
         if (_table.BeginFill(_leases.Lease, key, fields: default, Process.Now) is { } fill)
         {
@@ -202,25 +202,25 @@ internal sealed class CachingClient
     private void CompareAndSet(Operation write)
     {
         var data = _data;
-        data.Ask(["WATCH", write.Keys], _ =>
+        data.Send(["WATCH", write.Keys], _ =>
         {
             if (_local.Read(write.Keys, ["GET", write.Keys]) is not ['$', .. var value])
             {
-                data.Ask(["UNWATCH"]);
+                data.Send(["UNWATCH"]);
                 return;
             }
 
-            data.Ask(["MULTI"]);
-            data.Ask(Programs.RequestOf(write.Commands[0], write.Runner));
-            data.Ask(["EXEC"], operation: write with { Expected = value });
+            data.Send(["MULTI"]);
+            data.Send(LuaWrappers.BuildRequest(write.Commands[0], write.Runner));
+            data.Send(["EXEC"], operation: write with { Expected = value });
         });
     }
 
-    private void ReadCopies(Operation answered)
+    private void ReadCopies(Operation completed)
     {
-        if (answered.Runner != Runner.Cache && _reads.TryGetValue(answered.Commands[0][1], out var command))
+        if (completed.Runner != Runner.Cache && _reads.TryGetValue(completed.Commands[0][1], out var command))
         {
-            _local.Read(answered.Keys, command);
+            _local.Read(completed.Keys, command);
         }
     }
 }

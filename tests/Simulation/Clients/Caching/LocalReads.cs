@@ -4,7 +4,7 @@ using Simulation.Mutants;
 namespace Simulation.Clients.Caching;
 
 /// <summary>Reads from a near cache and records cache hits in the history.</summary>
-internal sealed class LocalReads(Life life, int client, ClientProcess process, CacheTable table)
+internal sealed class LocalReads(Simulator simulator, int client, ClientProcess process, CacheTable table)
 {
     /// <summary>Reads a key from the cache atomically.</summary>
     /// <returns>The value, or <see langword="null"/> on a cache miss.</returns>
@@ -15,7 +15,7 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
             return null;
         }
 
-        var (read, value) = (Begin(keys, [command]), Operation.TextOf(entry.Value));
+        var (read, value) = (Begin(keys, [command]), Operation.FormatReply(entry.Value));
         End(read, value);
         return value;
     }
@@ -29,12 +29,12 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
         }
 
         var (read, began) = (Begin(keys, [command]), process.Now);
-        life.Agenda.In(process.SomeTime() / 2, () =>
+        simulator.Scheduler.Schedule(process.RandomDuration() / 2, () =>
         {
             var entry = !process.Has(ClientDefect.TakesValueFirst) ? table.Find(command[1], fields: default, began)
                 : early.Lease.IsValidAt(process.Now) ? early
                 : null;
-            End(read, entry is null ? null : Operation.TextOf(entry.Value));
+            End(read, entry is null ? null : Operation.FormatReply(entry.Value));
         });
     }
 
@@ -47,10 +47,10 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
         }
 
         var read = Begin(keys, commands);
-        life.Agenda.In(process.SomeTime() / 2, () => End(
+        simulator.Scheduler.Schedule(process.RandomDuration() / 2, () => End(
             read,
-            Find(commands[1]) is { } second && (first.IsReadable || process.Has(ClientDefect.ReadsKeysApart))
-                ? $"[{Operation.TextOf(first.Value)} {Operation.TextOf(second.Value)}]"
+            Find(commands[1]) is { } second && (first.IsReadable || process.Has(ClientDefect.ReadsKeysSeparately))
+                ? $"[{Operation.FormatReply(first.Value)} {Operation.FormatReply(second.Value)}]"
                 : null));
     }
 
@@ -63,7 +63,7 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
     private Operation Begin(string keys, string[][] commands)
     {
         var read = new Operation(client, keys, commands) { Runner = Runner.Cache };
-        life.History.Invoke(read);
+        simulator.History.Invoke(read);
 
         // The run may end during the pause, so treat the read as failed until it has a value.
         read.HasFailed = true;
@@ -75,7 +75,7 @@ internal sealed class LocalReads(Life life, int client, ClientProcess process, C
         if (value is not null)
         {
             read.HasFailed = false;
-            life.History.Succeed(read, value);
+            simulator.History.Succeed(read, value);
         }
     }
 }

@@ -20,13 +20,13 @@ internal static class Caches
         Library.Of("ZiggyCreatures.FusionCache", typeof(FusionCache), FusionCacheAsync),
     ];
 
-    private static async Task DistributedCacheAsync(Place place)
+    private static async Task DistributedCacheAsync(TestDeployment deployment)
     {
-        await using var services = ServicesWithCache(place).BuildServiceProvider();
+        await using var services = ServicesWithCache(deployment).BuildServiceProvider();
         var cache = services.GetRequiredService<IDistributedCache>();
 
         await cache.SetStringAsync("greeting", "hello", Sliding);
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(async () => await cache.GetStringAsync("greeting") == "hello");
         await cache.RefreshAsync("greeting");
         await Eventually.Is(async () =>
@@ -36,28 +36,28 @@ internal static class Caches
         });
     }
 
-    private static async Task HybridCacheAsync(Place place)
+    private static async Task HybridCacheAsync(TestDeployment deployment)
     {
-        await using var first = ServicesWithHybridCache(place);
-        await using var second = ServicesWithHybridCache(place);
+        await using var first = ServicesWithHybridCache(deployment);
+        await using var second = ServicesWithHybridCache(deployment);
 
         var made = await first.GetRequiredService<HybridCache>().GetOrCreateAsync("number", _ => ValueTask.FromResult(1));
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
 
         // The second instance bypasses its local cache, so it must get the value from Redis.
         await Eventually.Is(async () => await second.GetRequiredService<HybridCache>().GetOrCreateAsync(
             "number", _ => ValueTask.FromResult(2), new HybridCacheEntryOptions { Flags = HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCacheWrite }) == made);
     }
 
-    private static async Task FusionCacheAsync(Place place)
+    private static async Task FusionCacheAsync(TestDeployment deployment)
     {
-        await using var first = ServicesWithFusionCache(place);
-        await using var second = ServicesWithFusionCache(place);
+        await using var first = ServicesWithFusionCache(deployment);
+        await using var second = ServicesWithFusionCache(deployment);
         var (one, other) = (first.GetRequiredService<IFusionCache>(), second.GetRequiredService<IFusionCache>());
 
         await one.SetAsync("price", 1);
         await Eventually.Is(async () => await other.GetOrDefaultAsync("price", 0) == 1);
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
 
         // The backplane notifies the second instance that its local copy is stale.
         await Eventually.Is(async () =>
@@ -67,23 +67,23 @@ internal static class Caches
         });
     }
 
-    private static IServiceCollection ServicesWithCache(Place place) =>
-        new ServiceCollection().AddStackExchangeRedisCache(options => options.Configuration = place.ConnectionString);
+    private static IServiceCollection ServicesWithCache(TestDeployment deployment) =>
+        new ServiceCollection().AddStackExchangeRedisCache(options => options.Configuration = deployment.ConnectionString);
 
-    private static ServiceProvider ServicesWithHybridCache(Place place)
+    private static ServiceProvider ServicesWithHybridCache(TestDeployment deployment)
     {
-        var services = ServicesWithCache(place);
+        var services = ServicesWithCache(deployment);
         services.AddHybridCache();
         return services.BuildServiceProvider();
     }
 
-    private static ServiceProvider ServicesWithFusionCache(Place place)
+    private static ServiceProvider ServicesWithFusionCache(TestDeployment deployment)
     {
-        var services = ServicesWithCache(place);
+        var services = ServicesWithCache(deployment);
         services.AddFusionCache()
             .WithSerializer(new FusionCacheSystemTextJsonSerializer())
             .WithRegisteredDistributedCache()
-            .WithBackplane(new RedisBackplane(new RedisBackplaneOptions { Configuration = place.ConnectionString }));
+            .WithBackplane(new RedisBackplane(new RedisBackplaneOptions { Configuration = deployment.ConnectionString }));
         return services.BuildServiceProvider();
     }
 }

@@ -18,14 +18,14 @@ internal static class Locks
         Library.Of("RedisRateLimiting", typeof(RedisFixedWindowRateLimiter<>), RateLimitAsync),
     ];
 
-    private static async Task DistributedLockAsync(Place place)
+    private static async Task DistributedLockAsync(TestDeployment deployment)
     {
-        await using var redis = await place.ConnectAsync();
+        await using var redis = await deployment.ConnectAsync();
         var provider = new RedisDistributedSynchronizationProvider(redis.GetDatabase());
 
         var held = await provider.CreateLock("report").AcquireAsync();
         Expect(await provider.CreateLock("report").TryAcquireAsync() is null, "a held lock was acquired by a second owner");
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(async () => await provider.CreateLock("report").TryAcquireAsync() is null);
         await held.DisposeAsync();
         await Eventually.Is(async () => await provider.CreateLock("report").TryAcquireAsync() is not null);
@@ -40,14 +40,14 @@ internal static class Locks
         Expect(await shared.TryAcquireWriteLockAsync() is null, "a write lock was acquired while a read lock was held");
     }
 
-    private static async Task RedLockAsync(Place place)
+    private static async Task RedLockAsync(TestDeployment deployment)
     {
-        await using var redis = await place.ConnectAsync();
+        await using var redis = await deployment.ConnectAsync();
         using var factory = RedLockFactory.Create([new RedLockMultiplexer(redis)]);
 
         var held = await factory.CreateLockAsync("report", Expiry);
         Expect(held.IsAcquired, "a free lock could not be acquired");
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(async () =>
         {
             await using var other = await factory.CreateLockAsync("report", Expiry);
@@ -61,10 +61,10 @@ internal static class Locks
         });
     }
 
-    private static async Task RateLimitAsync(Place place)
+    private static async Task RateLimitAsync(TestDeployment deployment)
     {
         const int Limit = 5;
-        await using var redis = await place.ConnectAsync();
+        await using var redis = await deployment.ConnectAsync();
         using var limiter = new RedisSlidingWindowRateLimiter<string>("visitor", new RedisSlidingWindowRateLimiterOptions
         {
             ConnectionMultiplexerFactory = () => redis,
@@ -78,7 +78,7 @@ internal static class Locks
             Expect(lease.IsAcquired, $"request {i + 1} of {Limit} was rejected");
         }
 
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(async () =>
         {
             using var lease = await limiter.AcquireAsync();
@@ -86,11 +86,11 @@ internal static class Locks
         });
     }
 
-    private static void Expect(bool isSo, string otherwise)
+    private static void Expect(bool condition, string message)
     {
-        if (!isSo)
+        if (!condition)
         {
-            throw new InvalidOperationException(otherwise);
+            throw new InvalidOperationException(message);
         }
     }
 }

@@ -10,13 +10,13 @@ internal static class NewerCalls
 
     public static Library Library { get; } = Library.Of("StackExchange.Redis", typeof(ConnectionMultiplexer), UseAsync);
 
-    private static async Task UseAsync(Place place)
+    private static async Task UseAsync(TestDeployment deployment)
     {
-        await using var redis = await place.ConnectAsync();
+        await using var redis = await deployment.ConnectAsync();
         var database = redis.GetDatabase();
         await UseHashAsync(database, "before");
         var id = await ProduceAsync(database);
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(() => database.StringSetAsync("serves", 1));
         await UseHashAsync(database, "after");
         await ConsumeAsync(database, id);

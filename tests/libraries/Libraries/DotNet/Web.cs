@@ -17,21 +17,21 @@ internal static class Web
         Library.Of("Microsoft.AspNetCore.SignalR.StackExchangeRedis", typeof(RedisHubLifetimeManager<>), SignalRAsync),
     ];
 
-    private static async Task OutputCacheAsync(Place place)
+    private static async Task OutputCacheAsync(TestDeployment deployment)
     {
-        await using var first = await StartAsync(place);
-        await using var second = await StartAsync(place);
+        await using var first = await StartAsync(deployment);
+        await using var second = await StartAsync(deployment);
 
         // The cache key includes the host name, so send the same Host header to both instances, as a load balancer would.
         using var client = new HttpClient { DefaultRequestHeaders = { Host = "shop" } };
         var page = await client.GetStringAsync(new Uri($"{first.Urls.Single()}/page"));
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(async () => await client.GetStringAsync(new Uri($"{second.Urls.Single()}/page")) == page);
 
-        static async Task<WebApplication> StartAsync(Place place)
+        static async Task<WebApplication> StartAsync(TestDeployment deployment)
         {
             var builder = Builder();
-            builder.Services.AddOutputCache().AddStackExchangeRedisOutputCache(options => options.Configuration = place.ConnectionString);
+            builder.Services.AddOutputCache().AddStackExchangeRedisOutputCache(options => options.Configuration = deployment.ConnectionString);
             var application = builder.Build();
             application.UseOutputCache();
             application.MapGet("/page", () => $"{Guid.NewGuid()}").CacheOutput(policy => policy.Expire(TimeSpan.FromMinutes(5)));
@@ -40,9 +40,9 @@ internal static class Web
         }
     }
 
-    private static async Task DataProtectionAsync(Place place)
+    private static async Task DataProtectionAsync(TestDeployment deployment)
     {
-        await using var redis = await place.ConnectAsync();
+        await using var redis = await deployment.ConnectAsync();
         IDataProtector Protector()
         {
             var services = new ServiceCollection();
@@ -51,14 +51,14 @@ internal static class Web
         }
 
         var text = Protector().Protect("hello");
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(() => Protector().Unprotect(text) == "hello");
     }
 
-    private static async Task SignalRAsync(Place place)
+    private static async Task SignalRAsync(TestDeployment deployment)
     {
-        await using var first = await StartAsync(place);
-        await using var second = await StartAsync(place);
+        await using var first = await StartAsync(deployment);
+        await using var second = await StartAsync(deployment);
         await using var listener = await ConnectAsync(first);
         await using var speaker = await ConnectAsync(second);
         var heard = "";
@@ -66,17 +66,17 @@ internal static class Web
 
         await speaker.InvokeAsync("Say", "hello");
         await Eventually.Is(() => heard == "hello");
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(async () =>
         {
             await speaker.InvokeAsync("Say", "again");
             return heard == "again";
         });
 
-        static async Task<WebApplication> StartAsync(Place place)
+        static async Task<WebApplication> StartAsync(TestDeployment deployment)
         {
             var builder = Builder();
-            builder.Services.AddSignalR().AddStackExchangeRedis(place.ConnectionString);
+            builder.Services.AddSignalR().AddStackExchangeRedis(deployment.ConnectionString);
             var application = builder.Build();
             application.MapHub<Room>("/room");
             await application.StartAsync();

@@ -30,10 +30,10 @@ internal static class Work
 
     public static void Run(string name) => Done[name] = true;
 
-    private static async Task HangfireAsync(Place place)
+    private static async Task HangfireAsync(TestDeployment deployment)
     {
         var run = Guid.NewGuid().ToString("N");
-        await using var redis = await place.ConnectAsync();
+        await using var redis = await deployment.ConnectAsync();
 
         // Use shorter versions of the timeouts in docs/guides/recipes.md. With the defaults, a lost message delays a job by 3 minutes
         // and a lost reply by 30 minutes.
@@ -47,7 +47,7 @@ internal static class Work
             var name = $"{run}-{i}";
             if (i == Jobs / 2)
             {
-                await place.DisturbAsync();
+                await deployment.FailOverAsync();
             }
 
             await Eventually.Is(() => client.Enqueue(() => Run(name)) is not null);
@@ -57,7 +57,7 @@ internal static class Work
         await Eventually.Is(() => Done.Keys.Count(name => name.StartsWith(run, StringComparison.Ordinal)) == Jobs + 1, RequeueDeadline);
     }
 
-    private static async Task OrleansAsync(Place place)
+    private static async Task OrleansAsync(TestDeployment deployment)
     {
         var service = Guid.NewGuid().ToString("N");
         using var first = await StartAsync();
@@ -65,7 +65,7 @@ internal static class Work
         var counter = first.Services.GetRequiredService<IGrainFactory>().GetGrain<ICounter>("visits");
 
         Expect(await counter.AddAsync(), 1);
-        await place.DisturbAsync();
+        await deployment.FailOverAsync();
         await Eventually.Is(async () => await counter.AddAsync() >= 2, TimeSpan.FromSeconds(60));
 
         // A new activation of the grain must see the stored state, regardless of which silo hosts it.
@@ -78,7 +78,7 @@ internal static class Work
 
         async Task<IHost> StartAsync()
         {
-            var options = ConfigurationOptions.Parse(place.ConnectionString);
+            var options = ConfigurationOptions.Parse(deployment.ConnectionString);
             var host = Host.CreateDefaultBuilder().ConfigureLogging(logging => logging.ClearProviders()).UseOrleans(silo => silo
                 .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (service, service))
                 .ConfigureEndpoints(System.Net.IPAddress.Loopback, FreePorts.Next(), FreePorts.Next())

@@ -22,5 +22,5 @@ internal interface ITlsEngine : IDisposable
     void Write(ReadOnlySpan<byte> bytes);
 
     /// <summary>Writes the TLS close_notify alert. This method doesn't throw.</summary>
-    void WriteEnd();
+    void WriteCloseNotify();
 }

@@ -11,13 +11,13 @@ internal enum TlsRole : byte
     /// <summary>
     /// Accepts a connection from another node. A certificate is required, and one issued only for server authentication is allowed.
     /// </summary>
-    AcceptsMember,
+    AcceptsNode,
 
     /// <summary>Accepts an HTTP connection without requesting a certificate, because orchestrator health probes don't have one.</summary>
     AcceptsHttp,
 
     /// <summary>Connects to another node and requires a valid server certificate.</summary>
-    DialsMember,
+    DialsNode,
 
     /// <summary>
     /// Connects to a server outside the Raft group, such as an import source. The names in its certificate aren't checked.
@@ -28,12 +28,12 @@ internal enum TlsRole : byte
 /// <summary>Provides the role-dependent rules shared by the OpenSSL and SslStream engines.</summary>
 internal static class TlsRoles
 {
-    public static bool IsOutgoing(this TlsRole role) => role is TlsRole.DialsMember or TlsRole.DialsSource;
+    public static bool IsOutgoing(this TlsRole role) => role is TlsRole.DialsNode or TlsRole.DialsSource;
 
-    public static ClientCertificates Demand(this TlsRole role, TlsSettings settings) => role switch
+    public static ClientCertificates GetCertificateMode(this TlsRole role, TlsSettings settings) => role switch
     {
         TlsRole.AcceptsClient => settings.ClientCertificates,
-        TlsRole.AcceptsHttp => ClientCertificates.NotAsked,
+        TlsRole.AcceptsHttp => ClientCertificates.NotRequested,
         _ => ClientCertificates.Required,
     };
 }

@@ -11,8 +11,8 @@ internal sealed record PemFile(TlsFile Content)
 {
     /// <summary>Reads the file specified by a TLS setting.</summary>
     /// <exception cref="TlsException">The setting is empty, or the file can't be read.</exception>
-    public static PemFile Read(string setting, string folder, string name) =>
-        name.Length > 0 ? new(Convert(() => TlsFile.Read(setting, name, folder))) : throw new TlsException($"No {setting} configured!");
+    public static PemFile Read(string setting, string directory, string name) =>
+        name.Length > 0 ? new(Convert(() => TlsFile.Read(setting, name, directory))) : throw new TlsException($"No {setting} configured!");
 
     /// <summary>Returns the CA certificates in the file that are trusted for server authentication.</summary>
     /// <exception cref="TlsException">The file contains no certificates or is corrupt.</exception>
@@ -25,9 +25,9 @@ internal sealed record PemFile(TlsFile Content)
         {
             return read();
         }
-        catch (TlsFileException problem)
+        catch (TlsFileException exception)
         {
-            throw new TlsException(problem.Message);
+            throw new TlsException(exception.Message);
         }
     }
 }

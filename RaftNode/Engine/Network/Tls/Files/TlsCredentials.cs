@@ -17,22 +17,22 @@ internal sealed class TlsCredentials
         Client = files.Client is { } client ? TlsIdentity.Parse(client, Settings.Client.Password, now) : Server;
         var skipped = new List<string>(files.Skipped);
         var entries = new List<CertificateEntry>();
-        foreach (var file in files.Authorities)
+        foreach (var file in files.CaFiles)
         {
             try
             {
                 entries.AddRange(CertificateReader.Read(file));
             }
-            catch (TlsFileException problem) when (file.Setting == TlsFiles.DirectorySetting)
+            catch (TlsFileException exception) when (file.Setting == TlsFiles.DirectorySetting)
             {
-                skipped.Add(problem.Message);
+                skipped.Add(exception.Message);
             }
         }
 
         Skipped = entries.Count == 0 && skipped is [var cause, ..] ? throw new TlsException(cause) : skipped;
-        Authorities = [.. entries.Select(entry => entry.Certificate)];
-        ServerAuthorities = [.. entries.Where(entry => entry.TrustsServers).Select(entry => entry.Certificate)];
-        ClientAuthorities = [.. entries.Where(entry => entry.TrustsClients).Select(entry => entry.Certificate)];
+        CaCertificates = [.. entries.Select(entry => entry.Certificate)];
+        ServerCaCertificates = [.. entries.Where(entry => entry.TrustsServers).Select(entry => entry.Certificate)];
+        ClientCaCertificates = [.. entries.Where(entry => entry.TrustsClients).Select(entry => entry.Certificate)];
     }
 
     public TlsFiles Files { get; }
@@ -44,13 +44,13 @@ internal sealed class TlsCredentials
     public TlsIdentity Client { get; }
 
     /// <summary>Gets all configured CA certificates. The system trust store is not used.</summary>
-    public X509Certificate2Collection Authorities { get; }
+    public X509Certificate2Collection CaCertificates { get; }
 
     /// <summary>Gets the CA certificates that are trusted for outgoing connections.</summary>
-    public X509Certificate2Collection ServerAuthorities { get; }
+    public X509Certificate2Collection ServerCaCertificates { get; }
 
     /// <summary>Gets the CA certificates that are trusted for incoming connections.</summary>
-    public X509Certificate2Collection ClientAuthorities { get; }
+    public X509Certificate2Collection ClientCaCertificates { get; }
 
     /// <summary>Gets the error messages for the entries in <c>tls-ca-cert-dir</c> that were skipped.</summary>
     public IReadOnlyList<string> Skipped { get; }
@@ -59,7 +59,7 @@ internal sealed class TlsCredentials
     /// Checks a verified certificate against <c>tls-expected-peer-name</c>. Returns an error message, or <see langword="null"/> if the
     /// certificate is accepted.
     /// </summary>
-    public string? MemberProblem(X509Certificate2 certificate)
+    public string? ValidatePeerName(X509Certificate2 certificate)
     {
         var names = Settings.PeerNames.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         try

@@ -10,24 +10,24 @@ internal sealed class TlsFiles
     /// <summary>The number of hexadecimal digits in the file names that <c>openssl rehash</c> creates, such as <c>9d66eef0.0</c>.</summary>
     private const int HashDigits = 8;
 
-    private readonly List<TlsFile> _authorities = [];
+    private readonly List<TlsFile> _caFiles = [];
     private readonly List<string> _skipped = [];
 
-    /// <summary>Reads the TLS files. Relative paths are resolved against <paramref name="folder"/>.</summary>
+    /// <summary>Reads the TLS files. Relative paths are resolved against <paramref name="baseDirectory"/>.</summary>
     /// <exception cref="TlsException">A required file is missing or can't be read.</exception>
-    public TlsFiles(TlsSettings settings, string folder)
+    public TlsFiles(TlsSettings settings, string baseDirectory)
     {
-        (Settings, Folder) = (settings, folder);
+        (Settings, BaseDirectory) = (settings, baseDirectory);
         Server = Read(settings.Server);
         Client = settings.Client is { Certificate: "", Key: "" } ? null : Read(settings.Client);
-        if (settings.AuthorityFile.Length > 0)
+        if (settings.CaCertFile.Length > 0)
         {
-            _authorities.Add(Read("tls-ca-cert-file", settings.AuthorityFile));
+            _caFiles.Add(Read("tls-ca-cert-file", settings.CaCertFile));
         }
 
-        if (settings.AuthorityFolder.Length > 0)
+        if (settings.CaCertDirectory.Length > 0)
         {
-            ReadDirectories(settings.AuthorityFolder);
+            ReadDirectories(settings.CaCertDirectory);
         }
 
         DhParameters = settings.DhParametersFile.Length == 0 ? null : Read("tls-dh-params-file", settings.DhParametersFile);
@@ -35,13 +35,13 @@ internal sealed class TlsFiles
 
     public TlsSettings Settings { get; }
 
-    public string Folder { get; }
+    public string BaseDirectory { get; }
 
     public (TlsFile Certificate, TlsFile Key) Server { get; }
 
     public (TlsFile Certificate, TlsFile Key)? Client { get; }
 
-    public IReadOnlyList<TlsFile> Authorities => _authorities;
+    public IReadOnlyList<TlsFile> CaFiles => _caFiles;
 
     /// <summary>
     /// Gets the error messages for the entries in <c>tls-ca-cert-dir</c> that couldn't be read. OpenSSL also ignores such entries.
@@ -51,12 +51,12 @@ internal sealed class TlsFiles
     public TlsFile? DhParameters { get; }
 
     public bool HasSameContent(TlsFiles other) =>
-        (Server, Client, DhParameters) == (other.Server, other.Client, other.DhParameters) && Authorities.SequenceEqual(other.Authorities);
+        (Server, Client, DhParameters) == (other.Server, other.Client, other.DhParameters) && CaFiles.SequenceEqual(other.CaFiles);
 
     private (TlsFile, TlsFile) Read(IdentityFiles files) =>
         (Read($"{files.Prefix}-cert-file", files.Certificate), Read($"{files.Prefix}-key-file", files.Key));
 
-    private TlsFile Read(string setting, string path) => PemFile.Read(setting, Folder, path).Content;
+    private TlsFile Read(string setting, string path) => PemFile.Read(setting, BaseDirectory, path).Content;
 
     /// <summary>
     /// Reads the CA certificates in <c>tls-ca-cert-dir</c>. As in OpenSSL, the setting can list several directories, and only files with
@@ -64,25 +64,25 @@ internal sealed class TlsFiles
     /// </summary>
     private void ReadDirectories(string value)
     {
-        var directories = Directory.Exists(Path.Combine(Folder, value))
+        var directories = Directory.Exists(Path.Combine(BaseDirectory, value))
             ? [value]
             : value.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
-        foreach (var path in directories.SelectMany(directory => ListHashedFiles(Path.Combine(Folder, directory))))
+        foreach (var path in directories.SelectMany(directory => ListHashedFiles(Path.Combine(BaseDirectory, directory))))
         {
             try
             {
-                _authorities.Add(TlsFile.Read(DirectorySetting, path));
+                _caFiles.Add(TlsFile.Read(DirectorySetting, path));
             }
-            catch (TlsFileException problem)
+            catch (TlsFileException exception)
             {
-                _skipped.Add(problem.Message);
+                _skipped.Add(exception.Message);
             }
         }
 
-        if (_authorities.Count == 0)
+        if (_caFiles.Count == 0)
         {
             throw new TlsException(_skipped.FirstOrDefault()
-                ?? $"{DirectorySetting} {Path.Combine(Folder, value)} has no certificates with hashed names. Run 'openssl rehash' on it");
+                ?? $"{DirectorySetting} {Path.Combine(BaseDirectory, value)} has no certificates with hashed names. Run 'openssl rehash' on it");
         }
     }
 
@@ -92,9 +92,9 @@ internal sealed class TlsFiles
         {
             return [.. Directory.EnumerateFiles(directory).Where(path => IsHashed(Path.GetFileName(path))).Order(StringComparer.Ordinal)];
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            _skipped.Add($"{DirectorySetting} {directory} cannot be read: {problem.Message}");
+            _skipped.Add($"{DirectorySetting} {directory} cannot be read: {exception.Message}");
             return [];
         }
     }

@@ -17,7 +17,7 @@ internal sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate
         var (from, until) = (first.NotBefore.ToUniversalTime(), first.NotAfter.ToUniversalTime());
         if (now.UtcDateTime < from || now.UtcDateTime > until)
         {
-            throw files.Certificate.Problem(now.UtcDateTime < from ? $"is not valid before {from:u}" : $"expired at {until:u}");
+            throw files.Certificate.CreateException(now.UtcDateTime < from ? $"is not valid before {from:u}" : $"expired at {until:u}");
         }
 
         return new(PrivateKeyReader.Attach(first, files.Certificate, files.Key, keyPassword), [.. certificates.Skip(1)], files.Certificate);

@@ -5,7 +5,7 @@ internal enum ClientCertificates
 {
     Required,
     Optional,
-    NotAsked,
+    NotRequested,
 }
 
 /// <summary>
@@ -21,9 +21,9 @@ internal sealed record TlsSettings
     /// <summary>Gets the certificate and key for outgoing connections. If they are not set, the server certificate is used.</summary>
     public IdentityFiles Client { get; init; } = new("tls-client");
 
-    public string AuthorityFile { get; init; } = "";
+    public string CaCertFile { get; init; } = "";
 
-    public string AuthorityFolder { get; init; } = "";
+    public string CaCertDirectory { get; init; } = "";
 
     public ClientCertificates ClientCertificates { get; init; }
 
@@ -56,7 +56,7 @@ internal sealed record TlsSettings
     /// Gets a value indicating whether nodes use TLS to connect to each other. Either <c>tls-replication</c> or <c>tls-cluster</c> enables
     /// this, because a Raft group serves both purposes.
     /// </summary>
-    public bool BetweenMembers => Replication || Cluster;
+    public bool IsPeerTlsEnabled => Replication || Cluster;
 
     /// <summary>Parses <see cref="Protocols"/> into TLS minor version numbers, such as 3 for TLS 1.3.</summary>
     /// <exception cref="TlsException">A protocol name is not recognized.</exception>

@@ -24,46 +24,46 @@ internal ref struct Ziplist
     private const int UnknownCount = ushort.MaxValue;
 
     private readonly ReadOnlySpan<byte> _bytes;
-    private int _place = HeaderBytes;
+    private int _offset = HeaderBytes;
     private int _previousLength;
     private int _count;
 
     public Ziplist(ReadOnlySpan<byte> bytes)
     {
         _bytes = bytes;
-        IsDamaged = bytes.Length <= HeaderBytes
+        IsCorrupt = bytes.Length <= HeaderBytes
             || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != (uint)bytes.Length
             || bytes[^1] != EndMark;
     }
 
     /// <summary>Gets a value indicating whether the ziplist was found to be corrupt.</summary>
-    public bool IsDamaged { get; private set; }
+    public bool IsCorrupt { get; private set; }
 
     public PackedElement Current { get; private set; }
 
     /// <summary>Advances to the next element. Returns <see langword="false"/> at the end of the ziplist or if it is corrupt.</summary>
     public bool MoveNext()
     {
-        if (IsDamaged)
+        if (IsCorrupt)
         {
             return false;
         }
 
-        if (_place == _bytes.Length - 1)
+        if (_offset == _bytes.Length - 1)
         {
-            IsDamaged = !IsHeaderRight();
+            IsCorrupt = !IsHeaderValid();
             return false;
         }
 
-        IsDamaged = !TryRead(_bytes[_place..^1]);
-        return !IsDamaged;
+        IsCorrupt = !TryRead(_bytes[_offset..^1]);
+        return !IsCorrupt;
     }
 
-    private readonly bool IsHeaderRight()
+    private readonly bool IsHeaderValid()
     {
         var last = BinaryPrimitives.ReadUInt32LittleEndian(_bytes[sizeof(uint)..]);
         var count = BinaryPrimitives.ReadUInt16LittleEndian(_bytes[(2 * sizeof(uint))..]);
-        return last == (uint)(_place - _previousLength) && (count == UnknownCount || count == _count);
+        return last == (uint)(_offset - _previousLength) && (count == UnknownCount || count == _count);
     }
 
     private bool TryRead(ReadOnlySpan<byte> entry)
@@ -81,7 +81,7 @@ internal ref struct Ziplist
         }
 
         _previousLength = head + length;
-        _place += _previousLength;
+        _offset += _previousLength;
         _count++;
         return true;
     }

@@ -18,8 +18,8 @@ internal ref struct Zipmap
 
     public Zipmap(ReadOnlySpan<byte> bytes)
     {
-        IsDamaged = bytes.Length < 2;
-        if (!IsDamaged)
+        IsCorrupt = bytes.Length < 2;
+        if (!IsCorrupt)
         {
             _statedCount = bytes[0];
             _rest = bytes[1..];
@@ -27,7 +27,7 @@ internal ref struct Zipmap
     }
 
     /// <summary>Gets a value indicating whether the zipmap was found to be corrupt.</summary>
-    public bool IsDamaged { get; private set; }
+    public bool IsCorrupt { get; private set; }
 
     public ReadOnlySpan<byte> Field { get; private set; }
 
@@ -38,20 +38,20 @@ internal ref struct Zipmap
     /// </summary>
     public bool MoveNext()
     {
-        if (IsDamaged)
+        if (IsCorrupt)
         {
             return false;
         }
 
         if (_rest is [EndMark])
         {
-            IsDamaged = _statedCount < LongLength && _statedCount != _count;
+            IsCorrupt = _statedCount < LongLength && _statedCount != _count;
             return false;
         }
 
-        IsDamaged = !TryReadPair();
+        IsCorrupt = !TryReadPair();
         _count++;
-        return !IsDamaged;
+        return !IsCorrupt;
     }
 
     private bool TryReadPair()

@@ -33,13 +33,13 @@ internal sealed class HashTemplates(RdbValueReader source)
     {
         if (!_templates.TryAdd(_reader.ReadLength(), ReadStrings()))
         {
-            throw _reader.Problem("The file contains a duplicate hash template");
+            throw _reader.Error("The file contains a duplicate hash template");
         }
     }
 
     public Entry ReadHash(RdbType type, in RdbTarget target)
     {
-        var hash = LoadedTimes.CreateHash(source, target);
+        var hash = RdbHashTtlReader.CreateHash(source, target);
         var names = type is RdbType.HashTemplateListpack or RdbType.HashTemplateStrings ? ReadNames() : null;
         if (type is RdbType.HashTemplateListpack or RdbType.HashTemplateListpackById)
         {
@@ -47,9 +47,9 @@ internal sealed class HashTemplates(RdbValueReader source)
         }
         else
         {
-            foreach (var name in names ?? NamesOf(_reader.ReadLength()))
+            foreach (var name in names ?? GetNames(_reader.ReadLength()))
             {
-                LoadedTimes.Add(source, hash, name, _reader.ReadString());
+                RdbHashTtlReader.Add(source, hash, name, _reader.ReadString());
             }
         }
 
@@ -61,29 +61,29 @@ internal sealed class HashTemplates(RdbValueReader source)
         var elements = ReadElements();
         if (elements.Count == 0 || !ulong.TryParse(elements[0], out var id))
         {
-            throw _reader.Problem("A template-encoded hash does not begin with a template ID");
+            throw _reader.Error("A template-encoded hash does not begin with a template ID");
         }
 
-        names ??= NamesOf(id);
+        names ??= GetNames(id);
         if (elements.Count - 1 != names.Count)
         {
-            throw _reader.Problem($"A hash has {elements.Count - 1} values for {names.Count} fields");
+            throw _reader.Error($"A hash has {elements.Count - 1} values for {names.Count} fields");
         }
 
         for (var i = 0; i < names.Count; i++)
         {
-            LoadedTimes.Add(source, hash, names[i], elements[i + 1]);
+            RdbHashTtlReader.Add(source, hash, names[i], elements[i + 1]);
         }
     }
 
-    private List<byte[]> NamesOf(ulong id) =>
-        _templates.GetValueOrDefault(id) ?? throw _reader.Problem($"Hash template {id} was not found");
+    private List<byte[]> GetNames(ulong id) =>
+        _templates.GetValueOrDefault(id) ?? throw _reader.Error($"Hash template {id} was not found");
 
     private List<byte[]> ReadNames() => _reader.ReadLength() switch
     {
         NamesInListpack => ReadElements(),
         NamesAsStrings => ReadStrings(),
-        var form => throw _reader.Problem($"Unknown encoding {form} for hash field names"),
+        var form => throw _reader.Error($"Unknown encoding {form} for hash field names"),
     };
 
     private List<byte[]> ReadStrings()

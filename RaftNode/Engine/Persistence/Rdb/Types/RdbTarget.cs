@@ -4,11 +4,11 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Persistence.Rdb.Types;
 
 /// <summary>Identifies the database and key in which a loaded value is stored.</summary>
-internal readonly ref struct RdbTarget(Keyspace database, KeyPlace place, ReadOnlySpan<byte> key)
+internal readonly ref struct RdbTarget(Keyspace database, KeyLookup place, ReadOnlySpan<byte> key)
 {
     public Keyspace Database { get; } = database;
 
-    public KeyPlace Place { get; } = place;
+    public KeyLookup Place { get; } = place;
 
     public ReadOnlySpan<byte> Key { get; } = key;
 
@@ -20,5 +20,5 @@ internal readonly ref struct RdbTarget(Keyspace database, KeyPlace place, ReadOn
     /// <summary>
     /// Looks up the key again and returns an updated target. Use this method after a value has been stored under the key.
     /// </summary>
-    public RdbTarget Again() => new(Database, Database.Locate(Key), Key);
+    public RdbTarget Refresh() => new(Database, Database.Locate(Key), Key);
 }

@@ -15,7 +15,7 @@ internal sealed class EntryRing
     public int Count { get; private set; }
 
     /// <summary>Gets the entry at the specified zero-based offset from the start of the buffer.</summary>
-    public LogEntry this[int place] => _entries[(_first + place) & (_entries.Length - 1)]!;
+    public LogEntry this[int offset] => _entries[(_first + offset) & (_entries.Length - 1)]!;
 
     public void Add(LogEntry entry)
     {

@@ -6,12 +6,12 @@ namespace RaftNode.Raft.Core.Log;
 /// </summary>
 /// <param name="Term">The latest term that the node has seen. The term never decreases.</param>
 /// <param name="Vote">The ID of the candidate that the node voted for in that term, or 0 if it hasn't voted.</param>
-/// <param name="MustReach">
+/// <param name="RepairTarget">
 /// The last acknowledged position that was lost to disk corruption, or <see cref="LogPosition.Origin"/> if nothing was lost. The node may
 /// be missing committed entries, so it doesn't vote or start elections until its log reaches this position again.
 /// </param>
-internal readonly record struct HardState(long Term, ulong Vote, LogPosition MustReach)
+internal readonly record struct HardState(long Term, ulong Vote, LogPosition RepairTarget)
 {
-    /// <summary>Gets the <see cref="MustReach"/> value that permanently prevents a node from participating in its group.</summary>
+    /// <summary>Gets the <see cref="RepairTarget"/> value that permanently prevents a node from participating in its group.</summary>
     public static LogPosition Unreachable => new(long.MaxValue, 0);
 }

@@ -38,9 +38,9 @@ internal sealed class RaftLog(ILogReader disk)
     /// <summary>
     /// Returns the term and index of an entry. The index must be between <see cref="Start"/> and <see cref="Last"/>, inclusive.
     /// </summary>
-    public LogPosition PositionOf(long index)
+    public LogPosition GetPosition(long index)
     {
-        Invariant.Holds(index >= Start.Index && index <= Last.Index, "the requested index must be within the log");
+        Invariant.Assert(index >= Start.Index && index <= Last.Index, "the requested index must be within the log");
         return new LogPosition(_terms.TermAt(index), index);
     }
 
@@ -49,14 +49,14 @@ internal sealed class RaftLog(ILogReader disk)
     /// whole terms when it resolves a log conflict (Raft paper 5.3).
     /// </summary>
     /// <returns>The position, which is before <see cref="Start"/> if no remaining entry can match.</returns>
-    public LogPosition HighestCommon(LogPosition position) => position.Index < Start.Index
+    public LogPosition FindLastPossibleMatch(LogPosition position) => position.Index < Start.Index
         ? position
-        : _terms.LastUpTo(Math.Min(position.Index, Last.Index), position.Term);
+        : _terms.FindLast(Math.Min(position.Index, Last.Index), position.Term);
 
     /// <summary>Appends an entry to the end of the log.</summary>
     public void Append(LogEntry entry)
     {
-        Invariant.Holds(entry.Index == Last.Index + 1, "log entries must have consecutive indexes");
+        Invariant.Assert(entry.Index == Last.Index + 1, "log entries must have consecutive indexes");
         _terms.Append(entry.Position);
         _entries.Add(entry);
         Last = entry.Position;
@@ -69,7 +69,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// </summary>
     public void SkipTo(LogPosition position)
     {
-        Invariant.Holds(_entries.Count == 0 && position.Index > Last.Index, "skipped entries must precede the cached entries");
+        Invariant.Assert(_entries.Count == 0 && position.Index > Last.Index, "skipped entries must precede the cached entries");
         _terms.Append(position);
         Last = position;
     }
@@ -77,7 +77,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// <summary>Removes the entry at the specified index and all later entries.</summary>
     public void TruncateFrom(long index)
     {
-        Invariant.Holds(index > Start.Index && index <= Last.Index, "the truncation index must be within the log");
+        Invariant.Assert(index > Start.Index && index <= Last.Index, "the truncation index must be within the log");
         while (_entries.Count > 0 && Last.Index >= index)
         {
             CachedBytes -= _entries[_entries.Count - 1].Size;
@@ -92,7 +92,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// <summary>Discards the entries up to and including the specified index, which must be covered by a snapshot.</summary>
     public void Compact(long index)
     {
-        var start = PositionOf(index);
+        var start = GetPosition(index);
         while (_entries.Count > 0 && FirstCached <= index)
         {
             RemoveFirstCached();
@@ -114,9 +114,9 @@ internal sealed class RaftLog(ILogReader disk)
     }
 
     /// <summary>Returns the entry at the specified index, which must be in memory.</summary>
-    public LogEntry Cached(long index)
+    public LogEntry GetCached(long index)
     {
-        Invariant.Holds(index >= FirstCached && index <= Last.Index, "the requested entry must be in the log cache");
+        Invariant.Assert(index >= FirstCached && index <= Last.Index, "the requested entry must be in the log cache");
         return _entries[(int)(index - FirstCached)];
     }
 
@@ -128,12 +128,12 @@ internal sealed class RaftLog(ILogReader disk)
 
     private LogEntry[] ReadCached(long first, long maxBytes)
     {
-        var place = (int)(first - FirstCached);
+        var offset = (int)(first - FirstCached);
         var bytes = 0L;
         var count = 0;
-        while (place + count < _entries.Count)
+        while (offset + count < _entries.Count)
         {
-            bytes += _entries[place + count].Size;
+            bytes += _entries[offset + count].Size;
             if (bytes > maxBytes && count > 0)
             {
                 break;
@@ -145,7 +145,7 @@ internal sealed class RaftLog(ILogReader disk)
         var entries = new LogEntry[count];
         for (var i = 0; i < count; i++)
         {
-            entries[i] = _entries[place + i];
+            entries[i] = _entries[offset + i];
         }
 
         return entries;
@@ -161,7 +161,7 @@ internal sealed class RaftLog(ILogReader disk)
 
         for (var i = 0; i < _read.Count; i++)
         {
-            Invariant.Holds(_read[i].Index == first + i && Has(_read[i].Position), "entries read from disk must match the log");
+            Invariant.Assert(_read[i].Index == first + i && Has(_read[i].Position), "entries read from disk must match the log");
         }
 
         var entries = _read.ToArray();

@@ -20,7 +20,7 @@ internal sealed class TermTable
     /// <summary>Records the term of a newly appended entry.</summary>
     public void Append(LogPosition position)
     {
-        Invariant.Holds(position.Term >= _runs[^1].Term, "terms must not decrease within the log");
+        Invariant.Assert(position.Term >= _runs[^1].Term, "terms must not decrease within the log");
         if (position.Term > _runs[^1].Term)
         {
             _runs.Add((position.Index, position.Term));
@@ -39,7 +39,7 @@ internal sealed class TermTable
     /// <summary>Removes the terms of the entries before the specified index.</summary>
     public void Compact(long index)
     {
-        var run = RunOf(index);
+        var run = FindRun(index);
         _runs[run] = (index, _runs[run].Term);
         _start = run;
         if (_start > _runs.Count / 2)
@@ -50,15 +50,15 @@ internal sealed class TermTable
     }
 
     /// <summary>Returns the term of the entry at the specified index, which must be in the log.</summary>
-    public long TermAt(long index) => _runs[RunOf(index)].Term;
+    public long TermAt(long index) => _runs[FindRun(index)].Term;
 
     /// <summary>
     /// Finds the last entry whose index and term don't exceed the specified values. If there is no such entry, returns a position before
     /// the start of the log.
     /// </summary>
-    public LogPosition LastUpTo(long index, long term)
+    public LogPosition FindLast(long index, long term)
     {
-        for (var run = RunOf(index); run >= _start; run--)
+        for (var run = FindRun(index); run >= _start; run--)
         {
             if (_runs[run].Term <= term)
             {
@@ -75,7 +75,7 @@ internal sealed class TermTable
     /// Finds the run of same-term entries that contains the specified index. The search goes backward because most lookups are for the last
     /// two terms.
     /// </summary>
-    private int RunOf(long index)
+    private int FindRun(long index)
     {
         var run = _runs.Count - 1;
         while (run > _start && _runs[run].First > index)

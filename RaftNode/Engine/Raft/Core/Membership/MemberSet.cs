@@ -38,7 +38,7 @@ internal sealed class MemberSet : IEquatable<MemberSet>
 
     /// <summary>Creates a membership from a list of nodes and the IDs of removed nodes.</summary>
     /// <exception cref="ArgumentException">An ID is 0, is duplicated or belongs to a removed node, or there are too many IDs.</exception>
-    public static MemberSet Of(IEnumerable<Member> members, IEnumerable<ulong>? retired = null)
+    public static MemberSet Create(IEnumerable<Member> members, IEnumerable<ulong>? retired = null)
     {
         ImmutableArray<Member> ordered = [.. members.OrderBy(member => member.Id)];
         ImmutableArray<ulong> former = [.. (retired ?? []).Order()];

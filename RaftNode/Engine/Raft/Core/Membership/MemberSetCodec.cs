@@ -68,11 +68,11 @@ internal static class MemberSetCodec
         reader.End();
         try
         {
-            return MemberSet.Of(members, retired);
+            return MemberSet.Create(members, retired);
         }
-        catch (ArgumentException problem)
+        catch (ArgumentException exception)
         {
-            throw new FormatException(problem.Message, problem);
+            throw new FormatException(exception.Message, exception);
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class MembershipHistory
     /// <summary>Records the membership from a newly appended log entry.</summary>
     public void Append(long index, MemberSet members)
     {
-        Invariant.Holds(index > CurrentIndex, "membership changes must be appended in log order");
+        Invariant.Assert(index > CurrentIndex, "membership changes must be appended in log order");
         _sets.Add((index, members));
     }
 
@@ -44,18 +44,18 @@ internal sealed class MembershipHistory
     /// <summary>Returns the membership that was in effect at the specified index.</summary>
     public MemberSet At(long index)
     {
-        var place = _sets.FindLastIndex(set => set.Index <= index);
-        Invariant.Holds(place >= 0, "the membership must not be requested for a compacted index");
-        return _sets[place].Members;
+        var offset = _sets.FindLastIndex(set => set.Index <= index);
+        Invariant.Assert(offset >= 0, "the membership must not be requested for a compacted index");
+        return _sets[offset].Members;
     }
 
     /// <summary>Discards the memberships that are older than the membership in effect at the specified index.</summary>
     public void Compact(long index)
     {
-        var place = _sets.FindLastIndex(set => set.Index <= index);
-        if (place > 0)
+        var offset = _sets.FindLastIndex(set => set.Index <= index);
+        if (offset > 0)
         {
-            _sets.RemoveRange(0, place);
+            _sets.RemoveRange(0, offset);
         }
     }
 

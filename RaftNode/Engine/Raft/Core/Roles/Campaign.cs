@@ -5,13 +5,13 @@ namespace RaftNode.Raft.Core.Roles;
 /// <summary>Runs one phase of an election: either the pre-vote (Raft thesis 9.6) or the actual vote (Raft paper 5.2).</summary>
 internal sealed class Campaign
 {
-    private readonly MemberState _state;
-    private readonly RoleSwitch _roles;
+    private readonly RaftState _state;
+    private readonly RoleManager _roles;
     private readonly VoteCount _votes = new();
     private readonly long _ownVote;
     private bool _hasYielded;
 
-    private Campaign(MemberState state, RoleSwitch roles)
+    private Campaign(RaftState state, RoleManager roles)
     {
         _state = state;
         _roles = roles;
@@ -19,7 +19,7 @@ internal sealed class Campaign
     }
 
     /// <summary>Starts a pre-vote by sending requests to all other voters. The node must already be a pre-candidate.</summary>
-    public static Campaign AsPreCandidate(MemberState state, RoleSwitch roles)
+    public static Campaign AsPreCandidate(RaftState state, RoleManager roles)
     {
         var campaign = new Campaign(state, roles);
         foreach (var member in state.Members.Members)
@@ -39,7 +39,7 @@ internal sealed class Campaign
     /// The requests are sent after pending writes are persisted, so that the candidate can't lose the log entries that the votes were based
     /// on.
     /// </remarks>
-    public static Campaign AsCandidate(MemberState state, RoleSwitch roles, bool isTransfer)
+    public static Campaign AsCandidate(RaftState state, RoleManager roles, bool isTransfer)
     {
         var campaign = new Campaign(state, roles);
         foreach (var member in state.Members.Members)
@@ -59,7 +59,7 @@ internal sealed class Campaign
     /// </summary>
     /// <param name="rival">The pre-vote request from the other node.</param>
     /// <param name="isGranted">Whether this node granted the request.</param>
-    public void Meet(PreVoteRequest rival, bool isGranted)
+    public void BreakTie(PreVoteRequest rival, bool isGranted)
     {
         if (_state.Role != RaftRole.PreCandidate || !_state.Members.IsVoter(rival.From))
         {
@@ -83,7 +83,7 @@ internal sealed class Campaign
         if (_state.Role == RaftRole.PreCandidate && !_hasYielded && reply.IsGranted && reply.Term == _state.Term + 1)
         {
             _votes.Grant(reply.From);
-            Count();
+            CountVotes();
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class Campaign
         if (_state.Role == RaftRole.Candidate && reply.IsGranted)
         {
             _votes.Grant(reply.From);
-            Count();
+            CountVotes();
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class Campaign
     /// Counts the votes and advances to the next role if a majority has been reached. A candidate's own vote counts only after it has been
     /// persisted.
     /// </summary>
-    public void Count()
+    public void CountVotes()
     {
         if (_state.Role == RaftRole.Candidate && _state.Outbox.IsPersisted(_ownVote))
         {
@@ -114,11 +114,11 @@ internal sealed class Campaign
 
         if (_state.Role == RaftRole.PreCandidate)
         {
-            _roles.Campaign(isTransfer: false);
+            _roles.BecomeCandidate(isTransfer: false);
         }
         else
         {
-            _roles.Lead();
+            _roles.BecomeLeader();
         }
     }
 }

@@ -3,7 +3,7 @@ using RaftNode.Raft.Core.Messages;
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>Tracks the ReadIndex requests that a follower has sent to the leader.</summary>
-internal sealed class FollowerReads(MemberState state)
+internal sealed class FollowerReads(RaftState state)
 {
     private readonly Queue<(long Number, TimeSpan Deadline)> _deadlines = new();
     private readonly Dictionary<long, long> _tokens = [];
@@ -12,16 +12,16 @@ internal sealed class FollowerReads(MemberState state)
     /// The ID of the last request. IDs start at a random value so that a delayed reply from before a restart, which has a stale index,
     /// doesn't match a new request.
     /// </summary>
-    private long _number = state.FreshNumber();
+    private long _number = state.NextRandomId();
 
     /// <summary>
     /// Sends a ReadIndex request to the leader. The read is rejected if no leader is known or too many reads are pending.
     /// </summary>
-    public void Ask(long token)
+    public void Request(long token)
     {
         if (state.Leader == 0 || _deadlines.Count >= state.Settings.MaxWaitingReads)
         {
-            Decide(token, isConfirmed: false, index: 0);
+            Complete(token, isConfirmed: false, index: 0);
             return;
         }
 
@@ -36,8 +36,8 @@ internal sealed class FollowerReads(MemberState state)
     {
         if (_tokens.Remove(reply.Number, out var token))
         {
-            Decide(token, reply.IsConfirmed, reply.Index);
-            state.AdvanceCommitAsTold(reply.IsConfirmed ? reply.Index : 0);
+            Complete(token, reply.IsConfirmed, reply.Index);
+            state.FollowLeaderCommit(reply.IsConfirmed ? reply.Index : 0);
         }
 
         while (_deadlines.TryPeek(out var first) && !_tokens.ContainsKey(first.Number))
@@ -54,23 +54,23 @@ internal sealed class FollowerReads(MemberState state)
             _deadlines.Dequeue();
             if (_tokens.Remove(first.Number, out var token))
             {
-                Decide(token, isConfirmed: false, index: 0);
+                Complete(token, isConfirmed: false, index: 0);
             }
         }
     }
 
     /// <summary>Rejects all pending reads. Called when the leader changes or is lost.</summary>
-    public void RefuseAll()
+    public void RejectAll()
     {
         foreach (var token in _tokens.Values)
         {
-            Decide(token, isConfirmed: false, index: 0);
+            Complete(token, isConfirmed: false, index: 0);
         }
 
         _tokens.Clear();
         _deadlines.Clear();
     }
 
-    private void Decide(long token, bool isConfirmed, long index) =>
-        state.Outbox.Filling.Reads.Add(new ReadOutcome(token, isConfirmed, index));
+    private void Complete(long token, bool isConfirmed, long index) =>
+        state.Outbox.Pending.Reads.Add(new ReadOutcome(token, isConfirmed, index));
 }

@@ -3,18 +3,18 @@ using RaftNode.Raft.Core.Messages;
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>Sends heartbeat rounds and processes the replies, which confirm reads and extend the leader lease.</summary>
-internal sealed class Heartbeats(MemberState state, List<Progress> others, Majority majority)
+internal sealed class Heartbeats(RaftState state, List<Progress> others, Majority majority)
 {
-    private readonly Rounds _rounds = new();
+    private readonly HeartbeatRounds _rounds = new();
 
-    private TimeSpan _timed;
+    private TimeSpan _nextPeriodic;
     private long _lastToAll;
 
     /// <summary>
     /// Gets the time when the next heartbeat to all nodes is due. The heartbeat is due early if a round sent only to the fastest voters
     /// hasn't been acknowledged in time.
     /// </summary>
-    public TimeSpan Deadline => SilenceEnds < _timed ? SilenceEnds.Value : _timed;
+    public TimeSpan Deadline => FallbackDeadline < _nextPeriodic ? FallbackDeadline.Value : _nextPeriodic;
 
     public LeaderReads Reads { get; } = new(state);
 
@@ -25,22 +25,22 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
     /// Gets a value indicating whether a quorum acknowledged a heartbeat within the lease duration. If so, no other leader can have been
     /// elected except through a leadership transfer.
     /// </summary>
-    public bool IsFresh => FreshFor > TimeSpan.Zero;
+    public bool IsLeaseValid => LeaseRemaining > TimeSpan.Zero;
 
     /// <summary>Gets the remaining time of the leader lease. The value is zero or negative if there is no valid lease.</summary>
-    public TimeSpan FreshFor => (_rounds.ConfirmedSentAt + state.Settings.LeaseDuration - state.Now) ?? TimeSpan.Zero;
+    public TimeSpan LeaseRemaining => (_rounds.ConfirmedSentAt + state.Settings.LeaseDuration - state.Now) ?? TimeSpan.Zero;
 
     /// <summary>Sends a periodic heartbeat to all nodes and schedules the next one.</summary>
-    public void BeginTimed()
+    public void SendPeriodic()
     {
-        _timed = state.Now + state.Settings.HeartbeatInterval;
-        TellAll();
+        _nextPeriodic = state.Now + state.Settings.HeartbeatInterval;
+        Broadcast();
     }
 
     /// <summary>
     /// Sends a heartbeat with the commit index to all nodes. The periodic heartbeat isn't postponed, because it also detects lost entries.
     /// </summary>
-    public void TellAll()
+    public void Broadcast()
     {
         _lastToAll = NextRound;
         Begin(isForAll: true);
@@ -59,14 +59,14 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
     /// Gets the time at which a heartbeat round that was sent only to the fastest voters times out, or null if no such round is the oldest
     /// in flight.
     /// </summary>
-    private TimeSpan? SilenceEnds =>
+    private TimeSpan? FallbackDeadline =>
         _rounds.Confirmed >= _lastToAll && _rounds.Confirmed < _rounds.Last
             ? _rounds.SentAt(_rounds.Confirmed + 1) + state.Settings.SpareVoterDelay
             : null;
 
-    public void Answered(Progress progress, long round)
+    public void RecordReply(Progress progress, long round)
     {
-        progress.Answered(round, state.Now - _rounds.SentAt(round), state.Now);
+        progress.RecordHeartbeatReply(round, state.Now - _rounds.SentAt(round), state.Now);
         Confirm();
     }
 
@@ -75,9 +75,9 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
         var round = _rounds.Begin(state.Now);
         foreach (var progress in others)
         {
-            if (isForAll || (progress.IsVoter && (progress.IsFirst || progress.IsWaitedFor)))
+            if (isForAll || (progress.IsVoter && (progress.IsPreferred || progress.IsAwaited)))
             {
-                progress.Asked(round, state.Now);
+                progress.RecordHeartbeatSent(round, state.Now);
                 state.Outbox.Send(new HeartbeatRequest(state.Id, progress.Id, state.Term, Math.Min(progress.Match, state.Commit), round)
                 {
                     LeaderCommit = state.Commit,

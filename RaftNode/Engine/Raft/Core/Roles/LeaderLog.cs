@@ -3,7 +3,7 @@ using RaftNode.Raft.Core.Log;
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>Appends the leader's entries to the log and tracks the total size of the uncommitted entries.</summary>
-internal sealed class LeaderLog(MemberState state)
+internal sealed class LeaderLog(RaftState state)
 {
     private long _start;
     private long _uncommittedBytes;
@@ -24,7 +24,7 @@ internal sealed class LeaderLog(MemberState state)
     {
         for (var index = Math.Max(state.Commit + 1, state.Log.FirstCached); index <= state.Log.Last.Index; index++)
         {
-            _uncommittedBytes += state.Log.Cached(index).Size;
+            _uncommittedBytes += state.Log.GetCached(index).Size;
         }
 
         _start = Append(EntryKind.TermStart, ReadOnlyMemory<byte>.Empty).Index;
@@ -47,14 +47,14 @@ internal sealed class LeaderLog(MemberState state)
 
     /// <summary>Advances the commit index to the index that a majority has persisted, if the commit rules allow it.</summary>
     /// <returns>True if the commit index advanced.</returns>
-    public bool Commit(long agreed)
+    public bool Commit(long quorumIndex)
     {
-        if (agreed <= state.Commit || !state.Settings.Rules.IsCommittedByCount(state.Log.PositionOf(agreed).Term, state.Term))
+        if (quorumIndex <= state.Commit || !state.Settings.Rules.CanCommit(state.Log.GetPosition(quorumIndex).Term, state.Term))
         {
             return false;
         }
 
-        _uncommittedBytes -= state.AdvanceCommit(agreed);
+        _uncommittedBytes -= state.AdvanceCommit(quorumIndex);
         return true;
     }
 }

@@ -6,7 +6,7 @@ namespace RaftNode.Raft.Core.Roles;
 /// Queues reads until a heartbeat round that started after them confirms that this node is still the leader. All pending reads are rejected
 /// when the node steps down.
 /// </summary>
-internal sealed class LeaderReads(MemberState state)
+internal sealed class LeaderReads(RaftState state)
 {
     private readonly Queue<Read> _waiting = new();
 
@@ -26,7 +26,7 @@ internal sealed class LeaderReads(MemberState state)
         var read = new Read(origin, number, round, index);
         if (origin != 0 && _waiting.Count >= state.Settings.MaxWaitingReads)
         {
-            Decide(read, isConfirmed: false);
+            Complete(read, isConfirmed: false);
             return;
         }
 
@@ -40,23 +40,23 @@ internal sealed class LeaderReads(MemberState state)
         while (_waiting.TryPeek(out var first) && first.Round <= round)
         {
             _waiting.Dequeue();
-            Decide(first, isConfirmed: true);
+            Complete(first, isConfirmed: true);
         }
     }
 
-    public void RefuseAll()
+    public void RejectAll()
     {
         while (_waiting.TryDequeue(out var read))
         {
-            Decide(read, isConfirmed: false);
+            Complete(read, isConfirmed: false);
         }
     }
 
-    private void Decide(Read read, bool isConfirmed)
+    private void Complete(Read read, bool isConfirmed)
     {
         if (read.Origin == 0)
         {
-            state.Outbox.Filling.Reads.Add(new ReadOutcome(read.Number, isConfirmed, read.Index));
+            state.Outbox.Pending.Reads.Add(new ReadOutcome(read.Number, isConfirmed, read.Index));
         }
         else
         {

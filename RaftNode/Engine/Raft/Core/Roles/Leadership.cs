@@ -7,16 +7,16 @@ namespace RaftNode.Raft.Core.Roles;
 /// <summary>Implements the leader role for a single term.</summary>
 internal sealed class Leadership
 {
-    private readonly MemberState _state;
-    private readonly RoleSwitch _roles;
+    private readonly RaftState _state;
+    private readonly RoleManager _roles;
     private readonly LeaderLog _log;
-    private readonly Replication _replication;
+    private readonly Replicator _replication;
     private readonly Majority _majority;
-    private readonly FirstVoters _first;
+    private readonly PreferredVoters _preferred;
     private readonly Heartbeats _heartbeats;
-    private readonly LeaderPromise _promise;
+    private readonly ClientLeaseTracker _clientLeases;
     private readonly LeadershipTransfer _transfer;
-    private readonly MemberChanges _changes;
+    private readonly MembershipManager _changes;
 
     /// <summary>The index whose commit must be announced to all followers immediately, or 0 if there is none.</summary>
     private long _awaited;
@@ -27,18 +27,18 @@ internal sealed class Leadership
     /// </summary>
     private long _laterTerm;
 
-    public Leadership(MemberState state, RoleSwitch roles)
+    public Leadership(RaftState state, RoleManager roles)
     {
         _state = state;
         _roles = roles;
         _log = new LeaderLog(state);
-        _replication = new Replication(state);
-        _majority = new Majority(state, _replication.Others);
-        _first = new FirstVoters(state, _replication.Others);
-        _heartbeats = new Heartbeats(state, _replication.Others, _majority);
-        _promise = new LeaderPromise(state);
-        _transfer = new LeadershipTransfer(state, _promise);
-        _changes = new MemberChanges(state, _log, _replication);
+        _replication = new Replicator(state);
+        _majority = new Majority(state, _replication.Followers);
+        _preferred = new PreferredVoters(state, _replication.Followers);
+        _heartbeats = new Heartbeats(state, _replication.Followers, _majority);
+        _clientLeases = new ClientLeaseTracker(state);
+        _transfer = new LeadershipTransfer(state, _clientLeases);
+        _changes = new MembershipManager(state, _log, _replication);
     }
 
     public bool IsEstablished => _log.IsEstablished;
@@ -48,32 +48,32 @@ internal sealed class Leadership
 
     public TimeSpan Deadline => _replication.Deadline < _heartbeats.Deadline ? _replication.Deadline : _heartbeats.Deadline;
 
-    public IReadOnlyList<Progress> Others => _replication.Others;
+    public IReadOnlyList<Progress> Others => _replication.Followers;
 
     /// <summary>
     /// Gets a value indicating whether the leader lease is valid, which guarantees that no other leader has been elected.
     /// </summary>
-    public bool HasLease => _transfer is { Target: 0, HasAsked: false } && _heartbeats.IsFresh;
+    public bool HasLease => _transfer is { Target: 0, HasSentTimeoutNow: false } && _heartbeats.IsLeaseValid;
 
-    public bool MayYield => _promise.MayYield;
+    public bool CanStepDown => _clientLeases.CanStepDown;
 
     /// <summary>Gets a value indicating whether the latest membership no longer lists this node as a voter.</summary>
     private bool IsLeaving => !_state.Members.IsVoter(_state.Id);
 
     public void Begin()
     {
-        _replication.TakeMembers(_state.Members);
+        _replication.UpdateMembers(_state.Members);
         _log.Begin();
 
         // Announce the first commit of the term to the followers immediately, because RAFT.TRANSFER_LEADER waits for it.
         _awaited = _state.Log.Last.Index;
-        _heartbeats.BeginTimed();
+        _heartbeats.SendPeriodic();
     }
 
     /// <summary>Cleans up when the leader steps down. Rejects pending reads and ends any leadership transfer.</summary>
     public void End()
     {
-        _heartbeats.Reads.RefuseAll();
+        _heartbeats.Reads.RejectAll();
         _transfer.End();
         _state.Replicated = long.MaxValue;
     }
@@ -82,45 +82,45 @@ internal sealed class Leadership
     {
         if (_transfer.Target != 0)
         {
-            return new Proposal(default, ProposalRefusal.Transferring);
+            return new Proposal(default, ProposalError.Transferring);
         }
 
         return _log.HasRoom(payload.Length)
-            ? new Proposal(_log.Append(EntryKind.Data, payload), ProposalRefusal.None)
-            : new Proposal(default, ProposalRefusal.TooMuchInFlight);
+            ? new Proposal(_log.Append(EntryKind.Data, payload), ProposalError.None)
+            : new Proposal(default, ProposalError.TooMuchInFlight);
     }
 
-    public ChangeRefusal Change(MembersChange change, out LogPosition position)
+    public MembershipError Change(MembershipChange change, out LogPosition position)
     {
         position = default;
-        return _transfer.Target != 0 ? ChangeRefusal.Transferring : _changes.Change(change, out position);
+        return _transfer.Target != 0 ? MembershipError.Transferring : _changes.Change(change, out position);
     }
 
-    public TransferRefusal Transfer(ulong target)
+    public TransferError Transfer(ulong target)
     {
         if (_transfer.Target != 0)
         {
-            return TransferRefusal.InProgress;
+            return TransferError.InProgress;
         }
 
         if (_replication.Find(target) is not { IsVoter: true } progress)
         {
-            return TransferRefusal.NoOtherVoter;
+            return TransferError.InvalidTarget;
         }
 
         _transfer.Begin(target);
         _transfer.Step(progress);
-        return TransferRefusal.None;
+        return TransferError.None;
     }
 
-    /// <inheritdoc cref="RaftMember.Promise"/>
-    public TimeSpan Promise(TimeSpan wanted)
+    /// <inheritdoc cref="RaftCore.GrantLease"/>
+    public TimeSpan GrantLease(TimeSpan requested)
     {
-        var isStaying = _transfer.Target == 0 && _laterTerm == 0 && !IsLeaving && _state.Settings.Leases.MayPromise(_transfer.HasAsked);
-        return isStaying && _heartbeats.IsFresh ? _promise.Extend(wanted, _heartbeats.FreshFor) : TimeSpan.Zero;
+        var isStaying = _transfer.Target == 0 && _laterTerm == 0 && !IsLeaving && _state.Settings.Leases.CanGrantLease(_transfer.HasSentTimeoutNow);
+        return isStaying && _heartbeats.IsLeaseValid ? _clientLeases.Extend(requested, _heartbeats.LeaseRemaining) : TimeSpan.Zero;
     }
 
-    /// <inheritdoc cref="RaftMember.LimitCommit"/>
+    /// <inheritdoc cref="RaftCore.LimitCommit"/>
     public void LimitCommit(long index)
     {
         var isRaised = index > _commitLimit;
@@ -134,12 +134,12 @@ internal sealed class Leadership
     /// <summary>
     /// Steps down in response to a higher term. If client leases are still active, the step-down is deferred until they expire.
     /// </summary>
-    public void LearnTerm(long term)
+    public void ObserveTerm(long term)
     {
         _laterTerm = Math.Max(_laterTerm, term);
-        if (MayYield)
+        if (CanStepDown)
         {
-            _roles.Follow(_laterTerm, leader: 0);
+            _roles.BecomeFollower(_laterTerm, leader: 0);
         }
     }
 
@@ -150,7 +150,7 @@ internal sealed class Leadership
         var index = Math.Max(_state.Commit, _log.Start);
         if (mayUseLease && HasLease)
         {
-            _state.Outbox.Filling.Reads.Add(new ReadOutcome(token, IsConfirmed: true, index));
+            _state.Outbox.Pending.Reads.Add(new ReadOutcome(token, IsConfirmed: true, index));
         }
         else
         {
@@ -166,7 +166,7 @@ internal sealed class Leadership
         if (IsEstablished)
         {
             // The follower can't serve the read until it has the committed entries, so skip the batching delay.
-            _replication.Find(request.From)?.IsWaitedFor = true;
+            _replication.Find(request.From)?.IsAwaited = true;
             _heartbeats.Reads.Add(request.From, request.Number, _heartbeats.NextRound, _state.Commit);
         }
         else
@@ -179,25 +179,25 @@ internal sealed class Leadership
     /// Replicates the current log to all nodes immediately and announces its commit. Used when a client waits for every node to apply an
     /// entry.
     /// </summary>
-    public void HastenAll()
+    public void ExpediteReplication()
     {
-        _replication.Others.ForEach(static progress => progress.IsWaitedFor = true);
+        _replication.Followers.ForEach(static progress => progress.IsAwaited = true);
         _awaited = _state.Log.Last.Index;
     }
 
     /// <summary>Handles the leader's expired timers.</summary>
     public void Tick()
     {
-        if (_laterTerm != 0 && MayYield)
+        if (_laterTerm != 0 && CanStepDown)
         {
-            _roles.Follow(_laterTerm, leader: 0);
+            _roles.BecomeFollower(_laterTerm, leader: 0);
             return;
         }
 
         if (_state.Now - _majority.Contact() >= _state.Settings.ElectionTimeoutMaximum)
         {
             // Step down after losing contact with a quorum, because another leader may have been elected (CheckQuorum, Raft thesis 6.2).
-            _roles.Follow(_state.Term, leader: 0);
+            _roles.BecomeFollower(_state.Term, leader: 0);
             return;
         }
 
@@ -206,17 +206,17 @@ internal sealed class Leadership
             return;
         }
 
-        _heartbeats.BeginTimed();
-        foreach (var progress in _replication.Others)
+        _heartbeats.SendPeriodic();
+        foreach (var progress in _replication.Followers)
         {
-            _replication.AskAgain(progress);
+            _replication.Retransmit(progress);
         }
 
         _transfer.Step(_replication.Find(_transfer.Target));
         if (_transfer.Target == 0)
         {
             _changes.Promote();
-            LeaveToWhoCanWrite();
+            TransferIfDiskStalled();
         }
 
         if (IsLeaving)
@@ -228,47 +228,47 @@ internal sealed class Leadership
     /// <summary>Sends the heartbeats and entries that have become due since the previous call.</summary>
     public void Flush()
     {
-        _first.Choose(isEachNeeded: _transfer.Target != 0);
+        _preferred.Choose(selectAll: _transfer.Target != 0);
         _heartbeats.BeginForReads();
         _replication.Send();
     }
 
     public void Receive(AppendReply reply)
     {
-        if (HasSent(reply.Index) && Hear(reply.From) is { } progress)
+        if (HasSent(reply.Index) && RecordContact(reply.From) is { } progress)
         {
             _replication.Receive(progress, reply);
-            NoteProgress(progress);
+            OnProgress(progress);
         }
     }
 
     public void Receive(HeartbeatReply reply)
     {
-        if (reply.Round < _heartbeats.NextRound && Hear(reply.From) is { } progress)
+        if (reply.Round < _heartbeats.NextRound && RecordContact(reply.From) is { } progress)
         {
-            _replication.IsThere(progress);
-            _heartbeats.Answered(progress, reply.Round);
+            _replication.OnHeartbeatReply(progress);
+            _heartbeats.RecordReply(progress, reply.Round);
 
             // Also update the catch-up state on heartbeats. Otherwise, a learner whose last round was slow is never promoted in an idle
             // group.
-            NoteCatchUp(progress);
+            UpdateCatchUp(progress);
         }
     }
 
     public void Receive(SnapshotReply reply)
     {
-        if (HasSent(reply.Position.Index) && Hear(reply.From) is { } progress)
+        if (HasSent(reply.Position.Index) && RecordContact(reply.From) is { } progress)
         {
             _replication.Receive(progress, reply);
-            NoteProgress(progress);
+            OnProgress(progress);
         }
     }
 
-    public void Send(SnapshotPart part)
+    public void Send(SnapshotChunk chunk)
     {
-        if (_replication.Find(part.To) is { } progress)
+        if (_replication.Find(chunk.To) is { } progress)
         {
-            _replication.Send(progress, part);
+            _replication.Send(progress, chunk);
         }
     }
 
@@ -284,7 +284,7 @@ internal sealed class Leadership
     }
 
     /// <summary>Pauses replication to a follower after messages to it were lost.</summary>
-    public void Unreachable(ulong id)
+    public void ReportUnreachable(ulong id)
     {
         if (_replication.Find(id) is { Mode: ProgressMode.Replicate } progress)
         {
@@ -294,7 +294,7 @@ internal sealed class Leadership
 
     public void AdvanceCommit()
     {
-        if (!MayYield && IsLeaving)
+        if (!CanStepDown && IsLeaving)
         {
             // Committing its own removal makes the leader step down, so wait until the client leases expire.
             return;
@@ -307,7 +307,7 @@ internal sealed class Leadership
         else if (_awaited > 0 && _state.Commit >= _awaited)
         {
             _awaited = 0;
-            _heartbeats.TellAll();
+            _heartbeats.Broadcast();
         }
     }
 
@@ -316,7 +316,7 @@ internal sealed class Leadership
     /// </summary>
     private bool HasSent(long index) => index <= _state.Log.Last.Index;
 
-    private Progress? Hear(ulong from)
+    private Progress? RecordContact(ulong from)
     {
         var progress = _replication.Find(from);
         if (progress is not null)
@@ -327,9 +327,9 @@ internal sealed class Leadership
         return progress;
     }
 
-    private void NoteProgress(Progress progress)
+    private void OnProgress(Progress progress)
     {
-        NoteCatchUp(progress);
+        UpdateCatchUp(progress);
         if (progress.Id == _transfer.Target)
         {
             _transfer.Step(progress);
@@ -338,8 +338,8 @@ internal sealed class Leadership
         AdvanceCommit();
     }
 
-    private void NoteCatchUp(Progress progress) =>
-        progress.CatchUp.Note(progress.Match, _state.Log.Last.Index, _state.Now, _state.Settings.ElectionTimeoutMinimum);
+    private void UpdateCatchUp(Progress progress) =>
+        progress.CatchUp.Update(progress.Match, _state.Log.Last.Index, _state.Now, _state.Settings.ElectionTimeoutMinimum);
 
     /// <summary>
     /// Steps down after this node's removal is committed (Raft thesis 4.2.2). The leader first announces the commit and tells the most
@@ -347,33 +347,33 @@ internal sealed class Leadership
     /// </summary>
     private void Leave()
     {
-        _heartbeats.BeginTimed();
-        if (Furthest() is { } best)
+        _heartbeats.SendPeriodic();
+        if (FindMostUpToDateVoter() is { } best)
         {
-            _transfer.Ask(best.Id);
+            _transfer.SendTimeoutNow(best.Id);
         }
 
-        _roles.Follow(_state.Term, leader: 0);
+        _roles.BecomeFollower(_state.Term, leader: 0);
     }
 
     /// <summary>
     /// Transfers leadership if the local disk has stalled for the maximum election timeout while the followers keep committing. Otherwise,
     /// unwritten entries would accumulate in memory.
     /// </summary>
-    private void LeaveToWhoCanWrite()
+    private void TransferIfDiskStalled()
     {
-        if (_state.Commit > _state.Outbox.PersistedIndex && _first.OwnDiskTime >= _state.Settings.ElectionTimeoutMaximum
-            && Furthest() is { } best)
+        if (_state.Commit > _state.Outbox.PersistedIndex && _preferred.LocalDiskLatency >= _state.Settings.ElectionTimeoutMaximum
+            && FindMostUpToDateVoter() is { } best)
         {
             Transfer(best.Id);
         }
     }
 
     /// <summary>Returns the voting follower with the highest match index, or null if there are no other voters.</summary>
-    private Progress? Furthest()
+    private Progress? FindMostUpToDateVoter()
     {
         Progress? best = null;
-        foreach (var progress in _replication.Others)
+        foreach (var progress in _replication.Followers)
         {
             if (progress.IsVoter && (best is null || progress.Match > best.Match))
             {

@@ -6,7 +6,7 @@ namespace RaftNode.Raft.Core.Roles;
 /// Manages a leadership transfer (Raft thesis 3.10). The leader stops accepting proposals, waits for the target to catch up, and then tells
 /// the target to start an election. The transfer ends when the leader steps down or the transfer times out.
 /// </summary>
-internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promise)
+internal sealed class LeadershipTransfer(RaftState state, ClientLeaseTracker clientLeases)
 {
     private TimeSpan _deadline;
 
@@ -17,7 +17,7 @@ internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promis
     /// Gets a value indicating whether a TimeoutNow request was sent in this term. The request can arrive arbitrarily late and bypasses
     /// leader stickiness, so leases are unsafe for the rest of the term.
     /// </summary>
-    public bool HasAsked { get; private set; }
+    public bool HasSentTimeoutNow { get; private set; }
 
     public void Begin(ulong target)
     {
@@ -40,18 +40,18 @@ internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promis
         if (target is not { IsVoter: true } || state.Now >= _deadline)
         {
             Target = 0;
-            state.Outbox.Filling.Transfer = TransferEnd.Aborted;
+            state.Outbox.Pending.Transfer = TransferResult.Aborted;
         }
-        else if (target.Match == state.Log.Last.Index && promise.MayYield)
+        else if (target.Match == state.Log.Last.Index && clientLeases.CanStepDown)
         {
-            Ask(Target);
+            SendTimeoutNow(Target);
         }
     }
 
     /// <summary>Sends a TimeoutNow request, which tells the target to start an election.</summary>
-    public void Ask(ulong target)
+    public void SendTimeoutNow(ulong target)
     {
-        HasAsked = true;
+        HasSentTimeoutNow = true;
         state.Outbox.Send(new TransferRequest(state.Id, target, state.Term));
     }
 
@@ -60,7 +60,7 @@ internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promis
         if (Target != 0)
         {
             Target = 0;
-            state.Outbox.Filling.Transfer = TransferEnd.SteppedDown;
+            state.Outbox.Pending.Transfer = TransferResult.SteppedDown;
         }
     }
 }

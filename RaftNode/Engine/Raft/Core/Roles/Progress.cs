@@ -16,8 +16,8 @@ internal enum ProgressMode
 /// <summary>Tracks the replication progress of one follower on the leader.</summary>
 internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings settings)
 {
-    private readonly AnswerTime _entries = new();
-    private readonly AnswerTime _rounds = new();
+    private readonly LatencyTracker _entries = new();
+    private readonly LatencyTracker _rounds = new();
 
     public ulong Id => id;
 
@@ -53,13 +53,13 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     /// <summary>
     /// Gets or sets a value indicating whether the follower receives new entries immediately instead of in delayed batches.
     /// </summary>
-    public bool IsFirst { get; set; } = true;
+    public bool IsPreferred { get; set; } = true;
 
     /// <summary>
     /// Gets or sets a value indicating whether a client is waiting for this follower. If so, the follower receives the next entries without
     /// the batching delay.
     /// </summary>
-    public bool IsWaitedFor { get; set; }
+    public bool IsAwaited { get; set; }
 
     /// <summary>Gets or sets the adjusted latency that is used to select the fastest voters. Lower values are preferred.</summary>
     public TimeSpan Rank { get; set; }
@@ -67,27 +67,27 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     /// <summary>
     /// Gets or sets the time when the leader started delaying entries for this follower, or null if no entries are delayed.
     /// </summary>
-    public TimeSpan? KeptBackSince { get; set; }
+    public TimeSpan? DelayedSince { get; set; }
 
     /// <summary>Gets the snapshot transfer to this follower, or null if none is in progress.</summary>
-    public SnapshotSending? Snapshot { get; private set; }
+    public OutgoingSnapshot? Snapshot { get; private set; }
 
     /// <summary>Gets the catch-up state that determines when a learner can be promoted.</summary>
-    public CatchUp CatchUp { get; } = new();
+    public CatchUpTracker CatchUp { get; } = new();
 
     /// <summary>Returns the follower's average reply latency or the age of its outstanding request, whichever is greater.</summary>
-    public TimeSpan AnswerTimeAt(TimeSpan time) => TimeSpan.FromTicks(Math.Max(_entries.At(time).Ticks, _rounds.At(time).Ticks));
+    public TimeSpan GetLatency(TimeSpan time) => TimeSpan.FromTicks(Math.Max(_entries.GetLatency(time).Ticks, _rounds.GetLatency(time).Ticks));
 
     /// <summary>Records that a heartbeat was sent to the follower.</summary>
-    public void Asked(long round, TimeSpan time) => _rounds.Asked(round, time);
+    public void RecordHeartbeatSent(long round, TimeSpan time) => _rounds.RecordSent(round, time);
 
     /// <summary>Records that the follower acknowledged a heartbeat.</summary>
     /// <param name="round">The heartbeat round number.</param>
     /// <param name="elapsed">The time since the heartbeat was sent, or null if it is unknown.</param>
     /// <param name="time">The current time.</param>
-    public void Answered(long round, TimeSpan? elapsed, TimeSpan time)
+    public void RecordHeartbeatReply(long round, TimeSpan? elapsed, TimeSpan time)
     {
-        _rounds.Answered(round, time);
+        _rounds.RecordReply(round, time);
         if (round > Round)
         {
             Round = round;
@@ -99,17 +99,17 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     /// <param name="last">The index of the last entry sent.</param>
     /// <param name="bytes">The total size of the entries, in bytes.</param>
     /// <param name="time">The current time.</param>
-    public void Sent(long last, long bytes, TimeSpan time)
+    public void RecordSent(long last, long bytes, TimeSpan time)
     {
-        _entries.Asked(last, time);
+        _entries.RecordSent(last, time);
         Next = last + 1;
         Inflight.Add(last, bytes);
     }
 
     /// <summary>Records that the follower has persisted all entries up to the specified index.</summary>
-    public void Acknowledged(long index, TimeSpan time)
+    public void RecordAcknowledged(long index, TimeSpan time)
     {
-        _entries.Answered(index, time);
+        _entries.RecordReply(index, time);
         HasAcknowledged = true;
         if (index > Match)
         {
@@ -126,7 +126,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
         }
 
         Next = Math.Max(Next, Match + 1);
-        Invariant.Holds(Next > Match, "the next index must be greater than the match index");
+        Invariant.Assert(Next > Match, "the next index must be greater than the match index");
     }
 
     /// <summary>Switches to probe mode starting after the match index, because in-flight messages may have been lost.</summary>
@@ -152,13 +152,13 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
 
     /// <summary>Resets the match index and switches to probe mode for a follower that has lost acknowledged entries.</summary>
     /// <param name="next">The index to probe next.</param>
-    public void StartOver(long next)
+    public void ResetMatch(long next)
     {
         Match = 0;
         Probe(next);
     }
 
-    public void Send(SnapshotSending snapshot)
+    public void BecomeSnapshot(OutgoingSnapshot snapshot)
     {
         Mode = ProgressMode.Snapshot;
         ProbedAt = null;

@@ -5,18 +5,18 @@ internal static class Quorum
 {
     /// <summary>Returns the highest value that a majority of the voters has reached.</summary>
     /// <param name="values">One value per voter. The span is sorted in place.</param>
-    public static long Reached(Span<long> values)
+    public static long GetMajorityValue(Span<long> values)
     {
         for (var i = 1; i < values.Length; i++)
         {
             var value = values[i];
-            var place = i - 1;
-            for (; place >= 0 && values[place] < value; place--)
+            var j = i - 1;
+            for (; j >= 0 && values[j] < value; j--)
             {
-                values[place + 1] = values[place];
+                values[j + 1] = values[j];
             }
 
-            values[place + 1] = value;
+            values[j + 1] = value;
         }
 
         return values.Length == 0 ? 0 : values[values.Length / 2];

@@ -4,7 +4,7 @@ using RaftNode.Raft.Core.Messages;
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>Receives snapshot chunks from the leader in order. It tolerates lost, duplicated and reordered chunks.</summary>
-internal sealed class SnapshotReceiver(MemberState state, Following following)
+internal sealed class SnapshotReceiver(RaftState state, FollowerHandler follower)
 {
     private SnapshotRequest? _first;
     private long _received;
@@ -12,7 +12,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
     /// <summary>Accepts a snapshot chunk if it is the next one expected, and replies with the number of bytes received so far.</summary>
     public void Receive(SnapshotRequest request)
     {
-        if (!following.Hear(request))
+        if (!follower.AcceptLeader(request))
         {
             Reply(request, SnapshotProgress.Receiving, 0);
             return;
@@ -24,7 +24,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
             return;
         }
 
-        if (!IsSame(request))
+        if (!IsSameTransfer(request))
         {
             if (state.IsLoading)
             {
@@ -39,56 +39,56 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
             }
 
             // Discard pending chunks of the previous snapshot, so that a failure to store them isn't attributed to the new snapshot.
-            state.Outbox.Filling.SnapshotPartsReceived.Clear();
+            state.Outbox.Pending.ReceivedSnapshotChunks.Clear();
             _first = request;
             _received = 0;
         }
 
         if (request.Offset == _received && !state.IsLoading && (request.Data.Length > 0 || request.Total == 0))
         {
-            Take(request);
+            AcceptChunk(request);
         }
 
         Reply(request, SnapshotProgress.Receiving, _received);
     }
 
     /// <summary>Completes the transfer after the snapshot has been persisted and loaded, and notifies the leader.</summary>
-    public void Installed(LogPosition position)
+    public void OnInstalled(LogPosition position)
     {
-        Invariant.Holds(state.IsLoading, "a snapshot must be fully received before it is installed");
-        var first = TakeHandedOut(position);
-        state.Install(new SnapshotContent(position, first.Members));
+        Invariant.Assert(state.IsLoading, "a snapshot must be fully received before it is installed");
+        var first = EndTransfer(position);
+        state.Install(new SnapshotMetadata(position, first.Members));
         state.Outbox.SendWhenPersisted(ReplyTo(first, SnapshotProgress.Installed, first.Total));
     }
 
     /// <summary>
     /// Aborts the transfer and notifies the leader when the snapshot can't be stored or loaded, for example because the disk is full.
     /// </summary>
-    public void Failed(LogPosition position)
+    public void OnFailed(LogPosition position)
     {
-        var first = TakeHandedOut(position);
+        var first = EndTransfer(position);
         Reply(first, SnapshotProgress.Failed, 0);
     }
 
-    private SnapshotRequest TakeHandedOut(LogPosition position)
+    private SnapshotRequest EndTransfer(LogPosition position)
     {
         var first = _first;
-        Invariant.Holds(first?.Position == position, "the reported snapshot must be the one that is being received");
+        Invariant.Assert(first?.Position == position, "the reported snapshot must be the one that is being received");
         _first = null;
         _received = 0;
         state.IsLoading = false;
         return first!;
     }
 
-    private void Take(SnapshotRequest request)
+    private void AcceptChunk(SnapshotRequest request)
     {
         if (request.Data.Length > request.Total - _received)
         {
             return;
         }
 
-        state.Outbox.Filling.SnapshotPartsReceived.Add(
-            new SnapshotPartReceived(new SnapshotContent(request.Position, request.Members), _received, request.Total, request.Data));
+        state.Outbox.Pending.ReceivedSnapshotChunks.Add(
+            new ReceivedSnapshotChunk(new SnapshotMetadata(request.Position, request.Members), _received, request.Total, request.Data));
         _received += request.Data.Length;
         state.IsLoading = _received == request.Total;
     }
@@ -97,7 +97,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
     /// Determines whether a chunk belongs to the current transfer. The sender and term must match, because different nodes serialize the
     /// same data in a different order.
     /// </summary>
-    private bool IsSame(SnapshotRequest request) =>
+    private bool IsSameTransfer(SnapshotRequest request) =>
         _first is { } first
         && first.From == request.From && first.Term == request.Term && first.Position == request.Position && first.Total == request.Total;
 

@@ -12,44 +12,44 @@ internal sealed class ChunkBuffer
     /// The padding before and after the request, in bytes. The arguments that surround a range are written in place, which avoids copying
     /// the range. Only a very long key exceeds the padding.
     /// </summary>
-    private const int RoomBytes = 1024;
+    private const int PaddingBytes = 1024;
 
-    private readonly List<(int At, byte[] Bytes)> _covered = [];
+    private readonly List<(int At, byte[] Bytes)> _overwritten = [];
     private byte[] _bytes = [];
     private int _total;
     private int _count;
 
     /// <summary>Appends a chunk to the buffer.</summary>
     /// <exception cref="EntryException">The chunk doesn't continue the previous chunk.</exception>
-    public void Take(ReadOnlySpan<byte> payload)
+    public void Append(ReadOnlySpan<byte> payload)
     {
         var chunk = payload[EntryChunk.HeaderBytes..];
-        var start = EntryChunk.StartOf(payload);
+        var start = EntryChunk.GetStart(payload);
         if (start == 0)
         {
             Clear();
-            _total = EntryChunk.TotalOf(payload);
-            _bytes = LongBuffer.Allocate(_total > 0 ? _total + (2 * RoomBytes) : 0);
+            _total = EntryChunk.GetTotal(payload);
+            _bytes = LongBuffer.Allocate(_total > 0 ? _total + (2 * PaddingBytes) : 0);
         }
 
-        if (start != _count || EntryChunk.TotalOf(payload) != _total || chunk.Length > _total - _count)
+        if (start != _count || EntryChunk.GetTotal(payload) != _total || chunk.Length > _total - _count)
         {
             throw new EntryException($"Unexpected chunk of {chunk.Length} bytes at offset {start}, after {_count} of {_total} bytes");
         }
 
         if (chunk.Length > 0)
         {
-            chunk.CopyTo(_bytes.AsSpan(RoomBytes + _count));
+            chunk.CopyTo(_bytes.AsSpan(PaddingBytes + _count));
             _count += chunk.Length;
         }
     }
 
     /// <summary>
-    /// Returns a range of the buffered request with the specified prefix and suffix. The result is valid until <see cref="Uncover"/> is
+    /// Returns a range of the buffered request with the specified prefix and suffix. The result is valid until <see cref="RestoreOverwritten"/> is
     /// called.
     /// </summary>
     /// <exception cref="EntryException">The range is outside the chunks received so far.</exception>
-    public ArraySegment<byte> Join(ReadOnlySpan<byte> before, SentPart part, ReadOnlySpan<byte> behind)
+    public ArraySegment<byte> Join(ReadOnlySpan<byte> prefix, SentRange part, ReadOnlySpan<byte> suffix)
     {
         if (part.Start < 0 || part.Length < 0 || part.Start > _count - part.Length)
         {
@@ -57,42 +57,42 @@ internal sealed class ChunkBuffer
                 $"A log entry refers to {part.Length} bytes at offset {part.Start}, but the preceding chunks contain {_count} bytes");
         }
 
-        if (before.Length > RoomBytes || behind.Length > RoomBytes)
+        if (prefix.Length > PaddingBytes || suffix.Length > PaddingBytes)
         {
-            byte[] copy = [.. before, .. _bytes.AsSpan(RoomBytes + part.Start, part.Length), .. behind];
+            byte[] copy = [.. prefix, .. _bytes.AsSpan(PaddingBytes + part.Start, part.Length), .. suffix];
             return copy;
         }
 
-        var start = RoomBytes + part.Start;
-        Cover(start - before.Length, before);
-        Cover(start + part.Length, behind);
-        return new ArraySegment<byte>(_bytes, start - before.Length, before.Length + part.Length + behind.Length);
+        var start = PaddingBytes + part.Start;
+        Overwrite(start - prefix.Length, prefix);
+        Overwrite(start + part.Length, suffix);
+        return new ArraySegment<byte>(_bytes, start - prefix.Length, prefix.Length + part.Length + suffix.Length);
     }
 
     /// <summary>Restores the buffered bytes that <see cref="Join"/> overwrote with a prefix or suffix.</summary>
-    public void Uncover()
+    public void RestoreOverwritten()
     {
-        foreach (var (at, bytes) in _covered)
+        foreach (var (at, bytes) in _overwritten)
         {
             bytes.CopyTo(_bytes, at);
         }
 
-        _covered.Clear();
+        _overwritten.Clear();
     }
 
     public void Clear()
     {
-        _covered.Clear();
+        _overwritten.Clear();
         _bytes = [];
         _total = _count = 0;
     }
 
-    private void Cover(int at, ReadOnlySpan<byte> words)
+    private void Overwrite(int at, ReadOnlySpan<byte> bytes)
     {
-        if (words.Length > 0)
+        if (bytes.Length > 0)
         {
-            _covered.Add((at, _bytes.AsSpan(at, words.Length).ToArray()));
-            words.CopyTo(_bytes.AsSpan(at));
+            _overwritten.Add((at, _bytes.AsSpan(at, bytes.Length).ToArray()));
+            bytes.CopyTo(_bytes.AsSpan(at));
         }
     }
 }

@@ -20,7 +20,7 @@ internal static class EntryChunk
     public const int HeaderBytes = EntryWriter.HeaderBytes + (2 * sizeof(int));
 
     /// <summary>Creates the payload that tells nodes to discard their buffered chunks.</summary>
-    public static ReadOnlyMemory<byte> End(long time) => Create(time, total: 0, start: 0, length: 0);
+    public static ReadOnlyMemory<byte> CreateEnd(long time) => Create(time, total: 0, start: 0, length: 0);
 
     /// <summary>
     /// Creates the payload of a chunk. The caller must fill in the data, which starts at offset <see cref="HeaderBytes"/>.
@@ -35,12 +35,12 @@ internal static class EntryChunk
         return payload;
     }
 
-    public static bool Is(ReadOnlySpan<byte> payload) => payload.Length >= HeaderBytes && payload[0] == Version;
+    public static bool IsChunk(ReadOnlySpan<byte> payload) => payload.Length >= HeaderBytes && payload[0] == Version;
 
     /// <summary>Returns the total length of all chunks of the request, in bytes.</summary>
-    public static int TotalOf(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadInt32LittleEndian(payload[EntryWriter.HeaderBytes..]);
+    public static int GetTotal(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadInt32LittleEndian(payload[EntryWriter.HeaderBytes..]);
 
     /// <summary>Returns the byte offset of this chunk within the request.</summary>
-    public static int StartOf(ReadOnlySpan<byte> payload) =>
+    public static int GetStart(ReadOnlySpan<byte> payload) =>
         BinaryPrimitives.ReadInt32LittleEndian(payload[(EntryWriter.HeaderBytes + sizeof(int))..]);
 }

@@ -4,4 +4,4 @@ namespace RaftNode.Raft.Host.Entries;
 /// Thrown when a committed log entry can't be decoded or applied. The error is fatal, because a node that skipped the entry would diverge
 /// from the others.
 /// </summary>
-internal sealed class EntryException(string message, Exception? cause = null) : Exception(message, cause);
+internal sealed class EntryException(string message, Exception? innerException = null) : Exception(message, innerException);

@@ -27,16 +27,16 @@ internal sealed class EntryReader
     public int Database { get; private set; }
 
     /// <summary>Returns the timestamp of an entry, or 0 for internal Raft entries, which have no timestamp.</summary>
-    public static long TimeOf(LogEntry entry) =>
+    public static long GetTime(LogEntry entry) =>
         entry.Kind == EntryKind.Data ? BinaryPrimitives.ReadInt64LittleEndian(entry.Payload.Span[1..]) : 0;
 
     /// <summary>Determines whether the first request in a payload refers to data that was sent earlier in chunks.</summary>
-    public static bool NamesChunks(ReadOnlySpan<byte> payload)
+    public static bool ReferencesChunks(ReadOnlySpan<byte> payload)
     {
-        var start = EntryTraces.AreIn(payload) ? EntryTraces.EndOf(payload)!.Value : EntryWriter.HeaderBytes;
-        return payload.Length >= start + EntryWriter.NamedRunHeaderBytes
+        var start = EntryTraces.HasTraces(payload) ? EntryTraces.GetEnd(payload)!.Value : EntryWriter.HeaderBytes;
+        return payload.Length >= start + EntryWriter.ReferenceRunHeaderBytes
             && payload[0] != EntryChunk.Version
-            && BinaryPrimitives.ReadInt32LittleEndian(payload[(start + sizeof(int))..]) == EntryWriter.NamedRun;
+            && BinaryPrimitives.ReadInt32LittleEndian(payload[(start + sizeof(int))..]) == EntryWriter.ReferenceRun;
     }
 
     /// <summary>Starts reading a payload.</summary>
@@ -54,8 +54,8 @@ internal sealed class EntryReader
         {
             EntryWriter.Version => EntryWriter.HeaderBytes,
             EntryTraces.Version =>
-                EntryTraces.EndOf(payload.Span) ?? throw new EntryException("A log entry has truncated trace data"),
-            EntryChunk.Version => TakeChunk(payload),
+                EntryTraces.GetEnd(payload.Span) ?? throw new EntryException("A log entry has truncated trace data"),
+            EntryChunk.Version => AppendChunk(payload),
             var version => throw new EntryException(
                 $"A log entry has format version {version}, but this server supports versions up to {EntryChunk.Version}. "
                 + "The entry was written by a newer version, so upgrade this server"),
@@ -87,49 +87,49 @@ internal sealed class EntryReader
             _run = new ArraySegment<byte>(_run.Array!, next, end - next);
             return true;
         }
-        catch (RespProtocolException problem)
+        catch (RespProtocolException exception)
         {
-            throw new EntryException($"A log entry contains a malformed request: {problem.Problem}", problem);
+            throw new EntryException($"A log entry contains a malformed request: {exception.Problem}", exception);
         }
     }
 
     /// <summary>Discards the buffered chunks.</summary>
     public void Clear() => _chunks.Clear();
 
-    private int TakeChunk(ReadOnlyMemory<byte> payload)
+    private int AppendChunk(ReadOnlyMemory<byte> payload)
     {
-        if (!EntryChunk.Is(payload.Span))
+        if (!EntryChunk.IsChunk(payload.Span))
         {
             throw new EntryException("A log entry has a truncated chunk header");
         }
 
-        _chunks.Take(payload.Span);
+        _chunks.Append(payload.Span);
         return payload.Length;
     }
 
     private bool TryBeginRun()
     {
-        _chunks.Uncover();
+        _chunks.RestoreOverwritten();
         if (_rest.Count == 0)
         {
             return false;
         }
 
-        Database = TakeNumber();
-        var length = TakeNumber();
-        _run = length == EntryWriter.NamedRun ? JoinNamed() : Take(length);
+        Database = ReadInt32();
+        var length = ReadInt32();
+        _run = length == EntryWriter.ReferenceRun ? ResolveReference() : Take(length);
         return true;
     }
 
-    private ArraySegment<byte> JoinNamed()
+    private ArraySegment<byte> ResolveReference()
     {
-        var part = new SentPart(TakeNumber(), TakeNumber());
-        var (before, behind) = (TakeNumber(), TakeNumber());
-        var words = before >= 0 && behind >= 0 ? Take(before + behind) : Take(-1);
+        var part = new SentRange(ReadInt32(), ReadInt32());
+        var (before, after) = (ReadInt32(), ReadInt32());
+        var words = before >= 0 && after >= 0 ? Take(before + after) : Take(-1);
         return _chunks.Join(words.AsSpan(0, before), part, words.AsSpan(before));
     }
 
-    private int TakeNumber()
+    private int ReadInt32()
     {
         if (_rest.Count < sizeof(int))
         {

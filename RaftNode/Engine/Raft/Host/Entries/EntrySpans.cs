@@ -18,8 +18,8 @@ internal static class EntrySpans
     /// <summary>Starts a span for each trace in an entry. Returns an empty list if tracing is disabled or the entry is too old.</summary>
     public static IReadOnlyList<Activity> Begin(string name, LogEntry entry, TimeProvider time)
     {
-        if (!Spans.AreWanted || entry.Kind != EntryKind.Data || !EntryTraces.AreIn(entry.Payload.Span)
-            || time.GetUtcNow().ToUnixTimeMilliseconds() - EntryReader.TimeOf(entry) > MaxAge.TotalMilliseconds)
+        if (!Spans.IsEnabled || entry.Kind != EntryKind.Data || !EntryTraces.HasTraces(entry.Payload.Span)
+            || time.GetUtcNow().ToUnixTimeMilliseconds() - EntryReader.GetTime(entry) > MaxAge.TotalMilliseconds)
         {
             return [];
         }

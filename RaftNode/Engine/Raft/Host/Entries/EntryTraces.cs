@@ -21,13 +21,13 @@ internal static class EntryTraces
     private const int TraceIdBytes = 16;
     private const int TraceBytes = TraceIdBytes + sizeof(long);
 
-    public static bool AreIn(ReadOnlySpan<byte> payload) =>
-        payload.Length > EntryWriter.HeaderBytes && payload[0] == Version && EndOf(payload) is not null;
+    public static bool HasTraces(ReadOnlySpan<byte> payload) =>
+        payload.Length > EntryWriter.HeaderBytes && payload[0] == Version && GetEnd(payload) is not null;
 
     /// <summary>
     /// Returns the offset at which the requests start in a payload that contains traces, or null if the payload is truncated.
     /// </summary>
-    public static int? EndOf(ReadOnlySpan<byte> payload)
+    public static int? GetEnd(ReadOnlySpan<byte> payload)
     {
         var rest = payload[EntryWriter.HeaderBytes..];
         var length = rest.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32LittleEndian(rest);
@@ -36,7 +36,7 @@ internal static class EntryTraces
 
     public static ActivityContext[] Read(ReadOnlySpan<byte> payload)
     {
-        var bytes = payload[(EntryWriter.HeaderBytes + sizeof(int))..EndOf(payload)!.Value];
+        var bytes = payload[(EntryWriter.HeaderBytes + sizeof(int))..GetEnd(payload)!.Value];
         var traces = new ActivityContext[bytes.Length / TraceBytes];
         for (var i = 0; i < traces.Length; i++, bytes = bytes[TraceBytes..])
         {

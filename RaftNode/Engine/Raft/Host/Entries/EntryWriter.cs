@@ -24,20 +24,20 @@ internal sealed class EntryWriter
     public const int RunHeaderBytes = 2 * sizeof(int);
 
     /// <summary>The value stored in the length field of a run whose request refers to data sent earlier in chunks.</summary>
-    public const int NamedRun = -1;
+    public const int ReferenceRun = -1;
 
-    public const int NamedRunHeaderBytes = 6 * sizeof(int);
+    public const int ReferenceRunHeaderBytes = 6 * sizeof(int);
 
     /// <summary>
     /// The size at which a new entry is started, in bytes. This keeps payloads below 85 KB, the threshold of the large object heap.
     /// </summary>
-    private const int FullBytes = 48 * 1024;
+    private const int TargetBytes = 48 * 1024;
 
-    private const int FirstBytes = 512;
+    private const int InitialCapacity = 512;
 
     private readonly List<ReadOnlyMemory<byte>> _payloads = [];
     private readonly List<ActivityContext> _traces = [];
-    private byte[] _buffer = new byte[FirstBytes];
+    private byte[] _buffer = new byte[InitialCapacity];
     private int _count = HeaderBytes;
     private int _run = -1;
     private int _database = -1;
@@ -49,7 +49,7 @@ internal sealed class EntryWriter
     public long Bytes { get; private set; }
 
     /// <summary>Returns the payload of a no-op entry.</summary>
-    public static ReadOnlyMemory<byte> Empty(long time)
+    public static ReadOnlyMemory<byte> CreateNoOp(long time)
     {
         var writer = new EntryWriter();
         writer.Finish(time);
@@ -59,20 +59,20 @@ internal sealed class EntryWriter
     /// <summary>Adds a set of changes that must stay together in one entry. The time is in Unix milliseconds.</summary>
     public void Add(Effects effects, long time)
     {
-        if (_count >= FullBytes)
+        if (_count >= TargetBytes)
         {
             Finish(time);
         }
 
         for (var i = 0; i < effects.Count; i++)
         {
-            if (effects.NamedOf(i) is ({ Length: > 0 } part, var at))
+            if (effects.GetReference(i) is ({ Length: > 0 } part, var at))
             {
-                Add(effects.DatabaseOf(i), effects[i], part, at);
+                Add(effects.GetDatabase(i), effects[i], part, at);
             }
             else
             {
-                Add(effects.DatabaseOf(i), effects[i]);
+                Add(effects.GetDatabase(i), effects[i]);
             }
         }
 
@@ -120,11 +120,11 @@ internal sealed class EntryWriter
         BinaryPrimitives.WriteInt32LittleEndian(_buffer.AsSpan(_run + sizeof(int)), _count - _run - RunHeaderBytes);
     }
 
-    private void Add(int database, ReadOnlySpan<byte> request, SentPart part, int at)
+    private void Add(int database, ReadOnlySpan<byte> request, SentRange part, int at)
     {
-        Reserve(NamedRunHeaderBytes + request.Length);
+        Reserve(ReferenceRunHeaderBytes + request.Length);
         var run = _buffer.AsSpan(_count);
-        ReadOnlySpan<int> header = [database, NamedRun, part.Start, part.Length, at, request.Length - at];
+        ReadOnlySpan<int> header = [database, ReferenceRun, part.Start, part.Length, at, request.Length - at];
         foreach (var number in header)
         {
             BinaryPrimitives.WriteInt32LittleEndian(run, number);
@@ -133,7 +133,7 @@ internal sealed class EntryWriter
 
         request.CopyTo(run);
         Bytes += request.Length;
-        _count += NamedRunHeaderBytes + request.Length;
+        _count += ReferenceRunHeaderBytes + request.Length;
         _run = -1;
     }
 
@@ -142,7 +142,7 @@ internal sealed class EntryWriter
         _buffer[0] = Version;
         BinaryPrimitives.WriteInt64LittleEndian(_buffer.AsSpan(1), time);
         var payload = _buffer.AsMemory(0, _count);
-        var isLong = _buffer.Length > 2 * FullBytes;
+        var isLong = _buffer.Length > 2 * TargetBytes;
         _payloads.Add(_traces.Count > 0 ? EntryTraces.Insert(payload.Span, _traces) : isLong ? payload : payload.ToArray());
         _traces.Clear();
         _count = HeaderBytes;
@@ -150,7 +150,7 @@ internal sealed class EntryWriter
         if (isLong)
         {
             // The payload may still refer to the large buffer, so allocate a new one.
-            _buffer = new byte[FirstBytes];
+            _buffer = new byte[InitialCapacity];
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class RequestStream
     /// Returns the serialized length, in bytes, of the arguments from <paramref name="first"/> (inclusive) to <paramref name="end"/>
     /// (exclusive).
     /// </summary>
-    public static long LengthOf(in RespRequest request, int first, int end)
+    public static long GetLength(in RespRequest request, int first, int end)
     {
         var length = 0L;
         for (var i = first; i < end; i++)
@@ -61,16 +61,16 @@ internal sealed class RequestStream
     /// Copies the unread bytes of one segment (header, data or line ending) of the current bulk string. The segment begins at offset
     /// <paramref name="start"/>.
     /// </summary>
-    private int Copy(ReadOnlySpan<byte> piece, int start, Span<byte> target)
+    private int Copy(ReadOnlySpan<byte> segment, int start, Span<byte> target)
     {
         var at = _offset - start;
-        if (at < 0 || at >= piece.Length)
+        if (at < 0 || at >= segment.Length)
         {
             return 0;
         }
 
-        var count = Math.Min(piece.Length - at, target.Length);
-        piece.Slice(at, count).CopyTo(target);
+        var count = Math.Min(segment.Length - at, target.Length);
+        segment.Slice(at, count).CopyTo(target);
         _offset += count;
         return count;
     }

@@ -25,7 +25,7 @@ internal sealed class PeerClient : IDisposable
         {
             var encrypted = new SslStream(_stream);
             _stream = encrypted;
-            await encrypted.AuthenticateAsClientAsync(tls.DialingOptions(address.Host), cancellation);
+            await encrypted.AuthenticateAsClientAsync(tls.GetClientOptions(address.Host), cancellation);
         }
     }
 

@@ -7,7 +7,7 @@ internal sealed class ClientLease(LeasePenalty penalty)
     private const int SlowDelaysPerMiss = 4;
 
     /// <summary>The fraction of time that a near cache can spend on slow acknowledgments without being penalized.</summary>
-    private const double ForgivenShare = 0.1;
+    private const double ToleratedFraction = 0.1;
 
     private TimeSpan? _waitingSince;
     private TimeSpan _slowTime;
@@ -19,7 +19,7 @@ internal sealed class ClientLease(LeasePenalty penalty)
     /// Gets or sets the time when the lease expires, by the leader's clock. The client is guaranteed not to read from its near cache after
     /// this time.
     /// </summary>
-    public TimeSpan End { get; set; }
+    public TimeSpan ExpiresAt { get; set; }
 
     /// <summary>Gets the number of invalidations sent to the client.</summary>
     public long Sent { get; private set; }
@@ -27,10 +27,10 @@ internal sealed class ClientLease(LeasePenalty penalty)
     /// <summary>Gets the number of invalidations that the client has acknowledged.</summary>
     public long Acknowledged { get; private set; }
 
-    public void NoteSent(TimeSpan now)
+    public void RecordSent(TimeSpan now)
     {
         Sent++;
-        _waitingSince ??= now < End ? now : null;
+        _waitingSince ??= now < ExpiresAt ? now : null;
     }
 
     /// <summary>Records that the client has applied the first <paramref name="count"/> invalidations.</summary>
@@ -52,18 +52,18 @@ internal sealed class ClientLease(LeasePenalty penalty)
             return;
         }
 
-        var left = _slowTime - ((now - _slowAt) * ForgivenShare);
+        var left = _slowTime - ((now - _slowAt) * ToleratedFraction);
         (_slowTime, _slowAt) = (delay + (left > TimeSpan.Zero ? left : TimeSpan.Zero), now);
         if (_slowTime >= slow * SlowDelaysPerMiss)
         {
-            NoteMiss(now);
+            RecordMiss(now);
         }
     }
 
     /// <summary>Records that this near cache delayed writes for too long.</summary>
-    public void NoteMiss(TimeSpan now)
+    public void RecordMiss(TimeSpan now)
     {
         (_waitingSince, _slowTime) = (null, TimeSpan.Zero);
-        penalty.NoteMiss(now);
+        penalty.RecordMiss(now);
     }
 }

@@ -9,7 +9,7 @@ namespace RaftNode.Raft.Host.Leases;
 /// <remarks>
 /// Replies, pub/sub messages, followers and snapshots all wait for the commit, so none of them can expose the change earlier.
 /// </remarks>
-internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStatistics statistics)
+internal sealed class ClientLeases(RaftCore core, LeaseRules rules, LeaseStatistics statistics)
 {
     /// <summary>The pending invalidations, oldest first. An invalidation stays in the queue for at most one lease duration.</summary>
     private readonly Queue<Wait> _waits = new();
@@ -22,26 +22,26 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
     public long Settled => Awaited - _waits.Count;
 
     /// <summary>Gets the time by which <see cref="Settle"/> must be called, or null if no invalidation is pending.</summary>
-    public TimeSpan? Deadline => _waits.TryPeek(out var first) ? first.Lease.End : null;
+    public TimeSpan? Deadline => _waits.TryPeek(out var first) ? first.Lease.ExpiresAt : null;
 
     /// <summary>Renews a near cache lease.</summary>
     /// <returns>
     /// How long the client can read from its cache, measured from when it sent the request, or zero if no lease is granted.
     /// </returns>
-    public TimeSpan Renew(ClientLease lease, TimeSpan longest, TimeSpan now)
+    public TimeSpan Renew(ClientLease lease, TimeSpan maxDuration, TimeSpan now)
     {
         var isSuspended = lease.Penalty.IsSuspended(now);
-        statistics.Refusals += isSuspended ? 1 : 0;
-        var promise = !isSuspended && rules.MayRenew(lease.Sent - lease.Acknowledged) ? core.Promise(longest, now) : TimeSpan.Zero;
-        lease.End = now + promise > lease.End ? now + promise : lease.End;
-        return rules.ShareOfClient(promise);
+        statistics.Rejections += isSuspended ? 1 : 0;
+        var granted = !isSuspended && rules.CanRenew(lease.Sent - lease.Acknowledged) ? core.GrantLease(maxDuration, now) : TimeSpan.Zero;
+        lease.ExpiresAt = now + granted > lease.ExpiresAt ? now + granted : lease.ExpiresAt;
+        return rules.GetClientDuration(granted);
     }
 
     /// <summary>Records that an invalidation was sent. This method must be called before the corresponding change is proposed.</summary>
-    public void NoteInvalidation(ClientLease lease, TimeSpan now)
+    public void RecordInvalidation(ClientLease lease, TimeSpan now)
     {
-        lease.NoteSent(now);
-        if (now >= lease.End)
+        lease.RecordSent(now);
+        if (now >= lease.ExpiresAt)
         {
             return;
         }
@@ -70,7 +70,7 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
 
         statistics.WaitTime += now - _countedUntil;
         _countedUntil = now;
-        while (_waits.TryPeek(out var wait) && (wait.Number <= wait.Lease.Acknowledged || now >= wait.Lease.End))
+        while (_waits.TryPeek(out var wait) && (wait.Number <= wait.Lease.Acknowledged || now >= wait.Lease.ExpiresAt))
         {
             _waits.Dequeue();
 
@@ -78,7 +78,7 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
             if (wait.Number == wait.Lease.Acknowledged + 1)
             {
                 statistics.Timeouts++;
-                wait.Lease.NoteMiss(now);
+                wait.Lease.RecordMiss(now);
             }
         }
 

@@ -18,7 +18,7 @@ internal sealed class LeasePenalty(TimeSpan firstPause, MissAllowance user)
 
     public bool IsSuspended(TimeSpan now) => now < _pausedUntil || user.IsExhausted(now);
 
-    public void NoteMiss(TimeSpan now)
+    public void RecordMiss(TimeSpan now)
     {
         _factor = now < _pausedUntil + (firstPause * MaxFactor) ? Math.Clamp(2 * _factor, 1, MaxFactor) : 0;
         _pausedUntil = now + (firstPause * _factor);

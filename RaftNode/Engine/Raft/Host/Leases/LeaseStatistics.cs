@@ -18,5 +18,5 @@ internal sealed class LeaseStatistics
     /// <summary>
     /// Gets or sets the number of lease requests that were rejected because the near cache or its user had delayed writes.
     /// </summary>
-    public long Refusals { get; set; }
+    public long Rejections { get; set; }
 }

@@ -45,7 +45,7 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
     /// <summary>Stores a RESP reply and removes the session's acknowledged replies.</summary>
     public void Record(string user, ulong session, long sequence, long acknowledged, long time, byte[] reply)
     {
-        var writer = Of(user);
+        var writer = GetOrAdd(user);
         Bytes -= writer.Bytes;
         writer.Record(session, sequence, acknowledged, time, reply);
         Bytes += writer.Bytes;
@@ -67,12 +67,12 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
     /// <summary>Restores a session from a snapshot as its user's most recently used session.</summary>
     public void Restore(string user, RetrySession session)
     {
-        Of(user).Restore(session);
+        GetOrAdd(user).Restore(session);
         Bytes += session.Bytes;
     }
 
     /// <summary>Restores a tombstone from a snapshot.</summary>
-    public void Restore(string user, ulong session, Tombstone tombstone) => Of(user).AddTombstone(session, tombstone);
+    public void Restore(string user, ulong session, Tombstone tombstone) => GetOrAdd(user).AddTombstone(session, tombstone);
 
     public void Clear()
     {
@@ -80,7 +80,7 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
         (Bytes, _sweepsAt) = (0, 0);
     }
 
-    private UserRetries Of(string user) => _users.GetValueOrDefault(user) ?? (_users[user] = new UserRetries(limits));
+    private UserRetries GetOrAdd(string user) => _users.GetValueOrDefault(user) ?? (_users[user] = new UserRetries(limits));
 
     private void Sweep(long time)
     {

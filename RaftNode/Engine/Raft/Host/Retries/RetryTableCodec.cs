@@ -65,9 +65,9 @@ internal static class RetryTableCodec
 
             read(reader);
         }
-        catch (Exception problem) when (problem is EndOfStreamException or ArgumentException)
+        catch (Exception exception) when (exception is EndOfStreamException or ArgumentException)
         {
-            throw new FormatException("The snapshot's retry sessions are corrupt", problem);
+            throw new FormatException("The snapshot's retry sessions are corrupt", exception);
         }
     }
 

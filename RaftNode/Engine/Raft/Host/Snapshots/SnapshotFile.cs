@@ -9,7 +9,7 @@ namespace RaftNode.Raft.Host.Snapshots;
 /// Represents the file of a snapshot in progress. A leader's data can be ahead of the commit index, so the writer thread waits until all
 /// entries in the snapshot are committed before it completes the file.
 /// </summary>
-internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content) : ISnapshotTarget
+internal sealed class SnapshotFile(SnapshotStore store, SnapshotMetadata content) : ISnapshotTarget
 {
     private readonly Lazy<SnapshotDraft> _draft = new(() => store.Begin(content, isReceived: false));
     private readonly ManualResetEventSlim _approved = new();

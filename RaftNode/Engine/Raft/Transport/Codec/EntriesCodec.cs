@@ -49,7 +49,7 @@ internal static class EntriesCodec
         var heads = new (long Term, EntryKind Kind, int Length)[reader.Count(HeadBytes)];
         for (var i = 0; i < heads.Length; i++)
         {
-            heads[i] = (reader.Number(), Kind(reader.Byte()), reader.Count(smallestBytes: 1));
+            heads[i] = (reader.Number(), Kind(reader.Byte()), reader.Count(minItemBytes: 1));
         }
 
         if (heads.Length > MaxEntries || previous.Index > long.MaxValue - heads.Length)

@@ -32,10 +32,10 @@ internal static class MessageCodec
         var head = Write(message).Written;
         return message switch
         {
-            AppendRequest request => new(Precedence.Bulk, head, [.. request.Entries.Select(entry => entry.Payload)]),
-            SnapshotRequest request => new(Precedence.Bulk, head, [request.Data]),
-            PreVoteRequest or PreVoteReply or VoteRequest or VoteReply or TransferRequest => new(Precedence.Vote, head, []),
-            _ => new(Precedence.Urgent, head, []),
+            AppendRequest request => new(MessagePriority.Bulk, head, [.. request.Entries.Select(entry => entry.Payload)]),
+            SnapshotRequest request => new(MessagePriority.Bulk, head, [request.Data]),
+            PreVoteRequest or PreVoteReply or VoteRequest or VoteReply or TransferRequest => new(MessagePriority.Vote, head, []),
+            _ => new(MessagePriority.Urgent, head, []),
         };
     }
 
@@ -68,7 +68,7 @@ internal static class MessageCodec
             Begin(MessageKind.HeartbeatRequest, request).Number(request.Commit).Number(request.Round).Number(request.LeaderCommit),
         HeartbeatReply reply => Begin(MessageKind.HeartbeatReply, reply).Number(reply.Round),
         SnapshotRequest request => Begin(MessageKind.SnapshotRequest, request)
-            .Position(request.Position).Number(request.Offset).Number(request.Total).Counted(MemberSetCodec.Encode(request.Members)),
+            .Position(request.Position).Number(request.Offset).Number(request.Total).LengthPrefixed(MemberSetCodec.Encode(request.Members)),
         SnapshotReply reply =>
             Begin(MessageKind.SnapshotReply, reply).Position(reply.Position).Byte((byte)reply.Progress).Number(reply.Offset),
         ReadIndexRequest request => Begin(MessageKind.ReadIndexRequest, request).Number(request.Number),
@@ -101,7 +101,7 @@ internal static class MessageCodec
         var position = reader.Position();
         var offset = reader.Number();
         var total = reader.Number();
-        var members = MessageReader.Members(reader.Take(reader.Count(smallestBytes: 1)).Span);
+        var members = MessageReader.Members(reader.Take(reader.Count(minItemBytes: 1)).Span);
         var data = reader.TakeRest();
         return offset <= total - data.Length
             ? new SnapshotRequest(from, to, term, position, members, offset, total, data)

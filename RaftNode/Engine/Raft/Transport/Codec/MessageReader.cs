@@ -16,9 +16,9 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
         {
             return MemberSetCodec.Decode(bytes);
         }
-        catch (FormatException problem)
+        catch (FormatException exception)
         {
-            throw new PeerProtocolException(problem.Message, problem);
+            throw new PeerProtocolException(exception.Message, exception);
         }
     }
 
@@ -45,11 +45,11 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
     }
 
     /// <summary>Reads an item count and verifies that the remaining data is long enough for that many items.</summary>
-    /// <param name="smallestBytes">The minimum size of one item, in bytes.</param>
-    public int Count(int smallestBytes)
+    /// <param name="minItemBytes">The minimum size of one item, in bytes.</param>
+    public int Count(int minItemBytes)
     {
         var count = BinaryPrimitives.ReadInt32LittleEndian(Take(sizeof(int)).Span);
-        return count >= 0 && count <= _rest.Length / smallestBytes
+        return count >= 0 && count <= _rest.Length / minItemBytes
             ? count
             : throw new PeerProtocolException($"The item count {count} is invalid for the remaining {_rest.Length} bytes of the message.");
     }

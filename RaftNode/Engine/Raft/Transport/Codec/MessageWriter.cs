@@ -10,9 +10,9 @@ namespace RaftNode.Raft.Transport.Codec;
 internal sealed class MessageWriter
 {
     /// <summary>The initial buffer size, in bytes. It fits the header of any message that doesn't list many entries or nodes.</summary>
-    private const int FirstBytes = 96;
+    private const int InitialCapacity = 96;
 
-    private readonly ArrayBufferWriter<byte> _bytes = new(FirstBytes);
+    private readonly ArrayBufferWriter<byte> _bytes = new(InitialCapacity);
 
     public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
 
@@ -31,7 +31,7 @@ internal sealed class MessageWriter
     public MessageWriter Position(LogPosition value) => Number(value.Term).Number(value.Index);
 
     /// <summary>Writes a length-prefixed sequence of bytes.</summary>
-    public MessageWriter Counted(ReadOnlySpan<byte> value) => Count(value.Length).Bytes(value);
+    public MessageWriter LengthPrefixed(ReadOnlySpan<byte> value) => Count(value.Length).Bytes(value);
 
     public MessageWriter Bytes(ReadOnlySpan<byte> value)
     {

@@ -10,7 +10,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
 {
     private readonly FrameDecoder _decoder = new(maxMessageBytes);
     private readonly SendBuffer _output = new();
-    private OutgoingMessage? _begun;
+    private OutgoingMessage? _partial;
     private ClientPorts _ownPorts;
 
     public PeerIdentity Peer => handshake.Peer;
@@ -20,19 +20,19 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     /// <summary>Gets the client ports from the peer's last keep-alive, or null if no keep-alive has been received.</summary>
     public ClientPorts? PeerPorts { get; private set; }
 
-    public Refusal? Refusal { get; private set; }
+    public PeerRejection? Rejection { get; private set; }
 
-    public bool IsRefusedByPeer { get; private set; }
+    public bool IsRejectedByPeer { get; private set; }
 
     /// <summary>Gets a value indicating whether the handshake has completed and neither side has rejected the connection.</summary>
-    public bool IsEstablished => handshake.Expected is null && Refusal is null;
+    public bool IsEstablished => handshake.Expected is null && Rejection is null;
 
     /// <summary>Gets a value indicating whether a large message has been only partially sent.</summary>
-    public bool IsWithinMessage => _begun is not null;
+    public bool HasPartialMessage => _partial is not null;
 
     public ReadOnlyMemory<byte> Unsent => _output.Unsent;
 
-    public long UnsentBytes => _output.Unsent.Length + (_begun?.Length ?? 0);
+    public long UnsentBytes => _output.Unsent.Length + (_partial?.Length ?? 0);
 
     public void Sent(int count) => _output.Sent(count);
 
@@ -45,7 +45,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     /// <exception cref="PeerProtocolException">The input violates the protocol.</exception>
     public Frame? Read(ref ReadOnlySpan<byte> bytes)
     {
-        while (Refusal is null && _decoder.Read(ref bytes) is { } frame)
+        while (Rejection is null && _decoder.Read(ref bytes) is { } frame)
         {
             switch (frame.Kind)
             {
@@ -55,14 +55,14 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
                     PeerPorts = ClientPorts.Decode(frame.Payload.Span);
                     continue;
                 case FrameKind.Refusal when handshake.Expected != FrameKind.Hello:
-                    Refusal = Refusal.Decode(frame.Payload.Span);
-                    IsRefusedByPeer = true;
+                    Rejection = PeerRejection.Decode(frame.Payload.Span);
+                    IsRejectedByPeer = true;
                     return null;
             }
 
-            if (handshake.Answer(frame, _output) is { } refusal)
+            if (handshake.Handle(frame, _output) is { } rejection)
             {
-                Refuse(refusal);
+                Reject(rejection);
             }
             else if (IsEstablished)
             {
@@ -82,12 +82,12 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     public void Fill(SendQueue? queue)
     {
         while (IsEstablished && _output.TryMakeRoom(FrameHeader.MaxPayloadBytes)
-            && (queue?.TakeUrgent() ?? _begun ?? queue?.TakeBulk()) is { } message)
+            && (queue?.TakeUrgent() ?? _partial ?? queue?.TakeBulk()) is { } message)
         {
-            if (message == _begun)
+            if (message == _partial)
             {
                 _output.Write(FrameKind.Part, message);
-                _begun = message.Length > 0 ? message : null;
+                _partial = message.Length > 0 ? message : null;
             }
             else if (message.Length <= FrameHeader.MaxPayloadBytes)
             {
@@ -97,7 +97,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
             {
                 // Only bulk messages are large enough to be split, so no other partial message is in progress here.
                 _output.Write(FrameKind.PartsBegin, new MessageWriter().Count((int)message.Length).Written.Span);
-                _begun = message;
+                _partial = message;
             }
         }
     }
@@ -121,13 +121,13 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     }
 
     /// <summary>Rejects the connection and sends the reason to the peer.</summary>
-    public void Refuse(Refusal refusal)
+    public void Reject(PeerRejection rejection)
     {
         if (_output.TryMakeRoom(FrameDecoder.MaxControlBytes))
         {
-            _output.Write(FrameKind.Refusal, refusal.Encode());
+            _output.Write(FrameKind.Refusal, rejection.Encode());
         }
 
-        Refusal = refusal;
+        Rejection = rejection;
     }
 }

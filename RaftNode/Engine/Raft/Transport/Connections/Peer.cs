@@ -20,10 +20,10 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     public HostAndPort? Address { get; private set; }
 
     /// <summary>Gets or sets an alternate address to try for the peer, or null if there is none.</summary>
-    public HostAndPort? Elsewhere { get; set; }
+    public HostAndPort? AlternateAddress { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether the last connection attempt preferred <see cref="Elsewhere"/>.</summary>
-    public bool IsSoughtElsewhere { get; set; }
+    /// <summary>Gets or sets a value indicating whether the last connection attempt preferred <see cref="AlternateAddress"/>.</summary>
+    public bool UsesAlternateAddress { get; set; }
 
     /// <summary>Gets or sets the pending DNS lookup for the next connection attempt, or null if there is none.</summary>
     public (Task<IPAddress[]> Addresses, HostAndPort Place)? Lookup { get; set; }
@@ -32,7 +32,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     public int? Version { get; private set; }
 
     /// <summary>Gets or sets the reason the last connection was rejected, or null if it wasn't rejected.</summary>
-    public Refusal? Refusal { get; set; }
+    public PeerRejection? Rejection { get; set; }
 
     public ClientPorts Ports { get; set; }
 
@@ -45,7 +45,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>
     /// Gets or sets the time of the next connection attempt. The value is used only while there is no outbound connection.
     /// </summary>
-    public TimeSpan DialsAt { get; set; }
+    public TimeSpan NextDialAt { get; set; }
 
     /// <summary>Gets the time at which the connections to a removed peer are closed, or null if the peer hasn't been removed.</summary>
     public TimeSpan? LeavesAt { get; private set; }
@@ -54,7 +54,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     public bool IsUnreachable { get; set; }
 
     /// <summary>Gets or sets a value indicating whether the peer's process has exited and the exit hasn't been reported yet.</summary>
-    public bool IsGone { get; set; }
+    public bool HasExited { get; set; }
 
     public long Connects { get; private set; }
 
@@ -74,9 +74,9 @@ internal sealed class Peer(ulong id, TransportSettings settings)
         }
 
         Address = address;
-        Elsewhere = null;
+        AlternateAddress = null;
         Lookup = null;
-        DialsAt = TimeSpan.Zero;
+        NextDialAt = TimeSpan.Zero;
         _redialDelay = settings.MinRedial;
         return true;
     }
@@ -92,7 +92,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>Schedules the next connection attempt with exponential backoff.</summary>
     public void DialLater(TimeSpan now)
     {
-        DialsAt = now + _redialDelay;
+        NextDialAt = now + _redialDelay;
         _redialDelay = _redialDelay * 2 < settings.MaxRedial ? _redialDelay * 2 : settings.MaxRedial;
     }
 
@@ -100,7 +100,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     public void Attach(PeerConnection connection, TimeSpan now)
     {
         Connects++;
-        (Version, Refusal) = (connection.Protocol.Version, null);
+        (Version, Rejection) = (connection.Protocol.Version, null);
         if (connection.IsDialed)
         {
             _redialDelay = settings.MinRedial;
@@ -111,7 +111,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
         var earlier = Accepted;
         if (earlier is not null && earlier == Active)
         {
-            Lose();
+            MarkUnreachable();
         }
 
         Accepted = connection;
@@ -121,9 +121,9 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>Detaches a connection that is closing, and schedules a reconnect if the connection was outbound.</summary>
     public void Detach(PeerConnection connection, TimeSpan now)
     {
-        if (connection == Active || connection.Protocol.IsWithinMessage)
+        if (connection == Active || connection.Protocol.HasPartialMessage)
         {
-            Lose();
+            MarkUnreachable();
         }
 
         if (connection == Dialed)
@@ -138,17 +138,17 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     }
 
     /// <summary>Determines whether a different process is already connected with this peer's node ID.</summary>
-    public bool IsOther(PeerIdentity newcomer) => IsOther(Dialed, newcomer) || IsOther(Accepted, newcomer);
+    public bool IsDuplicate(PeerIdentity newcomer) => IsDuplicate(Dialed, newcomer) || IsDuplicate(Accepted, newcomer);
 
     /// <summary>
     /// Marks the peer as unreachable and drops its queued bulk messages, which are useless after earlier messages were lost.
     /// </summary>
-    private void Lose()
+    private void MarkUnreachable()
     {
         Queue.DropBulk();
         IsUnreachable = true;
     }
 
-    private static bool IsOther(PeerConnection? connection, PeerIdentity newcomer) =>
+    private static bool IsDuplicate(PeerConnection? connection, PeerIdentity newcomer) =>
         connection is { IsEstablished: true } && connection.Protocol.Peer.Instance != newcomer.Instance;
 }

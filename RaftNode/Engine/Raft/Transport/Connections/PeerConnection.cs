@@ -103,9 +103,9 @@ internal sealed class PeerConnection(
     /// <summary>Closes the connection if it has timed out, or sends a keep-alive if one is due.</summary>
     public void Advance(TimeSpan now)
     {
-        if (IsEstablished && context.RefusalOfClearText(socket) is { } refusal)
+        if (IsEstablished && context.CheckEncryption(socket) is { } rejection)
         {
-            Dismiss(refusal, now);
+            Reject(rejection, now);
         }
 
         if (IsClosed || now < Deadline)
@@ -138,12 +138,12 @@ internal sealed class PeerConnection(
     }
 
     /// <summary>Closes the connection. If the connection is established, the rejection reason is sent to the peer first.</summary>
-    public void Dismiss(Refusal refusal, TimeSpan now)
+    public void Reject(PeerRejection rejection, TimeSpan now)
     {
         if (IsEstablished)
         {
-            protocol.Refuse(refusal);
-            EndRefused(refusal, now);
+            protocol.Reject(rejection);
+            CloseRejected(rejection, now);
         }
         else
         {
@@ -152,16 +152,16 @@ internal sealed class PeerConnection(
     }
 
     /// <summary>Logs an error and closes the connection. Nothing is logged if the connection was already rejected.</summary>
-    public void Fail(string problem, TimeSpan now)
+    public void Fail(string error, TimeSpan now)
     {
         if (Phase == ConnectionPhase.Connecting)
         {
-            context.NoteNotReached(_peer!, problem, now);
+            context.ReportConnectFailure(_peer!, error, now);
         }
         else if (Phase is ConnectionPhase.Handshaking or ConnectionPhase.Established)
         {
             _peer?.Errors += 1;
-            context.Throttled($"disconnected {Source} {problem}", now)?.MemberDisconnected(Name, problem);
+            context.Throttled($"disconnected {Source} {error}", now)?.MemberDisconnected(Name, error);
         }
 
         Close(now);
@@ -181,10 +181,10 @@ internal sealed class PeerConnection(
 
     private void FinishConnecting(TimeSpan now)
     {
-        if (socket.ConnectProblem() is { } problem)
+        if (socket.GetConnectError() is { } error)
         {
-            _peer!.IsGone |= problem.IsRefused;
-            Fail(problem.Message, now);
+            _peer!.HasExited |= error.IsRefused;
+            Fail(error.Message, now);
             return;
         }
 
@@ -205,7 +205,7 @@ internal sealed class PeerConnection(
         {
             protocol.Fill(_peer?.Active == this ? _peer.Queue : null);
             var unsent = protocol.Unsent.Span;
-            var sent = unsent.IsEmpty || total >= _settings.MaxRoundBytes ? 0 : socket.Send(unsent);
+            var sent = unsent.IsEmpty || total >= _settings.MaxBytesPerIteration ? 0 : socket.Send(unsent);
             if (sent < 0)
             {
                 Fail("a write to the socket failed", now);
@@ -227,17 +227,17 @@ internal sealed class PeerConnection(
     private void Receive(TimeSpan now)
     {
         var buffer = context.ReceiveBuffer;
-        for (var total = 0; total < _settings.MaxRoundBytes && !IsClosed; total += buffer.Length)
+        for (var total = 0; total < _settings.MaxBytesPerIteration && !IsClosed; total += buffer.Length)
         {
             var count = socket.Receive(buffer);
             if (count == 0)
             {
-                Fail(socket.TlsProblem ?? "the peer closed the connection", now);
+                Fail(socket.TlsError ?? "the peer closed the connection", now);
             }
             else if (count > 0)
             {
                 _idleAt = now + _settings.IdleTimeout;
-                TakeIn(buffer.AsSpan(0, count), now);
+                ProcessInput(buffer.AsSpan(0, count), now);
             }
 
             if (count < buffer.Length)
@@ -247,9 +247,9 @@ internal sealed class PeerConnection(
         }
     }
 
-    private void TakeIn(ReadOnlySpan<byte> bytes, TimeSpan now)
+    private void ProcessInput(ReadOnlySpan<byte> bytes, TimeSpan now)
     {
-        var isTls = protocol.Peer.Id == 0 && TlsSocket.IsGreeting(bytes);
+        var isTls = protocol.Peer.Id == 0 && TlsSocket.IsHandshakeStart(bytes);
         try
         {
             while (!IsClosed && protocol.Read(ref bytes) is { } frame)
@@ -264,19 +264,19 @@ internal sealed class PeerConnection(
                 }
             }
         }
-        catch (PeerProtocolException broken)
+        catch (PeerProtocolException exception)
         {
-            var problem = isTls ? "The peer uses TLS, but tls-port is not set on this node." : broken.Message;
+            var error = isTls ? "The peer uses TLS, but tls-port is not set on this node." : exception.Message;
             _peer?.Errors += 1;
-            context.Throttled($"broken {Source} {problem}", now)?.PeerProtocolBroken(Name, socket.RemoteAddress, problem);
+            context.Throttled($"broken {Source} {error}", now)?.PeerProtocolBroken(Name, socket.RemoteAddress, error);
             Close(now);
             return;
         }
 
         _peer?.Ports = protocol.PeerPorts ?? _peer.Ports;
-        if (Phase is not (ConnectionPhase.Ending or ConnectionPhase.Closed) && protocol.Refusal is { } refusal)
+        if (Phase is not (ConnectionPhase.Ending or ConnectionPhase.Closed) && protocol.Rejection is { } rejection)
         {
-            EndRefused(refusal, now);
+            CloseRejected(rejection, now);
         }
     }
 
@@ -287,30 +287,30 @@ internal sealed class PeerConnection(
             throw new PeerProtocolException($"Unexpected message from node {message.From} to node {message.To} on this connection.");
         }
 
-        context.Events.Received(message);
+        context.Events.OnMessage(message);
     }
 
     private void Establish(TimeSpan now)
     {
-        _peer ??= context.Peers.Meet(protocol.Peer.Id);
+        _peer ??= context.Peers.GetOrAdd(protocol.Peer.Id);
         _peer.Attach(this, now);
         Phase = ConnectionPhase.Established;
         var direction = IsDialed ? "outbound" : "inbound";
         context.Throttled($"connected {_peer.Id} {direction}", now)?.MemberConnected(_peer.Id, socket.RemoteAddress, direction);
     }
 
-    private void EndRefused(Refusal refusal, TimeSpan now)
+    private void CloseRejected(PeerRejection rejection, TimeSpan now)
     {
-        var log = context.Throttled($"refused {protocol.IsRefusedByPeer} {Name} {refusal.Text}", now);
-        _peer?.Refusal = refusal;
-        if (protocol.IsRefusedByPeer)
+        var log = context.Throttled($"refused {protocol.IsRejectedByPeer} {Name} {rejection.Text}", now);
+        _peer?.Rejection = rejection;
+        if (protocol.IsRejectedByPeer)
         {
-            log?.RefusedByPeer(Name, socket.RemoteAddress, $"{refusal.Reason}", refusal.Text);
+            log?.RefusedByPeer(Name, socket.RemoteAddress, $"{rejection.Reason}", rejection.Text);
             Close(now);
             return;
         }
 
-        log?.PeerRefused(Name, socket.RemoteAddress, $"{refusal.Reason}", refusal.Text);
+        log?.PeerRefused(Name, socket.RemoteAddress, $"{rejection.Reason}", rejection.Text);
         Detach(now);
         (Phase, PhaseAt) = (ConnectionPhase.Ending, now);
         Send(now);
@@ -321,7 +321,7 @@ internal sealed class PeerConnection(
         _peer?.Detach(this, now);
         if (_peer is { Address: null, Dialed: null, Accepted: null })
         {
-            context.Peers.Forget(_peer);
+            context.Peers.Remove(_peer);
         }
 
         _peer = null;

@@ -32,32 +32,32 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
     /// </summary>
     public PeerConnection Open(INetworkSocket socket, Peer? dialed, TimeSpan now, string host = "")
     {
-        if (Settings.Tls() is { } tls && (dialed is null || tls.Settings.BetweenMembers))
+        if (Settings.Tls() is { } tls && (dialed is null || tls.Settings.IsPeerTlsEnabled))
         {
-            socket = new TlsSocket(socket, tls, dialed is null ? TlsRole.AcceptsMember : TlsRole.DialsMember, host);
+            socket = new TlsSocket(socket, tls, dialed is null ? TlsRole.AcceptsNode : TlsRole.DialsNode, host);
         }
 
-        var handshake = new Handshake(Settings, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), Judge);
+        var handshake = new Handshake(Settings, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), Admit);
         var protocol = new ConnectionProtocol(handshake, Settings.MaxMessageBytes);
         var connection = new PeerConnection(this, NextToken(), socket, protocol, dialed, now);
         connection.Register();
         return connection;
 
-        Refusal? Judge(PeerIdentity peer, int version) =>
-            Peers.JudgeVersion(peer.Id, version) ?? RefusalOfClearText(socket) ?? Peers.Judge(peer);
+        PeerRejection? Admit(PeerIdentity peer, int version) =>
+            Peers.CheckVersion(peer.Id, version) ?? CheckEncryption(socket) ?? Peers.CheckPeer(peer);
     }
 
-    public Refusal? RefusalOfClearText(INetworkSocket socket) => Settings.Tls() is { Settings.BetweenMembers: true } && !socket.IsEncrypted
-        ? new(RefusalReason.ClearText, $"node {Settings.Id} requires TLS. Set tls-cluster to yes on all nodes")
+    public PeerRejection? CheckEncryption(INetworkSocket socket) => Settings.Tls() is { Settings.IsPeerTlsEnabled: true } && !socket.IsEncrypted
+        ? new(RejectionReason.ClearText, $"node {Settings.Id} requires TLS. Set tls-cluster to yes on all nodes")
         : null;
 
     /// <summary>Returns the logger, or null if a message with the same key was logged recently.</summary>
-    public ILogger? Throttled(string key, TimeSpan now) => _throttle.Admits(key, now) ? Log : null;
+    public ILogger? Throttled(string key, TimeSpan now) => _throttle.ShouldLog(key, now) ? Log : null;
 
-    public void NoteNotReached(Peer peer, string problem, TimeSpan now)
+    public void ReportConnectFailure(Peer peer, string error, TimeSpan now)
     {
         peer.Errors++;
-        Throttled($"not reached {peer.Id} {problem}", now)?.MemberNotReached(peer.Id, $"{peer.Address}", problem);
+        Throttled($"not reached {peer.Id} {error}", now)?.MemberNotReached(peer.Id, $"{peer.Address}", error);
     }
 
     /// <summary>

@@ -10,22 +10,22 @@ internal sealed class PeerDialer(PeerContext context) : IDisposable
     private readonly NameResolver _resolver = new(context.Poller.Wake);
 
     /// <summary>Returns the time at which the dialer next needs to run for a peer, or null if nothing is scheduled.</summary>
-    public static TimeSpan? DeadlineOf(Peer peer) =>
+    public static TimeSpan? GetDeadline(Peer peer) =>
         peer.Address is null || peer.Dialed is not null ? null
         : peer.Lookup is { } lookup ? lookup.Addresses.IsCompleted ? TimeSpan.Zero : null
-        : peer.DialsAt;
+        : peer.NextDialAt;
 
     public void Advance(Peer peer, TimeSpan now)
     {
-        if (peer.Address is not { } address || peer.Dialed is not null || now < DeadlineOf(peer))
+        if (peer.Address is not { } address || peer.Dialed is not null || now < GetDeadline(peer))
         {
             return;
         }
 
         if (peer.Lookup is null)
         {
-            peer.IsSoughtElsewhere = !peer.IsSoughtElsewhere;
-            var place = peer.IsSoughtElsewhere ? peer.Elsewhere ?? address : address;
+            peer.UsesAlternateAddress = !peer.UsesAlternateAddress;
+            var place = peer.UsesAlternateAddress ? peer.AlternateAddress ?? address : address;
             peer.Lookup = (_resolver.Resolve(place.Host), place);
         }
 
@@ -43,12 +43,12 @@ internal sealed class PeerDialer(PeerContext context) : IDisposable
     {
         try
         {
-            var socket = context.Network.Connecting(new IPEndPoint(_resolver.TakeAddress(addresses), target.Port));
+            var socket = context.Network.BeginConnect(new IPEndPoint(_resolver.TakeAddress(addresses), target.Port));
             peer.Dialed = context.Open(socket, peer, now, target.Host);
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            context.NoteNotReached(peer, problem.Message, now);
+            context.ReportConnectFailure(peer, exception.Message, now);
             peer.DialLater(now);
         }
     }

@@ -21,12 +21,12 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
     private const int Backlog = 128;
 
     /// <summary>How long to pause accepting connections after the process runs out of file descriptors.</summary>
-    private static readonly TimeSpan RestTime = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseDuration = TimeSpan.FromMilliseconds(100);
 
     private readonly List<IListener> _listeners = [];
 
     /// <summary>Gets the time at which paused listeners resume, or null if they aren't paused.</summary>
-    public TimeSpan? RestsUntil { get; private set; }
+    public TimeSpan? PausedUntil { get; private set; }
 
     /// <summary>Starts listening for peer connections on an endpoint.</summary>
     /// <returns>The bound port, which the operating system assigns if the endpoint specifies port 0.</returns>
@@ -40,16 +40,16 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
 
         try
         {
-            var socket = ListeningSocket.OfTcp(endpoint, Backlog);
-            var listener = context.Network.Accepting(socket, path: null);
+            var socket = ListeningSocket.CreateTcp(endpoint, Backlog);
+            var listener = context.Network.CreateListener(socket, path: null);
             context.Poller.Add(listener, PeerTransport.FirstToken + _listeners.Count);
             _listeners.Add(listener);
             return ((IPEndPoint)socket.LocalEndPoint!).Port;
         }
-        catch (SocketException problem)
+        catch (SocketException exception)
         {
             throw new IOException(
-                $"Could not listen for Raft peers on {endpoint}: {problem.Message}. Try a different raft.port.", problem);
+                $"Could not listen for Raft peers on {endpoint}: {exception.Message}. Try a different raft.port.", exception);
         }
     }
 
@@ -61,12 +61,12 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
         {
             switch (_listeners[token - PeerTransport.FirstToken].TryAccept(out var socket))
             {
-                case AcceptOutcome.Accepted:
+                case AcceptResult.Accepted:
                     Admit(socket!, now);
                     break;
-                case AcceptOutcome.Exhausted:
+                case AcceptResult.Exhausted:
                     context.Throttled("accept failed", now)?.PeerAcceptFailed();
-                    RestsUntil = now + RestTime;
+                    PausedUntil = now + PauseDuration;
                     WatchAll(Readiness.None);
                     return;
                 default:
@@ -78,9 +78,9 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
     /// <summary>Resumes accepting connections if the pause has ended.</summary>
     public void Advance(TimeSpan now)
     {
-        if (now >= RestsUntil)
+        if (now >= PausedUntil)
         {
-            RestsUntil = null;
+            PausedUntil = null;
             WatchAll(Readiness.Read);
         }
     }
@@ -107,10 +107,10 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
     private void Admit(INetworkSocket socket, TimeSpan now)
     {
         // At the limit, close the oldest unauthenticated connection so that idle connections can't lock out real peers.
-        var unproven = context.Connections.Where(pair => pair.Value is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
-        if (unproven.Count >= context.Settings.MaxUnproven)
+        var unauthenticated = context.Connections.Where(pair => pair.Value is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
+        if (unauthenticated.Count >= context.Settings.MaxUnauthenticated)
         {
-            unproven.MinBy(pair => (pair.Value.PhaseAt, pair.Key)).Value.Fail("there are too many unauthenticated connections", now);
+            unauthenticated.MinBy(pair => (pair.Value.PhaseAt, pair.Key)).Value.Fail("there are too many unauthenticated connections", now);
         }
 
         socket.LimitUnsent(context.Settings.MaxUnsentBytes);

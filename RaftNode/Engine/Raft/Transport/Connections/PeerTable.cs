@@ -12,7 +12,7 @@ internal sealed class PeerTable(TransportSettings settings)
     /// <summary>
     /// The maximum number of authenticated peers that aren't in the local membership. It equals the maximum size of a group.
     /// </summary>
-    private const int MaxStrangers = MemberSet.MaxMembers;
+    private const int MaxUnknownPeers = MemberSet.MaxMembers;
 
     private readonly Dictionary<ulong, Peer> _peers = [];
     private MemberSet _members = MemberSet.Empty;
@@ -27,9 +27,9 @@ internal sealed class PeerTable(TransportSettings settings)
     public Peer? Find(ulong id) => _peers.GetValueOrDefault(id);
 
     /// <summary>Returns the peer with the specified ID, adding it if it doesn't exist.</summary>
-    public Peer Meet(ulong id) => Find(id) ?? (_peers[id] = new Peer(id, settings));
+    public Peer GetOrAdd(ulong id) => Find(id) ?? (_peers[id] = new Peer(id, settings));
 
-    public void Forget(Peer peer) => _peers.Remove(peer.Id);
+    public void Remove(Peer peer) => _peers.Remove(peer.Id);
 
     /// <summary>Applies a new membership and returns the peers whose address has changed.</summary>
     public List<Peer> Update(MemberSet members, bool areLatest, TimeSpan now)
@@ -42,39 +42,39 @@ internal sealed class PeerTable(TransportSettings settings)
         }
 
         return [.. members.Members.Where(member => member.Id != settings.Id)
-            .Select(member => (Peer: Meet(member.Id), member))
+            .Select(member => (Peer: GetOrAdd(member.Id), member))
             .Where(pair => pair.Peer.Join(pair.member.Peer))
             .Select(pair => pair.Peer)];
     }
 
     /// <summary>Returns a rejection if the peer's protocol version is too old, or null if the version is supported.</summary>
-    public Refusal? JudgeVersion(ulong id, int version) => version >= RequiredVersion
+    public PeerRejection? CheckVersion(ulong id, int version) => version >= RequiredVersion
         ? null
-        : new(RefusalReason.Version, $"the group requires protocol version {RequiredVersion}, but node {id} uses {version}. Upgrade it");
+        : new(RejectionReason.Version, $"the group requires protocol version {RequiredVersion}, but node {id} uses {version}. Upgrade it");
 
     /// <summary>
     /// Returns a rejection if an authenticated peer is removed, unknown or a duplicate. Returns null if the peer is allowed to connect.
     /// </summary>
-    public Refusal? Judge(PeerIdentity newcomer)
+    public PeerRejection? CheckPeer(PeerIdentity newcomer)
     {
         var isMember = _members.Contains(newcomer.Id);
         if (!isMember && _members.IsTaken(newcomer.Id))
         {
-            return new Refusal(
-                RefusalReason.Removed,
+            return new PeerRejection(
+                RejectionReason.Removed,
                 $"node {newcomer.Id} was removed from the group, and its ID can't be reused. "
                     + "Empty its raft.folder and join the group again");
         }
 
-        if (!isMember && (_areLatest || All.Count(peer => peer.Address is null && peer.Id != newcomer.Id) >= MaxStrangers))
+        if (!isMember && (_areLatest || All.Count(peer => peer.Address is null && peer.Id != newcomer.Id) >= MaxUnknownPeers))
         {
-            return new Refusal(
-                RefusalReason.Stranger,
+            return new PeerRejection(
+                RejectionReason.Stranger,
                 $"node {settings.Id} doesn't know node {newcomer.Id}, which must join the group first");
         }
 
-        return Find(newcomer.Id)?.IsOther(newcomer) == true
-            ? new Refusal(RefusalReason.Duplicate, $"another process is already connected to node {settings.Id} as node {newcomer.Id}")
+        return Find(newcomer.Id)?.IsDuplicate(newcomer) == true
+            ? new PeerRejection(RejectionReason.Duplicate, $"another process is already connected to node {settings.Id} as node {newcomer.Id}")
             : null;
     }
 }

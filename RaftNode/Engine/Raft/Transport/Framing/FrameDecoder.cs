@@ -21,8 +21,8 @@ internal sealed class FrameDecoder(int maxMessageBytes)
     private FrameHeader _header;
     private int _missing;
     private uint _checksum;
-    private GrowingBytes _payload = new(0);
-    private GrowingBytes? _parts;
+    private GrowingBuffer _payload = new(0);
+    private GrowingBuffer? _chunks;
 
     /// <summary>
     /// Gets or sets a value indicating whether message frames are allowed. Only control frames are allowed until the handshake completes.
@@ -44,13 +44,13 @@ internal sealed class FrameDecoder(int maxMessageBytes)
             switch (_header.Kind)
             {
                 case FrameKind.PartsBegin:
-                    _parts = new GrowingBytes(AnnouncedLength(_payload.Whole.Span));
+                    _chunks = new GrowingBuffer(ReadDeclaredLength(_payload.Memory.Span));
                     break;
-                case FrameKind.Part when _payload.Missing == 0:
-                    _parts = null;
-                    return new Frame(FrameKind.Message, _payload.Whole);
+                case FrameKind.Part when _payload.Remaining == 0:
+                    _chunks = null;
+                    return new Frame(FrameKind.Message, _payload.Memory);
                 case not FrameKind.Part:
-                    return new Frame(_header.Kind, _payload.Whole);
+                    return new Frame(_header.Kind, _payload.Memory);
             }
         }
 
@@ -84,16 +84,16 @@ internal sealed class FrameDecoder(int maxMessageBytes)
         return _missing == 0;
     }
 
-    private GrowingBytes BufferFor(FrameKind kind, int length) => kind switch
+    private GrowingBuffer BufferFor(FrameKind kind, int length) => kind switch
     {
         >= FrameKind.Hello and <= FrameKind.Ping when length <= MaxControlBytes => new(length),
         FrameKind.Message when AllowsMessages && length > 0 => new(length),
-        FrameKind.PartsBegin when AllowsMessages && length == sizeof(uint) && _parts is null => new(length),
-        FrameKind.Part when length > 0 && length <= _parts?.Missing => _parts,
+        FrameKind.PartsBegin when AllowsMessages && length == sizeof(uint) && _chunks is null => new(length),
+        FrameKind.Part when length > 0 && length <= _chunks?.Remaining => _chunks,
         _ => throw new PeerProtocolException($"Unexpected frame of type {(byte)kind} with {length} bytes."),
     };
 
-    private int AnnouncedLength(ReadOnlySpan<byte> bytes) =>
+    private int ReadDeclaredLength(ReadOnlySpan<byte> bytes) =>
         BinaryPrimitives.ReadUInt32LittleEndian(bytes) is var length && length > 0 && length <= maxMessageBytes
             ? (int)length
             : throw new PeerProtocolException($"The declared message length {length} is not between 1 and {maxMessageBytes} bytes.");

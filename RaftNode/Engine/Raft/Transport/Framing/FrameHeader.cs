@@ -60,7 +60,7 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
         BinaryPrimitives.WriteInt32LittleEndian(target, Length);
         target[4] = (byte)Kind;
         target[5] = 0;
-        BinaryPrimitives.WriteUInt16LittleEndian(target[CheckedBytes..], CheckOf(target));
+        BinaryPrimitives.WriteUInt16LittleEndian(target[CheckedBytes..], ComputeCheck(target));
         BinaryPrimitives.WriteUInt32LittleEndian(target[8..], ~Checksum);
     }
 
@@ -68,7 +68,7 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
     /// <exception cref="PeerProtocolException">The header is malformed.</exception>
     public static FrameHeader Read(ReadOnlySpan<byte> bytes)
     {
-        if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[CheckedBytes..]) != CheckOf(bytes) || bytes[5] != 0)
+        if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[CheckedBytes..]) != ComputeCheck(bytes) || bytes[5] != 0)
         {
             throw new PeerProtocolException("The frame header is invalid.");
         }
@@ -79,5 +79,5 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
             : throw new PeerProtocolException($"The frame size of {length} bytes exceeds the limit of {MaxPayloadBytes}.");
     }
 
-    private static ushort CheckOf(ReadOnlySpan<byte> header) => (ushort)~Crc32C.Append(0, header[..CheckedBytes]);
+    private static ushort ComputeCheck(ReadOnlySpan<byte> header) => (ushort)~Crc32C.Append(0, header[..CheckedBytes]);
 }

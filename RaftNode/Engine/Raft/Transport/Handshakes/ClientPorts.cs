@@ -9,7 +9,7 @@ namespace RaftNode.Raft.Transport.Handshakes;
 /// The Raft membership stores only one client port, so keep-alives carry both as little-endian <c>clear:u16 tls:u16</c>. Older versions
 /// ignore this payload.
 /// </remarks>
-internal readonly record struct ClientPorts(int Clear, int Tls)
+internal readonly record struct ClientPorts(int Plaintext, int Tls)
 {
     public const int Bytes = 2 * sizeof(ushort);
 
@@ -17,9 +17,9 @@ internal readonly record struct ClientPorts(int Clear, int Tls)
     /// Returns the plaintext or TLS port, depending on how the client is connected. If the port in the membership is neither of these, it
     /// is a mapped port and is returned unchanged.
     /// </summary>
-    public int Choose(int logged, bool isEncrypted) => logged != Clear && logged != Tls ? logged : isEncrypted ? Tls : Clear;
+    public int Choose(int logged, bool isEncrypted) => logged != Plaintext && logged != Tls ? logged : isEncrypted ? Tls : Plaintext;
 
-    public byte[] Encode() => this == default ? [] : [(byte)Clear, (byte)(Clear >> 8), (byte)Tls, (byte)(Tls >> 8)];
+    public byte[] Encode() => this == default ? [] : [(byte)Plaintext, (byte)(Plaintext >> 8), (byte)Tls, (byte)(Tls >> 8)];
 
     public static ClientPorts Decode(ReadOnlySpan<byte> bytes) => bytes.Length < Bytes
         ? default

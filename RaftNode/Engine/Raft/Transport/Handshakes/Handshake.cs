@@ -16,7 +16,7 @@ namespace RaftNode.Raft.Transport.Handshakes;
 /// <param name="admit">
 /// A function that checks an authenticated peer and its protocol version. It returns a rejection, or null to accept the peer.
 /// </param>
-internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, int, Refusal?> admit)
+internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, int, PeerRejection?> admit)
 {
     private readonly byte[] _cluster = Encoding.UTF8.GetBytes(self.Cluster);
     private byte[] _hello = [];
@@ -52,76 +52,76 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
     /// Processes a handshake frame and writes the reply. Returns a rejection if the peer isn't accepted, or null otherwise.
     /// </summary>
     /// <exception cref="PeerProtocolException">The frame is malformed or out of order.</exception>
-    public Refusal? Answer(Frame frame, SendBuffer output) => frame.Kind switch
+    public PeerRejection? Handle(Frame frame, SendBuffer output) => frame.Kind switch
     {
         var kind when kind != Expected => throw new PeerProtocolException($"Unexpected frame of type {(byte)kind} during the handshake."),
-        FrameKind.Hello => AnswerHello(frame.Payload.ToArray(), output),
-        FrameKind.Challenge => AnswerChallenge(frame.Payload.ToArray(), output),
-        _ => AnswerProof(frame.Payload.Span, output),
+        FrameKind.Hello => HandleHello(frame.Payload.ToArray(), output),
+        FrameKind.Challenge => HandleChallenge(frame.Payload.ToArray(), output),
+        _ => HandleProof(frame.Payload.Span, output),
     };
 
-    private Refusal? AnswerHello(byte[] bytes, SendBuffer output)
+    private PeerRejection? HandleHello(byte[] bytes, SendBuffer output)
     {
         var hello = Hello.Decode(bytes);
         Peer = hello.From;
-        var refusal = CheckVersions(hello.OldestVersion, hello.NewestVersion)
+        var rejection = CheckVersions(hello.OldestVersion, hello.NewestVersion)
             ?? CheckCluster(hello.Cluster.Span)
             ?? CheckTarget(hello.To, self.Id)
-            ?? (Peer.Id == self.Id ? new(RefusalReason.Duplicate, $"both nodes have the ID {self.Id}") : null);
-        if (refusal is null)
+            ?? (Peer.Id == self.Id ? new(RejectionReason.Duplicate, $"both nodes have the ID {self.Id}") : null);
+        if (rejection is null)
         {
             var challenge = new Challenge(Math.Min(ProtocolVersions.Newest, hello.NewestVersion), self.Identity, nonce);
             (_hello, _challenge, Version, Expected) = (bytes, challenge.Encode(), challenge.Version, FrameKind.Proof);
             output.Write(FrameKind.Challenge, _challenge);
         }
 
-        return refusal;
+        return rejection;
     }
 
-    private Refusal? AnswerChallenge(byte[] bytes, SendBuffer output)
+    private PeerRejection? HandleChallenge(byte[] bytes, SendBuffer output)
     {
         var challenge = Challenge.Decode(bytes);
-        var refusal = CheckVersions(challenge.Version, challenge.Version) ?? CheckTarget(Peer.Id, challenge.From.Id);
-        if (refusal is null)
+        var rejection = CheckVersions(challenge.Version, challenge.Version) ?? CheckTarget(Peer.Id, challenge.From.Id);
+        if (rejection is null)
         {
             (_challenge, Peer, Version, Expected) = (bytes, challenge.From, challenge.Version, FrameKind.Welcome);
-            output.Write(FrameKind.Proof, ProofOf(DialerLabel));
+            output.Write(FrameKind.Proof, ComputeProof(DialerLabel));
         }
 
-        return refusal;
+        return rejection;
     }
 
-    private Refusal? AnswerProof(ReadOnlySpan<byte> proof, SendBuffer output)
+    private PeerRejection? HandleProof(ReadOnlySpan<byte> proof, SendBuffer output)
     {
         var isAcceptor = target is null;
-        var refusal = CryptographicOperations.FixedTimeEquals(proof, ProofOf(isAcceptor ? DialerLabel : AcceptorLabel))
+        var rejection = CryptographicOperations.FixedTimeEquals(proof, ComputeProof(isAcceptor ? DialerLabel : AcceptorLabel))
             ? admit(Peer, Version)
-            : new(RefusalReason.Secret, $"node {Peer.Id} and node {self.Id} have different values for raft.secret");
-        if (refusal is null && isAcceptor)
+            : new(RejectionReason.Secret, $"node {Peer.Id} and node {self.Id} have different values for raft.secret");
+        if (rejection is null && isAcceptor)
         {
-            output.Write(FrameKind.Welcome, ProofOf(AcceptorLabel));
+            output.Write(FrameKind.Welcome, ComputeProof(AcceptorLabel));
         }
 
         Expected = null;
-        return refusal;
+        return rejection;
     }
 
-    private static Refusal? CheckVersions(int oldest, int newest) =>
+    private static PeerRejection? CheckVersions(int oldest, int newest) =>
         oldest <= ProtocolVersions.Newest && newest >= ProtocolVersions.Oldest ? null : new(
-            RefusalReason.Version,
+            RejectionReason.Version,
             $"one node supports protocol versions {ProtocolVersions.Oldest} to {ProtocolVersions.Newest}, the other {oldest} to {newest}");
 
-    private Refusal? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(_cluster)
+    private PeerRejection? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(_cluster)
         ? null
-        : new(RefusalReason.Cluster, $"node {self.Id} and node {Peer.Id} belong to different Raft groups");
+        : new(RejectionReason.Cluster, $"node {self.Id} and node {Peer.Id} belong to different Raft groups");
 
-    private static Refusal? CheckTarget(ulong dialed, ulong found) =>
-        dialed == found ? null : new(RefusalReason.Target, $"expected node {dialed} at this address, but found node {found}");
+    private static PeerRejection? CheckTarget(ulong dialed, ulong found) =>
+        dialed == found ? null : new(RejectionReason.Target, $"expected node {dialed} at this address, but found node {found}");
 
     /// <summary>
     /// Computes the HMAC-SHA256 of the handshake transcript, which includes both nonces. The fields are length-prefixed so that the
     /// encoding is unambiguous.
     /// </summary>
-    private byte[] ProofOf(ReadOnlySpan<byte> label) =>
-        HMACSHA256.HashData(self.Secret.Span, new MessageWriter().Counted(label).Counted(_hello).Counted(_challenge).Written.Span);
+    private byte[] ComputeProof(ReadOnlySpan<byte> label) =>
+        HMACSHA256.HashData(self.Secret.Span, new MessageWriter().LengthPrefixed(label).LengthPrefixed(_hello).LengthPrefixed(_challenge).Written.Span);
 }

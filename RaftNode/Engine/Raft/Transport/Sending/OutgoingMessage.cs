@@ -1,7 +1,7 @@
 namespace RaftNode.Raft.Transport.Sending;
 
 /// <summary>Specifies the priority of an outgoing message, which determines the send order and how a full queue drops messages.</summary>
-internal enum Precedence
+internal enum MessagePriority
 {
     /// <summary>
     /// Election messages, which are sent first. A queued message is dropped only when a newer message of the same type replaces it.
@@ -20,14 +20,14 @@ internal enum Precedence
 /// <summary>
 /// Represents an encoded message as a header followed by payloads that reference the log's memory. The bytes can be read only once.
 /// </summary>
-internal sealed class OutgoingMessage(Precedence precedence, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte>[] payloads)
+internal sealed class OutgoingMessage(MessagePriority priority, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte>[] payloads)
 {
-    private ReadOnlyMemory<byte> _piece = head;
+    private ReadOnlyMemory<byte> _current = head;
     private int _nextPayload;
 
     public byte Kind { get; } = head.Span[0];
 
-    public Precedence Precedence => precedence;
+    public MessagePriority MessagePriority => priority;
 
     /// <summary>Gets the number of bytes that haven't been read yet.</summary>
     public long Length { get; private set; } = head.Length + payloads.Sum(payload => (long)payload.Length);
@@ -36,14 +36,14 @@ internal sealed class OutgoingMessage(Precedence precedence, ReadOnlyMemory<byte
     public void Take(Span<byte> target)
     {
         Length -= target.Length;
-        while (target.Length > _piece.Length)
+        while (target.Length > _current.Length)
         {
-            _piece.Span.CopyTo(target);
-            target = target[_piece.Length..];
-            _piece = payloads[_nextPayload++];
+            _current.Span.CopyTo(target);
+            target = target[_current.Length..];
+            _current = payloads[_nextPayload++];
         }
 
-        _piece.Span[..target.Length].CopyTo(target);
-        _piece = _piece[target.Length..];
+        _current.Span[..target.Length].CopyTo(target);
+        _current = _current[target.Length..];
     }
 }

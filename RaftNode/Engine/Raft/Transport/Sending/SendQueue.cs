@@ -41,12 +41,12 @@ internal sealed class SendQueue(SendLimits limits)
     /// <summary>Queues a message. Returns false if any log entries or snapshot chunks were dropped as a result.</summary>
     public bool Add(OutgoingMessage message, bool isConnected)
     {
-        switch (message.Precedence)
+        switch (message.MessagePriority)
         {
-            case Precedence.Vote:
+            case MessagePriority.Vote:
                 AddVote(message);
                 return true;
-            case Precedence.Urgent:
+            case MessagePriority.Urgent:
                 while (_urgent.Count >= (isConnected ? limits.MaxUrgent : limits.MaxWaitingUrgent))
                 {
                     _urgent.Dequeue();

@@ -23,5 +23,5 @@ internal interface IDisk
     void Delete(string name);
 
     /// <summary>Flushes the directory to disk (fsync). Until then, a power loss can undo file creations, renames and deletions.</summary>
-    void SyncFolder();
+    void SyncDirectory();
 }

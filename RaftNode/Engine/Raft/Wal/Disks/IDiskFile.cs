@@ -21,7 +21,7 @@ internal interface IDiskFile : IDisposable
     void Write(ReadOnlySpan<byte> bytes, long offset);
 
     /// <summary>Truncates the file to the specified length.</summary>
-    void Cut(long length);
+    void Truncate(long length);
 
     /// <summary>Flushes the written data and the file length to disk (fsync).</summary>
     /// <exception cref="DiskException">

@@ -43,7 +43,7 @@ internal readonly record struct RecordHeader(RecordType Type, LogPosition Positi
     /// <summary>Gets the total size of the record in bytes, including the header and padding.</summary>
     public long TotalLength => Length + LogFormat.Padded(PayloadLength);
 
-    public static RecordHeader Of(LogEntry entry) => new(RecordType.Entry, entry.Position, entry.Kind, entry.Payload.Length);
+    public static RecordHeader ForEntry(LogEntry entry) => new(RecordType.Entry, entry.Position, entry.Kind, entry.Payload.Length);
 
     public static RecordHeader TruncationFrom(long index) => new(RecordType.Truncation, new LogPosition(0, index), default, 0);
 

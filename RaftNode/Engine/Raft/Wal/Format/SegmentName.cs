@@ -13,7 +13,7 @@ internal static class SegmentName
     private const string Prefix = "log-";
     private const int Digits = 20;
 
-    public static string Of(ulong number) => Prefix + number.ToString("D20", CultureInfo.InvariantCulture);
+    public static string Format(ulong number) => Prefix + number.ToString("D20", CultureInfo.InvariantCulture);
 
     /// <summary>Tries to parse the segment number from a file name.</summary>
     public static bool TryParse(string name, out ulong number)

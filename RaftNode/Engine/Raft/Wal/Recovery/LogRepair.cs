@@ -23,14 +23,14 @@ internal static class LogRepair
         // Sync the last segment first, because it may contain a log reset that replaces some of the segments deleted below.
         if (log.Segments is [.., var last])
         {
-            Secure(disk, last, log.UnsureStart);
+            TruncateAndSync(disk, last, log.UnsyncedStart);
         }
 
         // Delete the segments in reverse order and sync each deletion, so that a power loss can't leave a gap that looks like data loss.
-        foreach (var number in log.Superfluous.OrderDescending())
+        foreach (var number in log.Obsolete.OrderDescending())
         {
-            disk.Delete(SegmentName.Of(number));
-            disk.SyncFolder();
+            disk.Delete(SegmentName.Format(number));
+            disk.SyncDirectory();
         }
     }
 
@@ -38,24 +38,24 @@ internal static class LogRepair
     /// Truncates the last segment to its valid length and syncs it. Otherwise, the remains of a torn batch could be mistaken for part of
     /// the next batch.
     /// </summary>
-    private static void Secure(IDisk disk, Segment last, long unsureStart)
+    private static void TruncateAndSync(IDisk disk, Segment last, long unsyncedStart)
     {
-        using var file = disk.Open(SegmentName.Of(last.Number));
+        using var file = disk.Open(SegmentName.Format(last.Number));
         if (file.Length != last.Length)
         {
-            file.Cut(last.Length);
+            file.Truncate(last.Length);
         }
 
-        WriteAgain(file, unsureStart, last.Length);
+        Rewrite(file, unsyncedStart, last.Length);
         file.Sync();
-        disk.SyncFolder();
+        disk.SyncDirectory();
     }
 
     /// <summary>
     /// Rewrites a range of a file that may exist only in the page cache. After a failed fsync, the operating system marks the pages as
     /// clean, so another fsync alone wouldn't write them.
     /// </summary>
-    private static void WriteAgain(IDiskFile file, long start, long end)
+    private static void Rewrite(IDiskFile file, long start, long end)
     {
         var bytes = new byte[Math.Min(ChunkBytes, end - start)];
         for (var offset = start; offset < end; offset += bytes.Length)

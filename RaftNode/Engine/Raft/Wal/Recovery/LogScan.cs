@@ -9,25 +9,25 @@ namespace RaftNode.Raft.Wal.Recovery;
 internal sealed class LogScan : IDisposable
 {
     private readonly LogIdentity _identity;
-    private readonly DurableMark _mark;
-    private readonly EntryPlaces _places;
+    private readonly SyncMarker _mark;
+    private readonly EntryIndex _index;
     private readonly List<(ulong Number, IDiskFile File, SegmentHeader? Header)> _files = [];
-    private readonly List<ulong> _superfluous = [];
+    private readonly List<ulong> _obsolete = [];
     private readonly List<Segment> _segments = [];
     private long _lastBatch;
-    private long _unsureStart;
+    private long _unsyncedStart;
 
-    private LogScan(LogIdentity identity, DurableMark mark, LogLimits limits)
+    private LogScan(LogIdentity identity, SyncMarker mark, LogLimits limits)
     {
         _identity = identity;
         _mark = mark;
-        _places = new EntryPlaces(limits.PlaceBytes);
+        _index = new EntryIndex(limits.IndexSpacingBytes);
     }
 
     /// <summary>Scans all segments and returns the valid part of the log.</summary>
     /// <exception cref="LogException">A segment belongs to another node or has an unsupported format version.</exception>
     /// <exception cref="DiskException">A segment can't be read.</exception>
-    public static ScannedLog Run(IDisk disk, LogIdentity identity, DurableMark mark, LogLimits limits)
+    public static ScannedLog Run(IDisk disk, LogIdentity identity, SyncMarker mark, LogLimits limits)
     {
         using var scan = new LogScan(identity, mark, limits);
         scan.Open(disk);
@@ -49,10 +49,10 @@ internal sealed class LogScan : IDisposable
             first--;
         }
 
-        _superfluous.AddRange(numbers.Take(first));
+        _obsolete.AddRange(numbers.Take(first));
         foreach (var number in numbers.Skip(Math.Max(0, first)))
         {
-            var file = disk.Open(SegmentName.Of(number));
+            var file = disk.Open(SegmentName.Format(number));
             _files.Add((number, file, null));
             _files[^1] = (number, file, ReadHeader(file, number));
         }
@@ -67,7 +67,7 @@ internal sealed class LogScan : IDisposable
             return null;
         }
 
-        var name = SegmentName.Of(number);
+        var name = SegmentName.Format(number);
         if (header.Version != LogFormat.Version)
         {
             throw LogFormat.UnknownVersion(name, $"{header.Version}");
@@ -84,12 +84,12 @@ internal sealed class LogScan : IDisposable
 
     private ScannedLog Run()
     {
-        var start = Math.Max(0, _files.FindLastIndex(file => file.Header is { IsReset: true } header && HasBegun(file.File, header)));
-        _superfluous.AddRange(_files.Take(start).Select(file => file.Number));
+        var start = Math.Max(0, _files.FindLastIndex(file => file.Header is { IsReset: true } header && HasFirstBatch(file.File, header)));
+        _obsolete.AddRange(_files.Take(start).Select(file => file.Number));
         if (start < _files.Count && _files[start].Header is { } first)
         {
             _lastBatch = first.FirstBatch - 1;
-            _places.Reset(first.Base);
+            _index.Reset(first.Base);
         }
 
         var next = start;
@@ -99,23 +99,23 @@ internal sealed class LogScan : IDisposable
         }
 
         var search = Search(next);
-        _superfluous.AddRange(_files.Skip(next).Select(file => file.Number));
+        _obsolete.AddRange(_files.Skip(next).Select(file => file.Number));
         return new ScannedLog
         {
             Segments = _segments,
-            Superfluous = _superfluous,
-            Places = _places,
+            Obsolete = _obsolete,
+            Index = _index,
             LastBatch = _lastBatch,
-            UnsureStart = _unsureStart,
+            UnsyncedStart = _unsyncedStart,
             IsDamaged = search.IsDamaged,
-            MustReach = search.MustReach,
+            RepairTarget = search.RepairTarget,
         };
     }
 
     /// <summary>
     /// Determines whether the header of a segment's first batch is valid. A log reset takes effect only after that batch has been written.
     /// </summary>
-    private bool HasBegun(IDiskFile file, SegmentHeader header)
+    private bool HasFirstBatch(IDiskFile file, SegmentHeader header)
     {
         Span<byte> bytes = stackalloc byte[BatchHeader.Length];
         var count = file.Read(bytes, SegmentHeader.Length);
@@ -127,28 +127,28 @@ internal sealed class LogScan : IDisposable
     /// </summary>
     private bool TryScan((ulong Number, IDiskFile File, SegmentHeader? Header) file, bool isFirst)
     {
-        if (file.Header is not { } header || (!isFirst && (header.FirstBatch != _lastBatch + 1 || header.Base != _places.Last)))
+        if (file.Header is not { } header || (!isFirst && (header.FirstBatch != _lastBatch + 1 || header.Base != _index.Last)))
         {
             return false;
         }
 
-        var scan = new SegmentScan(file.File, header, _places) { Sure = _mark.Batch };
+        var scan = new SegmentScan(file.File, header, _index) { LastDurableBatch = _mark.Batch };
         scan.Run();
         _lastBatch = scan.LastBatch;
-        _unsureStart = _mark.Batch < header.FirstBatch ? 0 : scan.UnsureStart;
-        _segments.Add(new Segment(file.Number, header.Base, scan.End) { LowestCut = scan.LowestCut });
+        _unsyncedStart = _mark.Batch < header.FirstBatch ? 0 : scan.UnsyncedStart;
+        _segments.Add(new Segment(file.Number, header.Base, scan.End) { LowestTruncation = scan.LowestTruncation });
         return true;
     }
 
     /// <summary>Searches for evidence that synced data existed beyond the valid end of the log.</summary>
     /// <param name="next">The index of the first file that isn't part of the valid log.</param>
-    private DamageSearch Search(int next)
+    private DataLossDetector Search(int next)
     {
-        var search = new DamageSearch(_identity, _lastBatch, _places.Spacing);
-        search.Consider(_mark);
+        var search = new DataLossDetector(_identity, _lastBatch, _index.Spacing);
+        search.Examine(_mark);
         if (_segments is [.., var last])
         {
-            search.Consider(_files[next - 1].File, last.Number, last.Length);
+            search.Examine(_files[next - 1].File, last.Number, last.Length);
         }
 
         for (var i = next; i < _files.Count; i++)
@@ -156,10 +156,10 @@ internal sealed class LogScan : IDisposable
             var (number, file, header) = _files[i];
             if (header is { } found)
             {
-                search.Consider(found);
+                search.Examine(found);
             }
 
-            search.Consider(file, number, 0);
+            search.Examine(file, number, 0);
         }
 
         return search;

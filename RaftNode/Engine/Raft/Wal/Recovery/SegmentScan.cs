@@ -7,12 +7,12 @@ namespace RaftNode.Raft.Wal.Recovery;
 /// <summary>Scans one WAL segment from the start until the first invalid batch.</summary>
 /// <param name="file">The segment file.</param>
 /// <param name="header">The segment's header.</param>
-/// <param name="places">The index of the entries in earlier segments. The scan adds the entries that it finds.</param>
-internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPlaces places)
+/// <param name="entryIndex">The index of the entries in earlier segments. The scan adds the entries that it finds.</param>
+internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryIndex entryIndex)
 {
-    private readonly SegmentCursor _cursor = new(file, SegmentHeader.Length, places.Spacing);
+    private readonly SegmentCursor _cursor = new(file, SegmentHeader.Length, entryIndex.Spacing);
     private readonly uint _seed = header.Identity.Seed(header.Number);
-    private readonly List<EntryPlace> _records = [];
+    private readonly List<EntryLocation> _records = [];
 
     /// <summary>Gets the number of the last valid batch. Initially, this is the last batch of the previous segment.</summary>
     public long LastBatch { get; private set; } = header.FirstBatch - 1;
@@ -23,13 +23,13 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
     /// <summary>
     /// Gets the byte offset of the first batch that isn't known to be durable, or <see cref="End"/> if all batches are durable.
     /// </summary>
-    public long UnsureStart { get; private set; } = SegmentHeader.Length;
+    public long UnsyncedStart { get; private set; } = SegmentHeader.Length;
 
     /// <summary>Gets the number of the last batch that is known to be durable rather than only in the page cache.</summary>
-    public required long Sure { get; init; }
+    public required long LastDurableBatch { get; init; }
 
     /// <summary>Gets the lowest index in any truncation record in the segment, or <see cref="long.MaxValue"/> if there is none.</summary>
-    public long LowestCut { get; private set; } = long.MaxValue;
+    public long LowestTruncation { get; private set; } = long.MaxValue;
 
     /// <summary>Scans all valid batches in the segment.</summary>
     /// <exception cref="LogException">The records have valid checksums but are inconsistent with each other.</exception>
@@ -39,9 +39,9 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
         {
             LastBatch++;
             End = _cursor.Offset;
-            if (LastBatch <= Sure)
+            if (LastBatch <= LastDurableBatch)
             {
-                UnsureStart = End;
+                UnsyncedStart = End;
             }
         }
     }
@@ -79,14 +79,14 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
                 return false;
             }
 
-            if (record.Type == RecordType.Truncation && record.Position.Index <= places.Base.Index)
+            if (record.Type == RecordType.Truncation && record.Position.Index <= entryIndex.Base.Index)
             {
                 // The truncation goes back to entries in a missing segment, so treat the batch as invalid.
                 return false;
             }
 
             // Truncation records are identified later by term 0, which no log entry has.
-            _records.Add(new EntryPlace(record.Position, header.Number, _cursor.Offset));
+            _records.Add(new EntryLocation(record.Position, header.Number, _cursor.Offset));
             _cursor.Skip(record.TotalLength);
         }
 
@@ -99,26 +99,26 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
         {
             if (record.Position.Term == 0)
             {
-                places.Truncate(record.Position.Index);
-                LowestCut = Math.Min(LowestCut, record.Position.Index);
+                entryIndex.Truncate(record.Position.Index);
+                LowestTruncation = Math.Min(LowestTruncation, record.Position.Index);
             }
-            else if (record.Position.Index == places.Last.Index + 1)
+            else if (record.Position.Index == entryIndex.Last.Index + 1)
             {
-                places.Append(record);
+                entryIndex.Append(record);
             }
             else
             {
-                throw Contradiction($"entry {record.Position} follows entry {places.Last}");
+                throw CreateInconsistencyError($"entry {record.Position} follows entry {entryIndex.Last}");
             }
         }
 
-        if (batch.Last != places.Last)
+        if (batch.Last != entryIndex.Last)
         {
-            throw Contradiction($"it should end at {batch.Last} but ends at {places.Last}");
+            throw CreateInconsistencyError($"it should end at {batch.Last} but ends at {entryIndex.Last}");
         }
     }
 
-    private LogException Contradiction(string what) => new(
-        $"Batch {LastBatch + 1} of {SegmentName.Of(header.Number)} has valid checksums but is inconsistent: {what}. "
+    private LogException CreateInconsistencyError(string detail) => new(
+        $"Batch {LastBatch + 1} of {SegmentName.Format(header.Number)} has valid checksums but is inconsistent: {detail}. "
         + "This indicates a bug. Remove the node from the Raft group, delete its directory, and join as a new node.");
 }

@@ -11,5 +11,5 @@ internal readonly record struct Segment(ulong Number, LogPosition Base, long Len
     /// <summary>
     /// Gets the lowest index in any truncation record in this segment. Compaction must keep the start of the log below this index.
     /// </summary>
-    public long LowestCut { get; init; } = long.MaxValue;
+    public long LowestTruncation { get; init; } = long.MaxValue;
 }

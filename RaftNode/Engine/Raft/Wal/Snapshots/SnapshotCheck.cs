@@ -39,7 +39,7 @@ internal static class SnapshotCheck
             && SnapshotFooter.TryRead(footerBytes[..file.Read(footerBytes, end)], out var footer)
             && footer.DataLength == end - header.DataOffset
             && Checksum(file, identity.Seed((ulong)header.Position.Index), end) == footer.ContentChecksum
-            ? new StoredSnapshot(new SnapshotContent(header.Position, ReadMembers(file, header)), footer.DataLength)
+            ? new StoredSnapshot(new SnapshotMetadata(header.Position, ReadMembers(file, header)), footer.DataLength)
             : null;
     }
 

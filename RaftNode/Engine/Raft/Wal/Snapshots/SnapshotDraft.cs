@@ -16,15 +16,15 @@ internal sealed class SnapshotDraft : ISnapshotTarget
     private const int BufferBytes = 64 * 1024;
 
     private readonly SnapshotStore _store;
-    private readonly SnapshotContent _content;
+    private readonly SnapshotMetadata _content;
     private readonly string _name;
     private readonly IDiskFile _file;
     private readonly SnapshotOutput _output;
     private readonly BufferedStream _stream;
     private StoredSnapshot? _stored;
-    private bool _isInPlace;
+    private bool _isCommitted;
 
-    internal SnapshotDraft(SnapshotStore store, SnapshotContent content, string name, IDiskFile file, LogIdentity identity)
+    internal SnapshotDraft(SnapshotStore store, SnapshotMetadata content, string name, IDiskFile file, LogIdentity identity)
     {
         _store = store;
         _content = content;
@@ -57,15 +57,15 @@ internal sealed class SnapshotDraft : ISnapshotTarget
             Complete();
         }
 
-        _store.PutInPlace(_name, _stored!);
-        _isInPlace = true;
+        _store.Commit(_name, _stored!);
+        _isCommitted = true;
     }
 
     /// <summary>Closes the file, and deletes it if the snapshot wasn't committed.</summary>
     public void Dispose()
     {
         _file.Dispose();
-        if (!_isInPlace)
+        if (!_isCommitted)
         {
             _store.Drop(_name);
         }

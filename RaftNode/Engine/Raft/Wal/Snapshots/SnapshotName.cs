@@ -12,7 +12,7 @@ internal static class SnapshotName
 
     private const string DraftSuffix = ".new";
 
-    public static string Of(LogPosition position) => $"{Prefix}{position.Index:D20}-{position.Term:D20}";
+    public static string Format(LogPosition position) => $"{Prefix}{position.Index:D20}-{position.Term:D20}";
 
     /// <summary>
     /// Determines whether a file name belongs to a completed snapshot rather than a temporary file. The contents aren't checked.
@@ -24,6 +24,6 @@ internal static class SnapshotName
     /// Returns the temporary file name for a snapshot that is being written. Received and local snapshots use different names because they
     /// can be written concurrently.
     /// </summary>
-    public static string OfDraft(LogPosition position, bool isReceived) =>
-        $"{Of(position)}{(isReceived ? ".received" : ".taken")}{DraftSuffix}";
+    public static string FormatDraft(LogPosition position, bool isReceived) =>
+        $"{Format(position)}{(isReceived ? ".received" : ".taken")}{DraftSuffix}";
 }

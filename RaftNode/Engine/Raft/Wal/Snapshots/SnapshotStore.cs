@@ -13,7 +13,7 @@ namespace RaftNode.Raft.Wal.Snapshots;
 internal sealed class SnapshotStore
 {
     /// <summary>The number of snapshots to keep on disk.</summary>
-    private const int KeptSnapshots = 2;
+    private const int RetainedSnapshots = 2;
 
     private readonly IDisk _disk;
     private readonly LogIdentity _identity;
@@ -33,7 +33,7 @@ internal sealed class SnapshotStore
     public StoredSnapshot? Previous => At(2);
 
     /// <summary>Gets the metadata of the latest snapshot, for use by <see cref="LogRecovery"/>.</summary>
-    public SnapshotContent Content => Latest?.Content ?? SnapshotContent.None;
+    public SnapshotMetadata Content => Latest?.Content ?? SnapshotMetadata.None;
 
     /// <summary>
     /// Gets a message for the operator about a corrupt snapshot that was found when the store was opened, or null if none was found.
@@ -49,7 +49,7 @@ internal sealed class SnapshotStore
         foreach (var name in disk.List().Where(name => name.StartsWith(SnapshotName.Prefix, StringComparison.Ordinal))
             .Order(StringComparer.Ordinal))
         {
-            store.Take(name);
+            store.Load(name);
         }
 
         store.RemoveOld();
@@ -60,9 +60,9 @@ internal sealed class SnapshotStore
     /// <param name="content">The Raft metadata of the snapshot.</param>
     /// <param name="isReceived">True if the snapshot comes from the leader, or false if this node is taking it.</param>
     /// <exception cref="DiskException">The snapshot file can't be written.</exception>
-    public SnapshotDraft Begin(SnapshotContent content, bool isReceived)
+    public SnapshotDraft Begin(SnapshotMetadata content, bool isReceived)
     {
-        var name = SnapshotName.OfDraft(content.Position, isReceived);
+        var name = SnapshotName.FormatDraft(content.Position, isReceived);
         return new SnapshotDraft(this, content, name, _disk.Create(name), _identity);
     }
 
@@ -78,7 +78,7 @@ internal sealed class SnapshotStore
                 return null;
             }
 
-            var file = _disk.Open(SnapshotName.Of(position));
+            var file = _disk.Open(SnapshotName.Format(position));
             return new SnapshotInput(file, file.Length - SnapshotFooter.Length - snapshot.DataLength, snapshot.DataLength);
         }
     }
@@ -88,20 +88,20 @@ internal sealed class SnapshotStore
     {
         try
         {
-            return Check(SnapshotName.Of(position)) is not null;
+            return Check(SnapshotName.Format(position)) is not null;
         }
-        catch (Exception problem) when (problem is IOException or LogException)
+        catch (Exception exception) when (exception is IOException or LogException)
         {
             return false;
         }
     }
 
-    internal void PutInPlace(string draft, StoredSnapshot snapshot)
+    internal void Commit(string draft, StoredSnapshot snapshot)
     {
         lock (_lock)
         {
-            _disk.Rename(draft, SnapshotName.Of(snapshot.Content.Position));
-            _disk.SyncFolder();
+            _disk.Rename(draft, SnapshotName.Format(snapshot.Content.Position));
+            _disk.SyncDirectory();
             _snapshots.RemoveAll(other => other.Content.Position == snapshot.Content.Position);
             _snapshots.Add(snapshot);
             _snapshots.Sort((one, other) => one.Content.Position.Index.CompareTo(other.Content.Position.Index));
@@ -129,7 +129,7 @@ internal sealed class SnapshotStore
         }
     }
 
-    private void Take(string name)
+    private void Load(string name)
     {
         if (SnapshotName.IsComplete(name))
         {
@@ -148,14 +148,14 @@ internal sealed class SnapshotStore
     private StoredSnapshot? Check(string name)
     {
         using var file = _disk.Open(name);
-        return SnapshotCheck.Run(file, name, _identity) is { } found && name == SnapshotName.Of(found.Content.Position) ? found : null;
+        return SnapshotCheck.Run(file, name, _identity) is { } found && name == SnapshotName.Format(found.Content.Position) ? found : null;
     }
 
     private void RemoveOld()
     {
-        while (_snapshots.Count > KeptSnapshots)
+        while (_snapshots.Count > RetainedSnapshots)
         {
-            _disk.Delete(SnapshotName.Of(_snapshots[0].Content.Position));
+            _disk.Delete(SnapshotName.Format(_snapshots[0].Content.Position));
             _snapshots.RemoveAt(0);
         }
     }

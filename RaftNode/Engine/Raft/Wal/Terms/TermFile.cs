@@ -41,14 +41,14 @@ internal sealed class TermFile : IDisposable
     public HardState HardState { get; private set; }
 
     /// <summary>Gets the most recent sync marker.</summary>
-    public DurableMark Mark { get; private set; }
+    public SyncMarker Mark { get; private set; }
 
     /// <summary>Creates the term file for a new node. The caller must sync the directory.</summary>
     public static void Create(IDisk disk, LogIdentity identity)
     {
         using var file = disk.Create(Name);
         file.Write(new byte[PageBytes * Pages], 0);
-        new TermFile(file, identity).Settle(default, default);
+        new TermFile(file, identity).WriteAllPages(default, default);
     }
 
     /// <summary>Opens the term file and reads the hard state and the sync marker.</summary>
@@ -57,14 +57,14 @@ internal sealed class TermFile : IDisposable
     {
         if (!disk.List().Contains(Name))
         {
-            throw Lost("is missing");
+            throw CreateLostStateError("is missing");
         }
 
         var file = new TermFile(disk.Open(Name), identity);
         try
         {
             file.Read();
-            file.Secure();
+            file.Resync();
             return file;
         }
         catch
@@ -87,10 +87,10 @@ internal sealed class TermFile : IDisposable
     }
 
     /// <summary>Writes a sync marker without waiting for it to become durable.</summary>
-    public void Note(DurableMark mark) => WriteMark(mark);
+    public void WriteMarker(SyncMarker mark) => WriteMark(mark);
 
     /// <summary>Writes both copies of the hard state and of the sync marker, and waits until they are durable.</summary>
-    public void Settle(HardState state, DurableMark mark)
+    public void WriteAllPages(HardState state, SyncMarker mark)
     {
         Write(state);
         WriteMark(mark);
@@ -102,26 +102,26 @@ internal sealed class TermFile : IDisposable
 
     private int OtherPage => _page == HardStatePage ? HardStatePage + 1 : HardStatePage;
 
-    private static LogException Lost(string what) => new(
-        $"The file '{Name}' {what}, so this node's term and vote are unknown. "
+    private static LogException CreateLostStateError(string detail) => new(
+        $"The file '{Name}' {detail}, so this node's term and vote are unknown. "
         + "Remove the node from the Raft group, delete its directory, and join as a new node.");
 
     private void Read()
     {
         var one = ReadPage(HardStatePage);
         var other = ReadPage(HardStatePage + 1);
-        var hardState = Newest(one, other) ?? throw Lost("is corrupt");
+        var hardState = Newest(one, other) ?? throw CreateLostStateError("is corrupt");
         var mark = Newest(ReadPage(MarkPage), ReadPage(MarkPage + 1)) ?? default;
         if (mark.First > hardState.Generation)
         {
-            throw Lost("is corrupt and contains only an outdated state");
+            throw CreateLostStateError("is corrupt and contains only an outdated state");
         }
 
         _page = hardState == one ? HardStatePage : HardStatePage + 1;
         _generation = hardState.Generation;
         HardState = new HardState(hardState.First, (ulong)hardState.Second, new LogPosition(hardState.Third, hardState.Fourth));
         _markGeneration = mark.Generation;
-        Mark = new DurableMark(mark.Second, new LogPosition(mark.Third, mark.Fourth));
+        Mark = new SyncMarker(mark.Second, new LogPosition(mark.Third, mark.Fourth));
     }
 
     private static TermPage? Newest(TermPage? one, TermPage? other) =>
@@ -131,7 +131,7 @@ internal sealed class TermFile : IDisposable
     /// Rewrites and syncs the hard state that was just read, because a failed fsync may have left it only in the page cache. This must
     /// happen before the other copy is overwritten.
     /// </summary>
-    private void Secure()
+    private void Resync()
     {
         WriteHardState(_page, HardState);
         _file.Sync();
@@ -146,9 +146,9 @@ internal sealed class TermFile : IDisposable
     }
 
     private void WriteHardState(int page, HardState state) =>
-        WritePage(page, new TermPage(_generation, state.Term, (long)state.Vote, state.MustReach.Term, state.MustReach.Index));
+        WritePage(page, new TermPage(_generation, state.Term, (long)state.Vote, state.RepairTarget.Term, state.RepairTarget.Index));
 
-    private void WriteMark(DurableMark mark)
+    private void WriteMark(SyncMarker mark)
     {
         _markGeneration++;
         WritePage(

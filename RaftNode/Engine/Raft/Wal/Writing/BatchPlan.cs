@@ -8,7 +8,7 @@ namespace RaftNode.Raft.Wal.Writing;
 internal readonly record struct PlannedRecord(LogEntry? Entry, long TruncateFrom)
 {
     /// <summary>Gets the size of the record on disk, in bytes.</summary>
-    public long TotalLength => Entry is null ? RecordHeader.Length : RecordHeader.Of(Entry).TotalLength;
+    public long TotalLength => Entry is null ? RecordHeader.Length : RecordHeader.ForEntry(Entry).TotalLength;
 }
 
 /// <summary>Combines several writes into one WAL batch. The same instance is reused for each batch.</summary>
@@ -29,11 +29,11 @@ internal sealed class BatchPlan
     public HardState? HardState { get; private set; }
 
     /// <summary>Starts a new, empty batch at the current end of the log.</summary>
-    public void Begin(EntryPlaces places)
+    public void Begin(EntryIndex entryIndex)
     {
         _records.Clear();
         BodyLength = 0;
-        Last = places.Last;
+        Last = entryIndex.Last;
         HardState = null;
     }
 
@@ -41,12 +41,12 @@ internal sealed class BatchPlan
     /// <exception cref="InvalidOperationException">
     /// The write leaves a gap, truncates compacted entries or contains an oversized entry. This indicates a bug.
     /// </exception>
-    public void Add(LogWrite write, EntryPlaces places)
+    public void Add(LogWrite write, EntryIndex entryIndex)
     {
         HardState = write.HardState ?? HardState;
         if (write.TruncateFrom is { } from && from <= Last.Index)
         {
-            Last = PositionOf(from - 1, places);
+            Last = GetPosition(from - 1, entryIndex);
             Add(new PlannedRecord(null, from));
         }
 
@@ -75,7 +75,7 @@ internal sealed class BatchPlan
         BodyLength += record.TotalLength;
     }
 
-    private LogPosition PositionOf(long index, EntryPlaces places)
+    private LogPosition GetPosition(long index, EntryIndex entryIndex)
     {
         for (var i = _records.Count - 1; i >= 0; i--)
         {
@@ -86,7 +86,7 @@ internal sealed class BatchPlan
             }
         }
 
-        return places.PositionOf(index)
-            ?? throw new InvalidOperationException($"The log begins after {places.Base} and cannot be truncated at {index + 1}.");
+        return entryIndex.GetPosition(index)
+            ?? throw new InvalidOperationException($"The log begins after {entryIndex.Base} and cannot be truncated at {index + 1}.");
     }
 }

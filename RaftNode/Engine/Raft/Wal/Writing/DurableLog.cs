@@ -9,7 +9,7 @@ namespace RaftNode.Raft.Wal.Writing;
 
 /// <summary>Implements the on-disk WAL. Writes are synchronous and are durable when they return.</summary>
 /// <remarks>
-/// Only <see cref="Places"/> and <see cref="Statistics"/> are thread-safe. The instance must not be used after a disk failure, because the
+/// Only <see cref="Index"/> and <see cref="Statistics"/> are thread-safe. The instance must not be used after a disk failure, because the
 /// contents of the files are unknown until the next recovery scan.
 /// </remarks>
 internal sealed class DurableLog : IDisposable
@@ -21,7 +21,7 @@ internal sealed class DurableLog : IDisposable
     private readonly BatchPlan _plan = new();
     private long _batch;
     private long _entries;
-    private DurableMark? _unmarked;
+    private SyncMarker? _unmarked;
 
     public DurableLog(IDisk disk, LogIdentity identity, LogLimits limits, TermFile terms, ScannedLog scanned, TimeProvider time)
     {
@@ -30,11 +30,11 @@ internal sealed class DurableLog : IDisposable
         _meter = new SyncMeter(time);
         _segments = new SegmentFiles(disk, identity, limits, scanned.Segments, _meter);
         _batch = scanned.LastBatch;
-        Places = scanned.Places;
+        Index = scanned.Index;
     }
 
     /// <summary>Gets the sparse index that maps persisted entries to file locations.</summary>
-    public EntryPlaces Places { get; }
+    public EntryIndex Index { get; }
 
     /// <summary>Gets the persisted hard state.</summary>
     public HardState HardState => _terms.HardState;
@@ -43,7 +43,7 @@ internal sealed class DurableLog : IDisposable
     {
         var (syncs, longest, total) = _meter.Statistics;
         var (count, bytes) = _segments.Size;
-        return new LogStatistics(count, bytes, Places.Base, Places.Last, syncs, longest, total, Volatile.Read(ref _entries));
+        return new LogStatistics(count, bytes, Index.Base, Index.Last, syncs, longest, total, Volatile.Read(ref _entries));
     }
 
     /// <summary>
@@ -52,21 +52,21 @@ internal sealed class DurableLog : IDisposable
     /// <exception cref="DiskException">The operation failed, and the writes may have been partially persisted.</exception>
     public void Write(IReadOnlyList<LogWrite> writes)
     {
-        _plan.Begin(Places);
+        _plan.Begin(Index);
         for (var i = 0; i < writes.Count; i++)
         {
             if (writes[i].Reset is { } position)
             {
                 WritePlan();
                 Reset(position);
-                _plan.Begin(Places);
+                _plan.Begin(Index);
             }
 
-            _plan.Add(writes[i], Places);
+            _plan.Add(writes[i], Index);
         }
 
         WritePlan();
-        _plan.Begin(Places);
+        _plan.Begin(Index);
     }
 
     /// <summary>Writes a sync marker, which records that the last batch is durable.</summary>
@@ -80,7 +80,7 @@ internal sealed class DurableLog : IDisposable
         if (_unmarked is { } mark)
         {
             _unmarked = null;
-            _terms.Note(mark);
+            _terms.WriteMarker(mark);
         }
     }
 
@@ -88,11 +88,11 @@ internal sealed class DurableLog : IDisposable
     /// <exception cref="DiskException">The deletion failed. The segments may still exist.</exception>
     public void Compact(long index)
     {
-        var (count, position) = _segments.Below(index);
+        var (count, position) = _segments.FindCompactable(index);
         if (count > 0)
         {
             // Update the index first so that readers stop looking for entries in the files that are about to be deleted.
-            Places.Compact(position);
+            Index.Compact(position);
             _segments.Delete(count);
         }
     }
@@ -111,7 +111,7 @@ internal sealed class DurableLog : IDisposable
     {
         if (_plan.HardState is { } state)
         {
-            Write(state with { MustReach = HardState.MustReach });
+            Write(state with { RepairTarget = HardState.RepairTarget });
         }
 
         if (_plan.Records.Count > 0)
@@ -134,7 +134,7 @@ internal sealed class DurableLog : IDisposable
     {
         _segments.Begin(position, _batch + 1, isReset: true);
         Append(new BatchHeader(_batch + 1, 0, position), []);
-        Places.Reset(position);
+        Index.Reset(position);
 
         // Write a sync marker before deleting the old segments, because they are the only other evidence of how far the log had advanced.
         Mark();
@@ -145,32 +145,32 @@ internal sealed class DurableLog : IDisposable
     {
         if (_segments.LastLength is not { } length || length >= _limits.SegmentBytes)
         {
-            _segments.Begin(Places.Last, _batch + 1, isReset: false);
+            _segments.Begin(Index.Last, _batch + 1, isReset: false);
         }
 
-        var place = Append(new BatchHeader(_batch + 1, _plan.BodyLength, _plan.Last), _plan.Records);
+        var location = Append(new BatchHeader(_batch + 1, _plan.BodyLength, _plan.Last), _plan.Records);
         for (var i = 0; i < _plan.Records.Count; i++)
         {
             var record = _plan.Records[i];
             if (record.Entry is { } entry)
             {
-                Places.Append(place with { Position = entry.Position });
+                Index.Append(location with { Position = entry.Position });
                 _entries++;
             }
             else
             {
-                Places.Truncate(record.TruncateFrom);
+                Index.Truncate(record.TruncateFrom);
             }
 
-            place = place with { Offset = place.Offset + record.TotalLength };
+            location = location with { Offset = location.Offset + record.TotalLength };
         }
     }
 
-    private EntryPlace Append(BatchHeader batch, IReadOnlyList<PlannedRecord> records)
+    private EntryLocation Append(BatchHeader batch, IReadOnlyList<PlannedRecord> records)
     {
-        var place = _segments.Append(batch, records);
+        var location = _segments.Append(batch, records);
         _batch = batch.Number;
-        _unmarked = new DurableMark(_batch, batch.Last);
-        return place;
+        _unmarked = new SyncMarker(_batch, batch.Last);
+        return location;
     }
 }

@@ -13,7 +13,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
     /// The batch size, in bytes, at which preallocation is skipped. For large batches, writing the zeros costs more than the faster fsync
     /// saves.
     /// </summary>
-    private const int LongBatchBytes = 32 * 1024;
+    private const int LargeBatchBytes = 32 * 1024;
 
     private const int ChunkBytes = 64 * 1024;
 
@@ -34,7 +34,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
     /// <summary>Preallocates more space if the batch that was just written extended the file. Called before the batch is synced.</summary>
     /// <param name="used">The byte offset of the end of the batch.</param>
     /// <param name="length">The size of the batch, in bytes.</param>
-    public void Follow(long used, long length)
+    public void OnBatchWritten(long used, long length)
     {
         if (used <= _end)
         {
@@ -42,7 +42,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
         }
 
         _end = used;
-        if (length < LongBatchBytes && !_isFull)
+        if (length < LargeBatchBytes && !_isFull)
         {
             Fill(used);
         }
@@ -51,7 +51,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
     /// <summary>Writes zeros after the used part of the segment, without exceeding the maximum segment size.</summary>
     private void Fill(long used)
     {
-        var end = Math.Min(used + limits.PreparedBytes, limits.SegmentBytes);
+        var end = Math.Min(used + limits.PreallocatedBytes, limits.SegmentBytes);
         if (end <= used)
         {
             return;
@@ -64,11 +64,11 @@ internal sealed class PreallocatedSpace(LogLimits limits)
                 _file!.Write(Zeros.AsSpan(0, (int)Math.Min(ChunkBytes, end - offset)), offset);
             }
         }
-        catch (DiskException problem) when (problem.IsFull)
+        catch (DiskException exception) when (exception.IsFull)
         {
             // The disk is full, so release the preallocated space for real data. Preallocation resumes with the next segment.
             _isFull = true;
-            _file!.Cut(_end);
+            _file!.Truncate(_end);
             return;
         }
 

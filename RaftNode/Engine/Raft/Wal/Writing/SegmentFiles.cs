@@ -13,7 +13,7 @@ internal sealed class SegmentFiles : IDisposable
     private readonly LogIdentity _identity;
     private readonly SyncMeter _meter;
     private readonly SegmentOutput _output = new();
-    private readonly PreallocatedSpace _prepared;
+    private readonly PreallocatedSpace _preallocated;
     private readonly SpareSegment _spare;
     private readonly Lock _lock = new();
     private readonly List<Segment> _segments;
@@ -25,13 +25,13 @@ internal sealed class SegmentFiles : IDisposable
         _disk = disk;
         _identity = identity;
         _meter = meter;
-        _prepared = new PreallocatedSpace(limits);
+        _preallocated = new PreallocatedSpace(limits);
         _spare = new SpareSegment(disk, limits);
         _segments = [.. segments];
         if (_segments is [.., var last])
         {
-            _file = disk.Open(SegmentName.Of(last.Number));
-            _prepared.Begin(_file);
+            _file = disk.Open(SegmentName.Format(last.Number));
+            _preallocated.Begin(_file);
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class SegmentFiles : IDisposable
         var number = _segments is [.., var last] ? last.Number + 1 : 1;
         _newHeader = new SegmentHeader(LogFormat.Version, _identity, number, batch, position, isReset);
         _file = _spare.Begin(number);
-        _prepared.Begin(_file);
+        _preallocated.Begin(_file);
         lock (_lock)
         {
             _segments.Add(new Segment(number, position, 0));
@@ -69,7 +69,7 @@ internal sealed class SegmentFiles : IDisposable
 
     /// <summary>Appends a batch to the last segment and waits until it is durable.</summary>
     /// <returns>The location of the first record in the batch.</returns>
-    public EntryPlace Append(BatchHeader batch, IReadOnlyList<PlannedRecord> records)
+    public EntryLocation Append(BatchHeader batch, IReadOnlyList<PlannedRecord> records)
     {
         var segment = _segments[^1];
         _output.Begin(_file!, _identity.Seed(segment.Number), segment.Length);
@@ -80,41 +80,41 @@ internal sealed class SegmentFiles : IDisposable
 
         _output.Append(batch);
         var body = _output.Offset;
-        var lowestCut = segment.LowestCut;
+        var lowestTruncation = segment.LowestTruncation;
         for (var i = 0; i < records.Count; i++)
         {
             _output.Append(records[i]);
-            lowestCut = records[i].Entry is null ? Math.Min(lowestCut, records[i].TruncateFrom) : lowestCut;
+            lowestTruncation = records[i].Entry is null ? Math.Min(lowestTruncation, records[i].TruncateFrom) : lowestTruncation;
         }
 
         _output.Flush();
-        _prepared.Follow(_output.Offset, _output.Offset - segment.Length);
+        _preallocated.OnBatchWritten(_output.Offset, _output.Offset - segment.Length);
         _meter.Measure(_file!.Sync);
         if (_newHeader is not null)
         {
-            _disk.SyncFolder();
+            _disk.SyncDirectory();
             _newHeader = null;
         }
 
         lock (_lock)
         {
-            _segments[^1] = segment with { Length = _output.Offset, LowestCut = lowestCut };
+            _segments[^1] = segment with { Length = _output.Offset, LowestTruncation = lowestTruncation };
         }
 
-        return new EntryPlace(default, segment.Number, body);
+        return new EntryLocation(default, segment.Number, body);
     }
 
     /// <summary>
     /// Returns how many of the oldest segments can be deleted when compacting up to an index, and the resulting start of the log. A segment
     /// is kept if a later truncation record refers back to its entries.
     /// </summary>
-    public (int Count, LogPosition Base) Below(long index)
+    public (int Count, LogPosition Base) FindCompactable(long index)
     {
-        var lowestCut = long.MaxValue;
+        var lowestTruncation = long.MaxValue;
         for (var i = _segments.Count - 1; i > 0; i--)
         {
-            lowestCut = Math.Min(lowestCut, _segments[i].LowestCut);
-            if (_segments[i].Base.Index <= index && _segments[i].Base.Index < lowestCut)
+            lowestTruncation = Math.Min(lowestTruncation, _segments[i].LowestTruncation);
+            if (_segments[i].Base.Index <= index && _segments[i].Base.Index < lowestTruncation)
             {
                 return (i, _segments[i].Base);
             }
@@ -136,10 +136,10 @@ internal sealed class SegmentFiles : IDisposable
         }
 
         _spare.Remove(_segments[count - 1]);
-        _disk.SyncFolder();
+        _disk.SyncDirectory();
         for (var i = count - 2; i >= 0; i--)
         {
-            _disk.Delete(SegmentName.Of(_segments[i].Number));
+            _disk.Delete(SegmentName.Format(_segments[i].Number));
         }
 
         lock (_lock)

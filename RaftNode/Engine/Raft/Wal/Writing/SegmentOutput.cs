@@ -13,7 +13,7 @@ internal sealed class SegmentOutput
     private const int BufferBytes = 256 * 1024;
 
     /// <summary>The minimum size of a payload that bypasses the buffer, in bytes.</summary>
-    private const int LongBytes = 64 * 1024;
+    private const int DirectWriteBytes = 64 * 1024;
 
     private readonly byte[] _buffer = new byte[BufferBytes];
     private IDiskFile? _file;
@@ -61,10 +61,10 @@ internal sealed class SegmentOutput
 
     private void Append(LogEntry entry)
     {
-        var header = RecordHeader.Of(entry);
+        var header = RecordHeader.ForEntry(entry);
         var payload = entry.Payload.Span;
         header.Write(Take(RecordHeader.Length), _seed, payload);
-        if (payload.Length >= LongBytes)
+        if (payload.Length >= DirectWriteBytes)
         {
             Flush();
             _file!.Write(payload, Offset);

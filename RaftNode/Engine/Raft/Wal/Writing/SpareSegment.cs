@@ -19,19 +19,19 @@ internal sealed class SpareSegment(IDisk disk, LogLimits limits)
     /// </summary>
     private const int MaxSegments = 2;
 
-    private bool _isThere;
+    private bool _hasSpare;
 
     /// <summary>Creates the file for a new segment, reusing the spare file if there is one.</summary>
     public IDiskFile Begin(ulong number)
     {
-        var name = SegmentName.Of(number);
-        if (!_isThere)
+        var name = SegmentName.Format(number);
+        if (!_hasSpare)
         {
             return disk.Create(name);
         }
 
         disk.Rename(SegmentName.Spare, name);
-        _isThere = false;
+        _hasSpare = false;
         return disk.Open(name);
     }
 
@@ -41,8 +41,8 @@ internal sealed class SpareSegment(IDisk disk, LogLimits limits)
     /// </summary>
     public void Remove(Segment segment)
     {
-        var name = SegmentName.Of(segment.Number);
-        if (_isThere || limits.PreparedBytes == 0
+        var name = SegmentName.Format(segment.Number);
+        if (_hasSpare || limits.PreallocatedBytes == 0
             || segment.Length < limits.SegmentBytes || segment.Length >= limits.SegmentBytes * MaxSegments)
         {
             disk.Delete(name);
@@ -50,6 +50,6 @@ internal sealed class SpareSegment(IDisk disk, LogLimits limits)
         }
 
         disk.Rename(name, SegmentName.Spare);
-        _isThere = true;
+        _hasSpare = true;
     }
 }

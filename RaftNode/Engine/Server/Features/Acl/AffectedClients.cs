@@ -8,7 +8,7 @@ internal sealed class AffectedClients(ServerContext server)
 {
     public void Update(IEnumerable<string> names)
     {
-        foreach (var session in names.SelectMany(server.Authentication.SessionsOf))
+        foreach (var session in names.SelectMany(server.Authentication.GetSessions))
         {
             var user = server.Users.Find(session.User.Name);
             if (ReferenceEquals(user, session.User))
@@ -16,17 +16,17 @@ internal sealed class AffectedClients(ServerContext server)
                 continue;
             }
 
-            if (user is null || server.Services.Publisher.SubscriptionsOf(session).Any(one => !user.MaySubscribe(one.Name, one.IsPattern)))
+            if (user is null || server.Services.Publisher.GetSubscriptions(session).Any(subscription => !user.CanSubscribe(subscription.Name, subscription.IsPattern)))
             {
                 Disconnect(session);
                 continue;
             }
 
             session.SetUser(user, session.IsAuthenticated);
-            if (session.Blocked is { KeyCount: > 0 } waiting
-                && server.Services.Permissions.Enforce(session, waiting.Command, waiting.Request) is { } denial)
+            if (session.Blocked is { KeyCount: > 0 } blocked
+                && server.Services.Permissions.Enforce(session, blocked.Command, blocked.Request) is { } denial)
             {
-                server.Blocked.Unblock(session, Errors.BytesOf(denial.Error));
+                server.Blocked.Unblock(session, Errors.GetBytes(denial.Error));
             }
         }
     }

@@ -9,18 +9,18 @@ internal sealed class ConfiguredUsers(ServerContext server)
 {
     private readonly UserSettings _settings = server.Configuration.Users;
 
-    public RuleReader Reader => new(server.Services.Commands.Whole, _settings.GrantsChannels == true);
+    public RuleParser Parser => new(server.Services.Commands.Full, _settings.GrantsChannels == true);
 
     /// <summary>
     /// Gets the path of the ACL file, or null if none is configured. A relative path is resolved against the value of <c>dir</c> at
     /// startup.
     /// </summary>
     public string? FilePath { get; } =
-        server.Configuration.Users.File is { Length: > 0 } file ? Path.Combine(server.Configuration.Snapshots.Folder, file) : null;
+        server.Configuration.Users.File is { Length: > 0 } file ? Path.Combine(server.Configuration.Snapshots.DirectoryPath, file) : null;
 
     private byte[] Password => ByteText.Encode(server.Settings.Password);
 
-    private User PlainDefault => User.Open with { Passwords = Passwords.Required(Password) };
+    private User PlainDefault => User.Default with { Passwords = Passwords.FromRequirePass(Password) };
 
     /// <summary>Loads the configured users at startup.</summary>
     /// <exception cref="ConfigurationException">The user configuration is invalid or can't be read.</exception>
@@ -35,9 +35,9 @@ internal sealed class ConfiguredUsers(ServerContext server)
         {
             Change(Read());
         }
-        catch (RuleException problem)
+        catch (RuleException exception)
         {
-            throw new ConfigurationException(AclText.Readable(problem.Message));
+            throw new ConfigurationException(AclText.ToDisplayString(exception.Message));
         }
 
         if (server.Users.Default is { IsEnabled: true, Selectors: [{ HasAllKeys: true, ChannelRules: "" }] })
@@ -52,8 +52,8 @@ internal sealed class ConfiguredUsers(ServerContext server)
     {
         var users = FilePath is null
             ? _settings.Lines.Select(ReadLine).ToDictionary(user => user.Name, StringComparer.Ordinal)
-            : UserFile.Read(FilePath, Reader);
-        users[User.DefaultName] = users.TryGetValue(User.DefaultName, out var declared) ? Completed(WithPassword(declared)) : PlainDefault;
+            : AclFile.Read(FilePath, Parser);
+        users[User.DefaultName] = users.TryGetValue(User.DefaultName, out var declared) ? AddImpliedRules(WithPassword(declared)) : PlainDefault;
         return [.. users.Values.Select(user => new UserChange(user.Name, user))];
     }
 
@@ -63,8 +63,8 @@ internal sealed class ConfiguredUsers(ServerContext server)
     /// </summary>
     public void Change(IReadOnlyList<UserChange> changes)
     {
-        server.Users.ChangeOwn(changes);
-        if (FilePath is null && !server.Users.Default.Passwords.Hashes.Contains(Passwords.HashOf(Password)))
+        server.Users.ChangeLocal(changes);
+        if (FilePath is null && !server.Users.Default.Passwords.Hashes.Contains(Passwords.ComputeHash(Password)))
         {
             server.Settings.Password = "";
         }
@@ -74,40 +74,40 @@ internal sealed class ConfiguredUsers(ServerContext server)
     /// <exception cref="SettingException">
     /// The Raft group manages the default user's passwords, and they don't include the new password.
     /// </exception>
-    public void Require(string password)
+    public void SetRequiredPassword(string password)
     {
         var (users, bytes) = (server.Users, ByteText.Encode(password));
-        if (users.OfGroup.Find(User.DefaultName) is { KeepsPasswords: false }
-            && !users.Default.Passwords.Hashes.Contains(Passwords.HashOf(bytes)))
+        if (users.RaftChanges.Find(User.DefaultName) is { KeepsPasswords: false }
+            && !users.Default.Passwords.Hashes.Contains(Passwords.ComputeHash(bytes)))
         {
             throw new SettingException("the Raft group manages the default user's passwords. Add this password with ACL SETUSER first");
         }
 
-        users.ChangeOwn([new UserChange(User.DefaultName, users.Own[User.DefaultName] with { Passwords = Passwords.Required(bytes) })]);
+        users.ChangeLocal([new UserChange(User.DefaultName, users.Local[User.DefaultName] with { Passwords = Passwords.FromRequirePass(bytes) })]);
     }
 
     /// <summary>
     /// Returns the <c>user</c> directives that CONFIG REWRITE writes to redis.conf. The default user is omitted if <c>requirepass</c> fully
     /// describes it.
     /// </summary>
-    public IEnumerable<string> LinesToRewrite() => FilePath is not null ? [] :
-        from line in server.Users.Own.Values.Select(LineOf).Order(StringComparer.Ordinal)
+    public IEnumerable<string> GetRewriteLines() => FilePath is not null ? [] :
+        from line in server.Users.Local.Values.Select(FormatLine).Order(StringComparer.Ordinal)
         where line != PlainDefault.Line
-        select string.Join(' ', AclText.WordsOf(line).Select(word => ConfigurationLine.Quoted(ByteText.Decode(AclText.Encode(word)))));
+        select string.Join(' ', AclText.Split(line).Select(word => ConfigurationLine.Quote(ByteText.Decode(AclText.Encode(word)))));
 
     /// <summary>
     /// Formats a user as a <c>user</c> directive. If the default user has neither a password nor <c>nopass</c>, appends <c>resetpass</c> so
-    /// that <see cref="Completed"/> doesn't make it passwordless on the next startup.
+    /// that <see cref="AddImpliedRules"/> doesn't make it passwordless on the next startup.
     /// </summary>
-    private static string LineOf(User user) =>
-        user.Name == User.DefaultName && user.Passwords.AreSameAs(Passwords.None) ? $"{user.Line} resetpass" : user.Line;
+    private static string FormatLine(User user) =>
+        user.Name == User.DefaultName && user.Passwords.IsSameAs(Passwords.None) ? $"{user.Line} resetpass" : user.Line;
 
     /// <summary>
-    /// Adds the channel and <c>nopass</c> rules that are implied when the only <c>user</c> directive is a <see cref="PlainUserLine"/>.
+    /// Adds the channel and <c>nopass</c> rules that are implied when the only <c>user</c> directive is a <see cref="UnrestrictedUserLine"/>.
     /// </summary>
-    private User Completed(User user)
+    private User AddImpliedRules(User user)
     {
-        if (_settings.Lines.Count != 1 || !PlainUserLine.Matches(_settings.Lines.First()))
+        if (_settings.Lines.Count != 1 || !UnrestrictedUserLine.Matches(_settings.Lines.First()))
         {
             return user;
         }
@@ -115,15 +115,15 @@ internal sealed class ConfiguredUsers(ServerContext server)
         if (_settings.GrantsChannels is null && !user.IsUnrestricted)
         {
             server.Log.RuleImplied("may use all channels", "&*", "resetchannels");
-            user = Reader.Apply(user, ["&*"]);
+            user = Parser.Apply(user, ["&*"]);
         }
 
         // With TLS, a user without a password may be intended for client certificate authentication.
         var usesCertificates = server.Settings.Tls.Port != 0 && _settings.CertificateUser != CertificateUser.Off;
-        if (user.Passwords.AreSameAs(Passwords.None) && !usesCertificates)
+        if (user.Passwords.IsSameAs(Passwords.None) && !usesCertificates)
         {
             server.Log.RuleImplied("needs no password", "nopass", "a password");
-            user = user with { Passwords = Passwords.Waived };
+            user = user with { Passwords = Passwords.NoPass };
         }
 
         return user;
@@ -133,11 +133,11 @@ internal sealed class ConfiguredUsers(ServerContext server)
     {
         try
         {
-            return Reader.Read(words);
+            return Parser.Read(words);
         }
-        catch (RuleException problem)
+        catch (RuleException exception)
         {
-            throw new RuleException($"user {words[0]}: {problem.SafeMessage}");
+            throw new RuleException($"user {words[0]}: {exception.SafeMessage}");
         }
     }
 
@@ -147,14 +147,14 @@ internal sealed class ConfiguredUsers(ServerContext server)
     /// </summary>
     private User WithPassword(User user)
     {
-        if (user.Passwords.Hashes.Contains(Passwords.HashOf(Password)) || (Password.Length == 0 && !_settings.HasSetPassword))
+        if (user.Passwords.Hashes.Contains(Passwords.ComputeHash(Password)) || (Password.Length == 0 && !_settings.HasSetPassword))
         {
             return user;
         }
 
         if (user.Passwords.Hashes.IsEmpty || _settings.HasSetPassword)
         {
-            return user with { Passwords = Passwords.Required(Password) };
+            return user with { Passwords = Passwords.FromRequirePass(Password) };
         }
 
         server.Log.PasswordLeftOut();

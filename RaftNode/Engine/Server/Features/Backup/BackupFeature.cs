@@ -11,33 +11,33 @@ internal sealed class BackupFeature(CloudStoreFactory? cloudStores) : Feature
 {
     private readonly BackupSettings _settings = new();
 
-    public override IEnumerable<Setting> Settings(ServerConfiguration configuration) => BackupSettingRows.Of(_settings);
+    public override IEnumerable<Setting> Settings(ServerConfiguration configuration) => BackupSettingDefinitions.Create(_settings);
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
-        var group = server.Configuration.Group;
-        if (!group.IsOn)
+        var group = server.Configuration.Raft;
+        if (!group.IsEnabled)
         {
             return _settings.Location is null
                 ? new FeatureParts()
                 : throw new ConfigurationException("raft.backup requires raft.enabled yes, because backups are made from the Raft log");
         }
 
-        var backup = new GroupBackup(server, _settings, cloudStores);
+        var backup = new RaftBackup(server, _settings, cloudStores);
         var command = new BackupCommand(server, backup);
         var parts = new FeatureParts
         {
-            Commands = CommandGroup.Cluster.Of([command.Row]),
-            Info = [new InfoSection("Backup", backup.Lines) { IsUsual = backup.IsOn }],
-            Open = () => RestoredFolder.RequireNoDraft(server.Services.Group.Lifecycle.Folder),
+            Commands = CommandGroup.Cluster.Of([command.Definition]),
+            Info = [new InfoSection("Backup", backup.Lines) { IsDefault = backup.IsEnabled }],
+            Open = () => RestoreDirectory.RequireNoDraft(server.Services.Raft.Lifecycle.DirectoryPath),
         };
-        if (!backup.IsOn)
+        if (!backup.IsEnabled)
         {
             return parts;
         }
 
-        group.KeptLogBytes = _settings.BacklogBytes;
-        backup.Stepped = command.Answer;
+        group.RetainedLogBytes = _settings.BacklogBytes;
+        backup.Stepped = command.UnblockReady;
         return parts with
         {
             Open = parts.Open + backup.Open,

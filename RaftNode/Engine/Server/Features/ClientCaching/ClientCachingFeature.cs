@@ -16,14 +16,14 @@ internal sealed class ClientCachingFeature : Feature
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
         [Setting.Number("tracking-table-max-keys", () => _maxKeys, SetMaxKeys, 0, long.MaxValue)];
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
         var tracking = server.Tracking;
         _table = tracking.Table;
         SetMaxKeys(_maxKeys);
         return new FeatureParts
         {
-            Commands = CommandGroup.Connection.Of(new TrackingCommands(tracking, server.Sessions).Rows),
+            Commands = CommandGroup.Connection.Of(new TrackingCommands(tracking, server.Sessions).Definitions),
             Info =
             [
                 new InfoSection("Clients", () => [("tracking_clients", tracking.ClientCount)]),

@@ -11,18 +11,18 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("client|caching", 3, Flags, KeySpecification.None, Opt)
+        new("client|caching", 3, Flags, KeySpecification.None, SetCaching)
         {
             Summary = "Choose whether the keys of the next command are tracked", Since = "6.0.0", Complexity = "O(1)",
             Arguments = "(YES | NO)",
         },
-        new("client|getredir", 2, Flags, KeySpecification.None, AnswerRedirect)
+        new("client|getredir", 2, Flags, KeySpecification.None, ReplyRedirect)
         {
             Summary = "Get tracking notifications redirection client ID if any", Since = "6.0.0", Complexity = "O(1)",
         },
-        new("client|tracking", -3, Flags, KeySpecification.None, Switch)
+        new("client|tracking", -3, Flags, KeySpecification.None, SetTracking)
         {
             Summary = "Enable or disable key tracking for client-side caching", Since = "6.0.0",
             Complexity = "O(N^2) where N is the number of prefixes",
@@ -37,7 +37,7 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
         },
     ];
 
-    private static List<string> FlagsOf(TrackingClient client)
+    private static List<string> GetFlags(TrackingClient client)
     {
         var options = client.Options;
         (string Name, bool IsSet)[] flags =
@@ -50,9 +50,9 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
         return [.. flags.Where(flag => flag.IsSet).Select(flag => flag.Name)];
     }
 
-    private TrackingClient? ClientOf(CommandContext context) => tracking.Find((Session)context.Client);
+    private TrackingClient? FindClient(CommandContext context) => tracking.Find((Session)context.Client);
 
-    private void Switch(CommandContext context)
+    private void SetTracking(CommandContext context)
     {
         if (TrackingRequest.Read(context, sessions) is not { } options)
         {
@@ -68,11 +68,11 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
         {
             context.Fail(Errors.Syntax);
         }
-        else if (TrackingRequest.ProblemOf(options, ClientOf(context)) is { } problem)
+        else if (TrackingRequest.Validate(options, FindClient(context)) is { } error)
         {
-            context.Fail(problem);
+            context.Fail(error);
         }
-        else if (options.IsBroadcast && tracking.CacheOf(options.Redirect) is not null)
+        else if (options.IsBroadcast && tracking.FindCache(options.Redirect) is not null)
         {
             context.Fail("ERR BCAST cannot redirect to a RAFT.CACHE connection. Remove the BCAST option"u8);
         }
@@ -83,10 +83,10 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
         }
     }
 
-    private void Opt(CommandContext context)
+    private void SetCaching(CommandContext context)
     {
         var isYes = context.Is(2, "YES"u8);
-        if (ClientOf(context) is not { } client)
+        if (FindClient(context) is not { } client)
         {
             context.Fail("ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled"u8);
         }
@@ -106,18 +106,18 @@ internal sealed class TrackingCommands(KeyTracking tracking, SessionTable sessio
         }
     }
 
-    private void AnswerRedirect(CommandContext context) => context.Reply.WriteInteger(ClientOf(context)?.Options.Redirect ?? -1);
+    private void ReplyRedirect(CommandContext context) => context.Reply.WriteInteger(FindClient(context)?.Options.Redirect ?? -1);
 
     private void Describe(CommandContext context)
     {
-        var (client, reply) = (ClientOf(context), context.Reply);
-        var flags = client is null ? ["off"] : FlagsOf(client);
+        var (client, reply) = (FindClient(context), context.Reply);
+        var flags = client is null ? ["off"] : GetFlags(client);
         reply.WriteMapHeader(3);
         reply.WriteBulkString("flags"u8);
         reply.WriteSetHeader(flags.Count);
         flags.ForEach(flag => reply.WriteBulkString(flag));
         reply.WriteBulkString("redirect"u8);
-        AnswerRedirect(context);
+        ReplyRedirect(context);
         reply.WriteBulkString("prefixes"u8);
         reply.WriteArrayHeader(client?.Prefixes.Count ?? 0);
         foreach (var prefix in client?.Prefixes ?? [])

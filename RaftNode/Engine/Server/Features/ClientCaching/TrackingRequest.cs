@@ -35,7 +35,7 @@ internal static class TrackingRequest
                 : context.Is(i, "OPTIN"u8) ? options with { IsOptIn = true }
                 : context.Is(i, "OPTOUT"u8) ? options with { IsOptOut = true }
                 : context.Is(i, "NOLOOP"u8) ? options with { IsNoLoop = true }
-                : Refuse(context, Errors.Syntax);
+                : Reject(context, Errors.Syntax);
         }
 
         return options;
@@ -44,7 +44,7 @@ internal static class TrackingRequest
     /// <summary>
     /// Returns an error message if the options conflict with each other or with the client's current options, or null if they are valid.
     /// </summary>
-    public static string? ProblemOf(TrackingOptions options, TrackingClient? client) => (options, client?.Options) switch
+    public static string? Validate(TrackingOptions options, TrackingClient? client) => (options, client?.Options) switch
     {
         ({ IsBroadcast: false, Prefixes.Count: > 0 }, _) => "ERR PREFIX option requires BCAST mode to be enabled",
         (_, { } old) when old.IsBroadcast != options.IsBroadcast => $"ERR You can't switch BCAST mode on/off {TurnOffFirst}",
@@ -52,18 +52,18 @@ internal static class TrackingRequest
         ({ IsOptIn: true, IsOptOut: true }, _) => "ERR You can't specify both OPTIN mode and OPTOUT mode",
         ({ IsOptIn: true }, { IsOptOut: true }) or ({ IsOptOut: true }, { IsOptIn: true }) =>
             $"ERR You can't switch OPTIN/OPTOUT mode {TurnOffFirst}",
-        _ => ProblemOf(options.Prefixes, client?.Prefixes ?? []),
+        _ => Validate(options.Prefixes, client?.Prefixes ?? []),
     };
 
-    private static string? ProblemOf(IReadOnlyList<byte[]> added, SortedSet<byte[]> existing) => added.Count + existing.Count > MaxPrefixes
+    private static string? Validate(IReadOnlyList<byte[]> added, SortedSet<byte[]> existing) => added.Count + existing.Count > MaxPrefixes
         ? $"ERR CLIENT TRACKING allows at most {MaxPrefixes} prefixes per client. Use fewer, shorter prefixes"
         : added
-            .Select((prefix, i) => OverlapOf(prefix, existing, "an existing") ?? OverlapOf(prefix, added.Skip(i + 1), "another provided"))
-            .FirstOrDefault(problem => problem is not null);
+            .Select((prefix, i) => FindOverlap(prefix, existing, "an existing") ?? FindOverlap(prefix, added.Skip(i + 1), "another provided"))
+            .FirstOrDefault(error => error is not null);
 
-    private static string? OverlapOf(byte[] prefix, IEnumerable<byte[]> others, string kind) =>
+    private static string? FindOverlap(byte[] prefix, IEnumerable<byte[]> others, string kind) =>
         others.FirstOrDefault(other => other.AsSpan().StartsWith(prefix) || prefix.AsSpan().StartsWith(other)) is { } found
-            ? $"ERR Prefix '{Errors.Repeated(prefix)}' overlaps with {kind} prefix '{Errors.Repeated(found)}'. "
+            ? $"ERR Prefix '{Errors.Quote(prefix)}' overlaps with {kind} prefix '{Errors.Quote(found)}'. "
                 + "Prefixes for a single client must not overlap."
             : null;
 
@@ -71,7 +71,7 @@ internal static class TrackingRequest
     {
         if (options.Redirect != 0)
         {
-            return Refuse(context, "ERR A client can only redirect to a single other client"u8);
+            return Reject(context, "ERR A client can only redirect to a single other client"u8);
         }
 
         if (!context.TryReadInteger(index, out var id))
@@ -80,11 +80,11 @@ internal static class TrackingRequest
         }
 
         return sessions.Find(id) is null
-            ? Refuse(context, "ERR The client ID you want redirect to does not exist"u8)
+            ? Reject(context, "ERR The client ID you want redirect to does not exist"u8)
             : options with { Redirect = id };
     }
 
-    private static TrackingOptions? Refuse(CommandContext context, ReadOnlySpan<byte> error)
+    private static TrackingOptions? Reject(CommandContext context, ReadOnlySpan<byte> error)
     {
         context.Fail(error);
         return null;

@@ -78,21 +78,21 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
     ];
 
     private readonly SessionTable _sessions = server.Sessions;
-    private readonly ClientDescription _description = new(server);
+    private readonly ClientInfoFormatter _description = new(server);
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("client", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
             Summary = "A container for client connection commands", Since = "2.4.0", Complexity = "Depends on subcommand.",
-            Subcommands = [.. Subcommands.Concat(ClientOptionCommands.Rows).OrderBy(row => row.Name, StringComparer.Ordinal)],
+            Subcommands = [.. Subcommands.Concat(ClientOptionCommands.Definitions).OrderBy(definition => definition.Name, StringComparer.Ordinal)],
             Categories = AclCategories.None,
         },
     ];
 
     private IReadOnlyList<Command> Subcommands =>
     [
-        new("client|getname", 2, Flags, KeySpecification.None, AnswerName)
+        new("client|getname", 2, Flags, KeySpecification.None, ReplyName)
         {
             Summary = "Get the current connection name", Since = "2.6.9", Complexity = "O(1)",
         },
@@ -105,7 +105,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         {
             Summary = "Returns the client ID for the current connection", Since = "5.0.0", Complexity = "O(1)",
         },
-        new("client|info", 2, Flags, KeySpecification.None, context => AnswerList(context, [(Session)context.Client]))
+        new("client|info", 2, Flags, KeySpecification.None, context => ReplyList(context, [(Session)context.Client]))
         {
             Summary = "Returns information about the current client connection.", Since = "6.2.0", Complexity = "O(1)",
             Tips = ["nondeterministic_output"],
@@ -113,12 +113,12 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         new("client|kill", -3, AdminFlags, KeySpecification.None, Kill)
         {
             Summary = "Kill the connection of a client", Since = "2.4.0", Complexity = "O(N) where N is the number of clients",
-            Arguments = $"(ip-port | ([ID client-id:integer...] | [TYPE ({KillTypes})] | {ClientFilter.Syntax(KillTypes, " | ")})...)",
+            Arguments = $"(ip-port | ([ID client-id:integer...] | [TYPE ({KillTypes})] | {ClientFilter.GetSyntax(KillTypes, " | ")})...)",
         },
         new("client|list", -2, AdminFlags, KeySpecification.None, List)
         {
             Summary = "Get the list of client connections", Since = "2.4.0", Complexity = "O(N) where N is the number of clients",
-            Arguments = $"[TYPE ({ListTypes})] [ID client-id:integer...] {ClientFilter.Syntax(ListTypes, " ")}",
+            Arguments = $"[TYPE ({ListTypes})] [ID client-id:integer...] {ClientFilter.GetSyntax(ListTypes, " ")}",
             Difference = "Lists each client only once, even if its ID is specified more than once.",
             Tips = ["nondeterministic_output"],
         },
@@ -151,7 +151,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         },
     ];
 
-    private static void AnswerName(CommandContext context)
+    private static void ReplyName(CommandContext context)
     {
         var name = ((Session)context.Client).Name;
         if (name.Length == 0)
@@ -166,9 +166,9 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
 
     private static void SetName(CommandContext context)
     {
-        if (ClientNames.ProblemOf(context[2]) is { IsEmpty: false } problem)
+        if (ClientNames.Validate(context[2]) is { IsEmpty: false } error)
         {
-            context.Fail(problem);
+            context.Fail(error);
             return;
         }
 
@@ -180,16 +180,16 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
     {
         if (new ClientFilter(server.Sessions, server.Users, server.Tracking, context, isKill: false).Select() is { } listed)
         {
-            AnswerList(context, listed);
+            ReplyList(context, listed);
         }
     }
 
-    private void AnswerList(CommandContext context, IEnumerable<Session> listed)
+    private void ReplyList(CommandContext context, IEnumerable<Session> listed)
     {
         var text = new StringBuilder("txt:");
         foreach (var session in listed)
         {
-            text.Append(_description.Of(session, context)).Append('\n');
+            text.Append(_description.Format(session, context)).Append('\n');
         }
 
         context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes(text.ToString()));
@@ -266,7 +266,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
             return;
         }
 
-        pause.Begin(context.Now + milliseconds, holdsAll: context.Count == 3 || context.Is(3, "ALL"u8));
+        pause.Begin(context.Now + milliseconds, pausesAll: context.Count == 3 || context.Is(3, "ALL"u8));
         context.Reply.WriteOk();
     }
 
@@ -282,7 +282,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         if (context.Is(2, "ON"u8))
         {
             session.Replies = ReplyMode.On;
-            server.Outputs.WriterOf(session).WriteOk();
+            server.Outputs.GetWriter(session).WriteOk();
         }
         else if (context.Is(2, "OFF"u8))
         {

@@ -29,12 +29,12 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
     private static readonly HashSet<string> Names = [.. Negatable, .. Negatable.Select(name => Not + name), "SKIPME", "MAXAGE", "IDLE"];
 
     /// <summary>The predicates, keyed by filter name. If a filter is repeated, the last occurrence wins.</summary>
-    private readonly Dictionary<string, Func<Session, bool>> _tests = [];
+    private readonly Dictionary<string, Func<Session, bool>> _predicates = [];
 
     private List<long>? _ids;
 
     /// <summary>Returns the argument syntax of the filters, for use in a command definition.</summary>
-    public static string Syntax(string types, string separator) => string.Join(
+    public static string GetSyntax(string types, string separator) => string.Join(
         separator,
         [
             "[USER username]", "[ADDR ip-port]", "[LADDR ip-port]", "[SKIPME (YES | NO)]", "[MAXAGE maxage:integer]", "[NAME name]",
@@ -47,24 +47,24 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
     /// <summary>Returns the matching clients, or null after replying with an error.</summary>
     public Session[]? Select()
     {
-        _tests["SKIPME"] = session => !isKill || session != context.Client;
-        for (var at = 2; at < context.Count && !context.HasFailed;)
+        _predicates["SKIPME"] = session => !isKill || session != context.Client;
+        for (var index = 2; index < context.Count && !context.HasFailed;)
         {
-            at = Read(at);
+            index = Read(index);
         }
 
         var candidates = _ids?.Distinct().Select(sessions.Find).OfType<Session>() ?? sessions.All;
-        return context.HasFailed ? null : [.. candidates.Where(session => _tests.Values.All(test => test(session)))];
+        return context.HasFailed ? null : [.. candidates.Where(session => _predicates.Values.All(predicate => predicate(session)))];
     }
 
-    private static string IpOf(string address) => address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
+    private static string GetIp(string address) => address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
 
-    private string NameAt(int at) => Errors.Repeated(context[at]).ToUpperInvariant();
+    private string GetName(int index) => Errors.Quote(context[index]).ToUpperInvariant();
 
     /// <summary>Parses one filter and returns the argument index of the next filter.</summary>
-    private int Read(int at)
+    private int Read(int index)
     {
-        var (name, next) = (NameAt(at), at + 2);
+        var (name, next) = (GetName(index), index + 2);
         if (next > context.Count || !Names.Contains(name))
         {
             context.Fail(Errors.Syntax);
@@ -74,16 +74,16 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
         var isNegated = name.StartsWith(Not, StringComparison.Ordinal);
         if (name == "ID")
         {
-            _ids = ReadIds(at + 1, out next);
+            _ids = ReadIds(index + 1, out next);
         }
         else if (name == "NOT-ID")
         {
-            var excluded = ReadIds(at + 1, out next).ToHashSet();
-            _tests[name] = session => !excluded.Contains(session.Id);
+            var excluded = ReadIds(index + 1, out next).ToHashSet();
+            _predicates[name] = session => !excluded.Contains(session.Id);
         }
-        else if (TestOf(name, isNegated, at + 1) is { } test)
+        else if (CreatePredicate(name, isNegated, index + 1) is { } predicate)
         {
-            _tests[name] = session => test(session) != isNegated;
+            _predicates[name] = session => predicate(session) != isNegated;
         }
 
         return next;
@@ -93,7 +93,7 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
     private List<long> ReadIds(int first, out int next)
     {
         var ids = new List<long>();
-        for (next = first; next < context.Count && (next == first || IsFurtherId(next)); next++)
+        for (next = first; next < context.Count && (next == first || IsAnotherId(next)); next++)
         {
             if (!IntegerText.TryParse(context[next], out var id) || (isKill && id < 1))
             {
@@ -111,49 +111,49 @@ internal sealed class ClientFilter(SessionTable sessions, UserTable users, KeyTr
     /// Returns whether the argument at the given index continues a list of client IDs. As in Redis 7.0, an unknown argument after an ID is
     /// a syntax error for CLIENT KILL and an invalid ID for CLIENT LIST.
     /// </summary>
-    private bool IsFurtherId(int at) => isKill ? IntegerText.TryParse(context[at], out _) : !Names.Contains(NameAt(at));
+    private bool IsAnotherId(int index) => isKill ? IntegerText.TryParse(context[index], out _) : !Names.Contains(GetName(index));
 
     /// <summary>
     /// Creates the predicate for a filter, ignoring any <c>NOT-</c> prefix. If the filter's value is invalid, replies with an error and
     /// returns null.
     /// </summary>
-    private Func<Session, bool>? TestOf(string name, bool isNegated, int at)
+    private Func<Session, bool>? CreatePredicate(string name, bool isNegated, int index)
     {
-        var value = Errors.Repeated(context[at]);
+        var value = Errors.Quote(context[index]);
         var label = isNegated ? name : "provided";
         return (isNegated ? name[Not.Length..] : name) switch
         {
             "ADDR" => session => session.Socket.RemoteAddress == value,
             "LADDR" => session => session.Socket.LocalAddress == value,
-            "IP" => session => IpOf(session.Socket.RemoteAddress) == value,
+            "IP" => session => GetIp(session.Socket.RemoteAddress) == value,
             "NAME" => session => session.Name == value,
-            "LIB-NAME" => session => session.Kept<ClientOptions>().LibraryName == value,
-            "LIB-VER" => session => session.Kept<ClientOptions>().LibraryVersion == value,
-            "TYPE" => ClientKinds.TryRead(context, at, out var kind) ? session => ClientKinds.Of(session) == kind : null,
-            "USER" => users.Find(AclText.Decode(context[at])) is { } user
+            "LIB-NAME" => session => session.GetState<ClientOptions>().LibraryName == value,
+            "LIB-VER" => session => session.GetState<ClientOptions>().LibraryVersion == value,
+            "TYPE" => ClientKinds.TryRead(context, index, out var kind) ? session => ClientKinds.GetKind(session) == kind : null,
+            "USER" => users.Find(AclText.Decode(context[index])) is { } user
                 ? session => session.User.Name == user.Name
                 : Fail($"ERR No such user '{value}'"),
             "FLAGS" => value.All(KnownFlags.Contains)
-                ? session => value.All(ClientDescription.FlagsOf(session, tracking.Find(session)).Contains)
+                ? session => value.All(ClientInfoFormatter.GetFlags(session, tracking.Find(session)).Contains)
                 : Fail($"ERR Unknown flags found in the {label} filter: {value}"),
             "CAPA" => value.All(ClientOptions.RedirectCapability.Contains)
-                ? session => value.All(session.Kept<ClientOptions>().Capabilities.Contains)
+                ? session => value.All(session.GetState<ClientOptions>().Capabilities.Contains)
                 : Fail($"ERR Unknown capa found in the {label} filter: {value}"),
-            "DB" => DatabaseTest(name, at),
-            "MAXAGE" => AgeTest("maxage", at, static session => session.ConnectedAt),
-            "IDLE" => AgeTest("idle", at, static session => session.ActiveAt),
-            _ when context.Is(at, "YES"u8) => session => session != context.Client,
-            _ => context.Is(at, "NO"u8) ? static _ => true : Fail("ERR syntax error"),
+            "DB" => CreateDatabasePredicate(name, index),
+            "MAXAGE" => CreateAgePredicate("maxage", index, static session => session.ConnectedAt),
+            "IDLE" => CreateAgePredicate("idle", index, static session => session.ActiveAt),
+            _ when context.Is(index, "YES"u8) => session => session != context.Client,
+            _ => context.Is(index, "NO"u8) ? static _ => true : Fail("ERR syntax error"),
         };
     }
 
-    private Func<Session, bool>? DatabaseTest(string name, int at) =>
-        !IntegerText.TryParse(context[at], out var number) ? Fail($"ERR {name} is not an integer or out of range")
+    private Func<Session, bool>? CreateDatabasePredicate(string name, int index) =>
+        !IntegerText.TryParse(context[index], out var number) ? Fail($"ERR {name} is not an integer or out of range")
         : number < 0 || number >= context.Databases.Count ? Fail($"ERR {name} number should be between 0 and {context.Databases.Count - 1}")
         : session => session.Database == number;
 
-    private Func<Session, bool>? AgeTest(string name, int at, Func<Session, long> since) =>
-        !IntegerText.TryParse(context[at], out var seconds) ? Fail($"ERR {name} is not an integer or out of range")
+    private Func<Session, bool>? CreateAgePredicate(string name, int index, Func<Session, long> since) =>
+        !IntegerText.TryParse(context[index], out var seconds) ? Fail($"ERR {name} is not an integer or out of range")
         : seconds < 1 ? Fail($"ERR {name} should be greater than 0")
         : session => (context.Now - since(session)) / 1000 >= seconds;
 

@@ -16,14 +16,14 @@ internal enum ClientKind
 /// <summary>Provides methods to parse a client type and to determine the type of a client.</summary>
 internal static class ClientKinds
 {
-    public static ClientKind Of(Session session) =>
+    public static ClientKind GetKind(Session session) =>
         session.IsMaster ? ClientKind.Master : session.IsReplica ? ClientKind.Replica
         : session.Class == ClientClass.PubSub ? ClientKind.PubSub : ClientKind.Normal;
 
     /// <summary>Parses a client type name, or replies with an error if the name is unknown.</summary>
     public static bool TryRead(CommandContext context, int index, out ClientKind? kind)
     {
-        var name = Errors.Repeated(context[index]);
+        var name = Errors.Quote(context[index]);
         kind = name.ToLowerInvariant() switch
         {
             "normal" => ClientKind.Normal,

@@ -20,6 +20,6 @@ internal static class ClientNames
     /// Returns the error reply for an invalid client name, or an empty span if the name is valid. A valid name can be empty and contains
     /// only printable ASCII characters other than space, so that CLIENT LIST output can be parsed.
     /// </summary>
-    public static ReadOnlySpan<byte> ProblemOf(ReadOnlySpan<byte> name) =>
+    public static ReadOnlySpan<byte> Validate(ReadOnlySpan<byte> name) =>
         name.IndexOfAnyExceptInRange((byte)'!', (byte)'~') >= 0 ? Invalid : name.Length > MaxBytes ? TooLong : default;
 }

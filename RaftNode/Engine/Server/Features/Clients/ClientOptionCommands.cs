@@ -9,7 +9,7 @@ internal static class ClientOptionCommands
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
         new("client|capa", -3, Flags | CommandFlags.AllowBusy, KeySpecification.None, SetCapabilities)
         {
@@ -18,13 +18,13 @@ internal static class ClientOptionCommands
             Difference = "This is a Valkey command. CLIENT LIST shows the `redirect` capability, but the server never sends `REDIRECT`.",
         },
         new("client|no-evict", 3, Flags | CommandFlags.Admin, KeySpecification.None,
-            static context => Switch(context, isOn => OptionsOf(context).IsNeverEvicted = isOn))
+            static context => SetFlag(context, isOn => GetOptions(context).IsNoEvict = isOn))
         {
             Summary = "Set client eviction mode for the current connection", Since = "7.0.0", Complexity = "O(1)",
             Arguments = "(ON | OFF)",
         },
         new("client|no-touch", 3, Flags, KeySpecification.None,
-            static context => Switch(context, context.SetNoTouch))
+            static context => SetFlag(context, context.SetNoTouch))
         {
             Summary = "Choose whether the connection's commands update the LRU and LFU data of keys", Since = "7.2.0", Complexity = "O(1)",
             Arguments = "(ON | OFF)",
@@ -39,9 +39,9 @@ internal static class ClientOptionCommands
         },
     ];
 
-    private static ClientOptions OptionsOf(CommandContext context) => ((Session)context.Client).Kept<ClientOptions>();
+    private static ClientOptions GetOptions(CommandContext context) => ((Session)context.Client).GetState<ClientOptions>();
 
-    private static void Switch(CommandContext context, Action<bool> set)
+    private static void SetFlag(CommandContext context, Action<bool> set)
     {
         if (!context.Is(2, "ON"u8) && !context.Is(2, "OFF"u8))
         {
@@ -58,7 +58,7 @@ internal static class ClientOptionCommands
     {
         if (Enumerable.Range(2, context.Count - 2).Any(i => context.Is(i, "redirect"u8)))
         {
-            OptionsOf(context).Capabilities = ClientOptions.RedirectCapability;
+            GetOptions(context).Capabilities = ClientOptions.RedirectCapability;
         }
 
         context.Reply.WriteOk();
@@ -66,7 +66,7 @@ internal static class ClientOptionCommands
 
     private static void SetInfo(CommandContext context)
     {
-        var (attribute, isName) = (Errors.Repeated(context[2]), context.Is(2, "LIB-NAME"u8));
+        var (attribute, isName) = (Errors.Quote(context[2]), context.Is(2, "LIB-NAME"u8));
         if (!isName && !context.Is(2, "LIB-VER"u8))
         {
             context.Fail($"ERR Unrecognized option '{attribute}'");
@@ -75,13 +75,13 @@ internal static class ClientOptionCommands
         {
             context.Fail($"ERR {attribute} cannot be longer than {ClientNames.MaxBytes} bytes.");
         }
-        else if (!ClientNames.ProblemOf(context[3]).IsEmpty)
+        else if (!ClientNames.Validate(context[3]).IsEmpty)
         {
             context.Fail($"ERR {attribute} cannot contain spaces, newlines or special characters.");
         }
         else
         {
-            var (options, value) = (OptionsOf(context), Encoding.ASCII.GetString(context[3]));
+            var (options, value) = (GetOptions(context), Encoding.ASCII.GetString(context[3]));
             (options.LibraryName, options.LibraryVersion) = isName ? (value, options.LibraryVersion) : (options.LibraryName, value);
             context.Reply.WriteOk();
         }

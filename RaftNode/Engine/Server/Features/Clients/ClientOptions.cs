@@ -9,7 +9,7 @@ internal sealed class ClientOptions
     /// <summary>
     /// Gets or sets whether CLIENT NO-EVICT is on. The flag affects only CLIENT LIST output because this server doesn't evict clients.
     /// </summary>
-    public bool IsNeverEvicted { get; set; }
+    public bool IsNoEvict { get; set; }
 
     /// <summary>Gets or sets the client library name reported with CLIENT SETINFO LIB-NAME.</summary>
     public string LibraryName { get; set; } = "";

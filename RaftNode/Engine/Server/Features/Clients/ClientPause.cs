@@ -14,8 +14,8 @@ internal sealed class ClientPause : Guard
 {
     private readonly StoreState _state;
     private readonly ClientHolds _holds;
-    private readonly List<Session> _held = [];
-    private bool _holdsAll;
+    private readonly List<Session> _paused = [];
+    private bool _pausesAll;
 
     public ClientPause(StoreState state, ClientHolds holds)
     {
@@ -29,43 +29,43 @@ internal sealed class ClientPause : Guard
 
     /// <summary>Starts a pause. If a pause is already active, the later end time and the stricter mode apply.</summary>
     /// <param name="endsAt">The time at which the pause ends, in Unix milliseconds.</param>
-    /// <param name="holdsAll">Whether to pause all commands instead of only write commands.</param>
-    public void Begin(long endsAt, bool holdsAll)
+    /// <param name="pausesAll">Whether to pause all commands instead of only write commands.</param>
+    public void Begin(long endsAt, bool pausesAll)
     {
-        Alarm.At = Math.Max(Alarm.At ?? endsAt, endsAt);
-        _holdsAll |= holdsAll;
-        _state.IsPaused = IsOn = true;
+        Alarm.DueAt = Math.Max(Alarm.DueAt ?? endsAt, endsAt);
+        _pausesAll |= pausesAll;
+        _state.IsPaused = IsEnabled = true;
     }
 
     public void End()
     {
-        Alarm.At = null;
-        _holdsAll = _state.IsPaused = IsOn = false;
-        foreach (var session in _held)
+        Alarm.DueAt = null;
+        _pausesAll = _state.IsPaused = IsEnabled = false;
+        foreach (var session in _paused)
         {
             // Reset the idle time. The client wasn't idle during the pause because it had a command waiting to run.
             session.ActiveAt = _state.Now;
             _holds.Release(session, Hold.Paused);
         }
 
-        _held.Clear();
+        _paused.Clear();
     }
 
-    public override bool Delays(Session session, Command command, in RespRequest request) =>
+    public override bool ShouldDelay(Session session, Command command, in RespRequest request) =>
         session is { IsMonitor: false, IsReplica: false }
-        && (_holdsAll || (CommandUse.MayChangeData(Transaction.FlagsOf(session, command)) && !command.Flags.Has(CommandFlags.ChangesRole)));
+        && (_pausesAll || (CommandUse.MayChangeData(Transaction.GetFlags(session, command)) && !command.Flags.Has(CommandFlags.ChangesRole)));
 
     public override void HoldClient(Session session)
     {
         ClientHolds.Hold(session, Hold.Paused);
-        _held.Add(session);
+        _paused.Add(session);
     }
 
     public void Forget(Session session)
     {
         if (session.Holds.HasFlag(Hold.Paused))
         {
-            _held.Remove(session);
+            _paused.Remove(session);
         }
     }
 }

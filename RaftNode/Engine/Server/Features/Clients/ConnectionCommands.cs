@@ -16,7 +16,7 @@ internal sealed class ConnectionCommands(ServerContext server)
 
     private static ReadOnlySpan<byte> WrongPassword => "WRONGPASS invalid username-password pair or user is disabled."u8;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("auth", -2, Flags | CommandFlags.Stale | CommandFlags.NoAuthentication | CommandFlags.AllowBusy, KeySpecification.None,
             Authenticate)
@@ -113,7 +113,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         session.Database = 0;
         session.Name = "";
         session.Replies = session.Replies == ReplyMode.Off ? ReplyMode.On : session.Replies;
-        session.Kept<ClientOptions>().IsNeverEvicted = false;
+        session.GetState<ClientOptions>().IsNoEvict = false;
         context.SetNoTouch(false);
         server.Authentication.Begin(session);
         session.Version = RespVersion.Resp2;
@@ -124,12 +124,12 @@ internal sealed class ConnectionCommands(ServerContext server)
 
     private void Authenticate(CommandContext context)
     {
-        context.Hidden.AddRange(Enumerable.Range(1, context.Count - 1));
+        context.RedactedArguments.AddRange(Enumerable.Range(1, context.Count - 1));
         if (context.Count > 3)
         {
             context.Fail(Errors.Syntax);
         }
-        else if (context.Count == 2 && server.Authentication.LacksPassword)
+        else if (context.Count == 2 && server.Authentication.HasNoPassword)
         {
             context.Fail(
                 "ERR AUTH <password> called without any password configured for the default user. "u8
@@ -143,33 +143,33 @@ internal sealed class ConnectionCommands(ServerContext server)
 
     private bool TryAuthenticate(CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
-        var isRight = server.Authentication.TrySignIn((Session)context.Client, user, password, command: context[0]);
-        if (!isRight)
+        var isAuthenticated = server.Authentication.TryAuthenticate((Session)context.Client, user, password, command: context[0]);
+        if (!isAuthenticated)
         {
             context.Fail(WrongPassword);
         }
 
-        return isRight;
+        return isAuthenticated;
     }
 
     /// <summary>
     /// Marks the credentials in a HELLO request for redaction. This runs before validation because MONITOR and SLOWLOG also show rejected
     /// requests.
     /// </summary>
-    private static void HideCredentials(CommandContext context)
+    private static void RedactCredentials(CommandContext context)
     {
         for (var i = 1; i < context.Count; i++)
         {
             if (context.Is(i, "AUTH"u8))
             {
-                context.Hidden.AddRange([i + 1, i + 2]);
+                context.RedactedArguments.AddRange([i + 1, i + 2]);
             }
         }
     }
 
     private void Hello(CommandContext context)
     {
-        HideCredentials(context);
+        RedactCredentials(context);
         long version = 0;
         if (context.Count > 1)
         {
@@ -199,9 +199,9 @@ internal sealed class ConnectionCommands(ServerContext server)
             }
             else if (context.Is(i, "SETNAME"u8) && i + 1 < context.Count)
             {
-                if (ClientNames.ProblemOf(context[i + 1]) is { IsEmpty: false } problem)
+                if (ClientNames.Validate(context[i + 1]) is { IsEmpty: false } error)
                 {
-                    context.Fail(problem);
+                    context.Fail(error);
                     return;
                 }
 
@@ -209,12 +209,12 @@ internal sealed class ConnectionCommands(ServerContext server)
             }
             else
             {
-                context.Fail($"ERR Syntax error in HELLO option '{Errors.Repeated(context[i])}'");
+                context.Fail($"ERR Syntax error in HELLO option '{Errors.Quote(context[i])}'");
                 return;
             }
         }
 
-        if (server.Authentication.IsDue(session))
+        if (server.Authentication.IsRequired(session))
         {
             context.Fail(
                 "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> "u8
@@ -228,10 +228,10 @@ internal sealed class ConnectionCommands(ServerContext server)
             context.Reply.Version = session.Version;
         }
 
-        AnswerHello(context, session);
+        ReplyHello(context, session);
     }
 
-    private void AnswerHello(CommandContext context, Session session)
+    private void ReplyHello(CommandContext context, Session session)
     {
         var reply = context.Reply;
         reply.WriteMapHeader(7);
@@ -246,7 +246,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         reply.WriteBulkString("mode"u8);
         reply.WriteBulkString("standalone"u8);
         reply.WriteBulkString("role"u8);
-        var isReplica = server.Configuration.Group.IsOn ? server.Services.Group.IsReplica : server.State.FollowsMaster;
+        var isReplica = server.Configuration.Raft.IsEnabled ? server.Services.Raft.IsReplica : server.State.FollowsMaster;
         reply.WriteBulkString(isReplica ? "replica"u8 : "master"u8);
         reply.WriteBulkString("modules"u8);
         reply.WriteArrayHeader(1);

@@ -33,7 +33,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         "    Prints this help.",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("config", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
@@ -83,14 +83,14 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         var found = new Dictionary<Setting, string>();
         for (var i = 2; i < context.Count; i++)
         {
-            var asked = ByteText.Decode(context[i]);
-            if (settings.Find(asked) is { } named)
+            var requested = ByteText.Decode(context[i]);
+            if (settings.Find(requested) is { } named)
             {
-                found.TryAdd(named, asked);
+                found.TryAdd(named, requested);
                 continue;
             }
 
-            var pattern = Encoding.UTF8.GetBytes(asked.ToLowerInvariant());
+            var pattern = Encoding.UTF8.GetBytes(requested.ToLowerInvariant());
             foreach (var setting in settings.All.Where(setting => Glob.Matches(pattern, Encoding.UTF8.GetBytes(setting.Name))))
             {
                 found.TryAdd(setting, setting.Name);
@@ -114,14 +114,14 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
             return;
         }
 
-        HideSecrets(context);
+        RedactSecrets(context);
         var changes = new List<(Setting Setting, string Value)>();
         for (var i = 2; i < context.Count; i += 2)
         {
             var name = Encoding.UTF8.GetString(context[i]);
             if (settings.Find(name) is not { } setting)
             {
-                RefuseUnknown(context, i);
+                RejectUnknown(context, i);
                 return;
             }
 
@@ -131,21 +131,21 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         for (var i = 0; i < changes.Count; i++)
         {
             var (setting, _) = changes[i];
-            if (setting.IsFixed)
+            if (setting.IsImmutable)
             {
-                Refuse(context, setting, "can't set immutable config");
+                Reject(context, setting, "can't set immutable config");
                 return;
             }
 
             if (setting.IsProtected && !server.ProtectedSettings.Includes(((Session)context.Client).Socket))
             {
-                Refuse(context, setting, "can't set protected config");
+                Reject(context, setting, "can't set protected config");
                 return;
             }
 
             if (changes.FindIndex(change => change.Setting == setting) < i)
             {
-                Refuse(context, setting, "duplicate parameter");
+                Reject(context, setting, "duplicate parameter");
                 return;
             }
         }
@@ -154,13 +154,13 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
     }
 
     /// <summary>Marks the values of secret settings for redaction in MONITOR and SLOWLOG, even if the request is invalid.</summary>
-    private void HideSecrets(CommandContext context)
+    private void RedactSecrets(CommandContext context)
     {
         for (var i = 2; i < context.Count; i += 2)
         {
             if (settings.Find(Encoding.UTF8.GetString(context[i])) is { IsSecret: true })
             {
-                context.Hidden.Add(i + 1);
+                context.RedactedArguments.Add(i + 1);
             }
         }
     }
@@ -178,33 +178,33 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
                 sets.Add((setting, setting.Parse(value)));
                 if (setting.Activate is { } activate && !sets.Exists(earlier => earlier.Set == activate))
                 {
-                    sets.Add((setting with { Step = SettingStep.Deed }, activate));
+                    sets.Add((setting with { Phase = SettingPhase.SideEffect }, activate));
                 }
             }
-            catch (SettingException wrong)
+            catch (SettingException exception)
             {
-                Refuse(context, setting, wrong.Message);
+                Reject(context, setting, exception.Message);
                 return;
             }
         }
 
-        var done = new List<(Setting Setting, Action Undo)>();
-        foreach (var (setting, set) in sets.OrderBy(change => change.Setting.Step))
+        var applied = new List<(Setting Setting, Action Undo)>();
+        foreach (var (setting, set) in sets.OrderBy(change => change.Setting.Phase))
         {
             var before = setting.Read();
             try
             {
                 set();
             }
-            catch (SettingException wrong)
+            catch (SettingException exception)
             {
-                Refuse(context, setting, wrong.Message + SetBack(done));
+                Reject(context, setting, exception.Message + RollBack(applied));
                 return;
             }
 
             // A rollback restores the values in reverse order and then reruns the activation callbacks with the restored values.
             var isActivation = set == setting.Activate;
-            done.Insert(isActivation ? done.Count : 0, (setting, isActivation ? set : () => setting.Parse(before)()));
+            applied.Insert(isActivation ? applied.Count : 0, (setting, isActivation ? set : () => setting.Parse(before)()));
         }
 
         context.Reply.WriteOk();
@@ -214,41 +214,41 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
     /// <returns>
     /// Text to append to the error reply for each setting that couldn't be restored, or an empty string if all were restored.
     /// </returns>
-    private string SetBack(List<(Setting Setting, Action Undo)> done)
+    private string RollBack(List<(Setting Setting, Action Undo)> applied)
     {
         var failures = new StringBuilder();
-        foreach (var (setting, undo) in done)
+        foreach (var (setting, undo) in applied)
         {
             try
             {
                 undo();
             }
-            catch (SettingException problem)
+            catch (SettingException error)
             {
-                log.SettingNotSetBack(setting.Name, problem.Message);
-                failures.Append($" The change to '{setting.Name}' could not be rolled back: {problem.Message}");
+                log.SettingNotSetBack(setting.Name, error.Message);
+                failures.Append($" The change to '{setting.Name}' could not be rolled back: {error.Message}");
             }
         }
 
         return failures.ToString();
     }
 
-    private static void RefuseUnknown(CommandContext context, int name)
+    private static void RejectUnknown(CommandContext context, int name)
     {
-        if (UnsupportedSettings.ReasonWithout(Encoding.UTF8.GetString(context[name])) is { } reason)
+        if (UnsupportedSettings.GetUnsupportedReason(Encoding.UTF8.GetString(context[name])) is { } reason)
         {
-            Refuse(context, Encoding.UTF8.GetString(context[name]), reason);
+            Reject(context, Encoding.UTF8.GetString(context[name]), reason);
         }
         else
         {
-            context.Fail($"ERR Unknown option or number of arguments for CONFIG SET - '{Errors.Repeated(context[name])}'");
+            context.Fail($"ERR Unknown option or number of arguments for CONFIG SET - '{Errors.Quote(context[name])}'");
         }
     }
 
-    private static void Refuse(CommandContext context, Setting setting, string problem) => Refuse(context, setting.Name, problem);
+    private static void Reject(CommandContext context, Setting setting, string error) => Reject(context, setting.Name, error);
 
-    private static void Refuse(CommandContext context, string name, string problem) =>
-        context.Fail(Encoding.UTF8.GetBytes($"ERR CONFIG SET failed (possibly related to argument '{name}') - {problem}"));
+    private static void Reject(CommandContext context, string name, string error) =>
+        context.Fail(Encoding.UTF8.GetBytes($"ERR CONFIG SET failed (possibly related to argument '{name}') - {error}"));
 
     private void ResetStatistics(CommandContext context)
     {
@@ -269,10 +269,10 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
             ConfigurationFile.Rewrite(path, settings);
             context.Reply.WriteOk();
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            log.RewriteFailed(path, problem.Message);
-            context.Fail(Encoding.UTF8.GetBytes($"ERR Rewriting config file: {problem.Message}"));
+            log.RewriteFailed(path, error.Message);
+            context.Fail(Encoding.UTF8.GetBytes($"ERR Rewriting config file: {error.Message}"));
         }
     }
 }

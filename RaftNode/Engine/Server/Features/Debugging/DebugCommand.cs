@@ -8,7 +8,7 @@ internal sealed class DebugCommand(ServerContext server)
     private const CommandFlags Flags =
         CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Protected;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("debug", -2, Flags, KeySpecification.None, Debug)
         {

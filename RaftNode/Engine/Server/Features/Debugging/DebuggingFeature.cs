@@ -5,14 +5,14 @@ namespace RaftNode.Server.Features.Debugging;
 /// <summary>Provides the DEBUG command for testing servers and clients.</summary>
 internal sealed class DebuggingFeature : Feature
 {
-    public override FeatureParts Join(ServerContext server) => new()
+    public override FeatureParts Attach(ServerContext server) => new()
     {
-        Commands = CommandGroup.Server.Of(new DebugCommand(server).Rows),
+        Commands = CommandGroup.Server.Of(new DebugCommand(server).Definitions),
         Debugging =
         [
-            .. new ServerDebugging(server).Subcommands,
-            .. new DataDebugging(server.Databases, server.State, server.Configuration.Rdb, server.Log).Subcommands,
-            .. ProtocolDebugging.Subcommands,
+            .. new DebugServerCommands(server).Subcommands,
+            .. new DebugDataCommands(server.Databases, server.State, server.Configuration.Rdb, server.Log).Subcommands,
+            .. DebugProtocolCommands.Subcommands,
         ],
     };
 }

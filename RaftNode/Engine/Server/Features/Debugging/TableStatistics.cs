@@ -8,7 +8,7 @@ namespace RaftNode.Server.Features.Debugging;
 /// <summary>Formats the bucket statistics of a hash index for DEBUG HTSTATS, in the same format as Redis.</summary>
 internal static class TableStatistics
 {
-    public static string Of(HashIndex<EntryLayout> index)
+    public static string Format(HashIndex<EntryLayout> index)
     {
         var text = new StringBuilder("Hash table 0 stats (main hash table):\n");
         if (index.Count == 0)

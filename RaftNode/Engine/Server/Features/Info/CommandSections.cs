@@ -9,9 +9,9 @@ internal sealed class CommandSections(ServerContext server)
 {
     public IEnumerable<InfoSection> All =>
     [
-        new("Commandstats", Statistics) { IsUsual = false },
+        new("Commandstats", Statistics) { IsDefault = false },
         new("Errorstats", Errors),
-        new("Latencystats", Latencies) { IsUsual = false },
+        new("Latencystats", Latencies) { IsDefault = false },
     ];
 
     private IEnumerable<Command> Commands => server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command));

@@ -16,9 +16,9 @@ internal sealed class InfoCommand(ServerContext server)
         "Latencystats", "Raft", "Cluster", "Keyspace",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("info", -1, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, Answer)
+        new("info", -1, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, Execute)
         {
             Summary = "Get information and statistics about the server", Since = "1.0.0", Complexity = "O(1)",
             Difference = "Omits the fields that are specific to redis-server, such as its compiler version and allocator statistics. "
@@ -33,15 +33,15 @@ internal sealed class InfoCommand(ServerContext server)
     /// Returns the INFO text for the named sections. The names <c>default</c>, <c>all</c> and <c>everything</c> each select multiple
     /// sections.
     /// </summary>
-    public string TextOf(IReadOnlyCollection<string> names)
+    public string GetText(IReadOnlyCollection<string> names)
     {
         var hasAll = names.Contains("all", StringComparer.OrdinalIgnoreCase)
             || names.Contains("everything", StringComparer.OrdinalIgnoreCase);
-        var hasUsual = names.Count == 0 || names.Contains("default", StringComparer.OrdinalIgnoreCase);
+        var hasDefault = names.Count == 0 || names.Contains("default", StringComparer.OrdinalIgnoreCase);
         var text = new StringBuilder();
-        foreach (var section in Sections())
+        foreach (var section in GetSections())
         {
-            if (hasAll || (hasUsual && section.IsUsual) || names.Contains(section.Name, StringComparer.OrdinalIgnoreCase))
+            if (hasAll || (hasDefault && section.IsDefault) || names.Contains(section.Name, StringComparer.OrdinalIgnoreCase))
             {
                 text.Append(text.Length > 0 ? "\r\n" : "").Append("# ").Append(section.Title).Append("\r\n");
                 foreach (var (name, value) in section.Read())
@@ -55,13 +55,13 @@ internal sealed class InfoCommand(ServerContext server)
     }
 
     /// <summary>Returns the sections in output order, merging sections that have the same title.</summary>
-    private IEnumerable<InfoSection> Sections() =>
+    private IEnumerable<InfoSection> GetSections() =>
         from section in server.Services.Info
         group section by section.Title into parts
         orderby (uint)Array.IndexOf(Order, parts.Key)
         select parts.First() with { Read = () => parts.SelectMany(part => part.Read()) };
 
-    private void Answer(CommandContext context)
+    private void Execute(CommandContext context)
     {
         var names = new List<string>();
         for (var i = 1; i < context.Count; i++)
@@ -69,6 +69,6 @@ internal sealed class InfoCommand(ServerContext server)
             names.Add(Encoding.UTF8.GetString(context[i]));
         }
 
-        context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + TextOf(names)));
+        context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + GetText(names)));
     }
 }

@@ -6,15 +6,15 @@ namespace RaftNode.Server.Features.Info;
 /// <summary>Provides the INFO, COMMAND and TIME commands.</summary>
 internal sealed class InfoFeature : Feature
 {
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
         var sections = new ServerSections(server);
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(
-                new InfoCommand(server).Rows,
-                new CommandCommands(() => server.Services.Commands).Rows,
-                new ServerCommands(server.DataTime).Rows),
+                new InfoCommand(server).Definitions,
+                new CommandCommands(() => server.Services.Commands).Definitions,
+                new ServerCommands(server.DataTime).Definitions),
             Info = [.. sections.All, .. new CommandSections(server).All],
             Tick = sections.Sample,
         };

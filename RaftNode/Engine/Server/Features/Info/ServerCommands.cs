@@ -7,16 +7,16 @@ internal sealed class ServerCommands(TimeProvider time)
 {
     private const CommandFlags Flags = CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("time", 1, Flags, KeySpecification.None, AnswerTime)
+        new("time", 1, Flags, KeySpecification.None, ReplyTime)
         {
             Summary = "Return the current server time", Since = "2.6.0", Complexity = "O(1)",
             Tips = ["nondeterministic_output"],
         },
     ];
 
-    private void AnswerTime(CommandContext context)
+    private void ReplyTime(CommandContext context)
     {
         var microseconds = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         context.Reply.WriteArrayHeader(2);

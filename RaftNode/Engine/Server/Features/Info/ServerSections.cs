@@ -10,10 +10,10 @@ namespace RaftNode.Server.Features.Info;
 /// <summary>Provides the Server, Clients, Stats, CPU, Modules and Keyspace sections of INFO.</summary>
 internal sealed class ServerSections(ServerContext server)
 {
-    private const int SecondsInDay = 86_400;
+    private const int SecondsPerDay = 86_400;
 
     /// <summary>The maximum value of the LRU clock, which is 24 bits wide in Redis.</summary>
-    private const int LastSecondOfClock = (1 << 24) - 1;
+    private const int MaxLruClock = (1 << 24) - 1;
 
     private readonly ServerStatistics _statistics = server.Statistics;
     private readonly StoreState _state = server.State;
@@ -27,7 +27,7 @@ internal sealed class ServerSections(ServerContext server)
         new("Server", Server),
         new("Clients", Clients),
         new("Stats", Statistics),
-        new("CPU", Processor),
+        new("CPU", Cpu),
         new("Modules", static () => []),
         new("Keyspace", Keyspaces),
     ];
@@ -61,10 +61,10 @@ internal sealed class ServerSections(ServerContext server)
             ("tcp_port", server.Settings.MainPort),
             ("server_time_usec", _state.Now * 1000),
             ("uptime_in_seconds", seconds),
-            ("uptime_in_days", seconds / SecondsInDay),
+            ("uptime_in_days", seconds / SecondsPerDay),
             ("hz", 10),
             ("configured_hz", 10),
-            ("lru_clock", _state.Now / 1000 & LastSecondOfClock),
+            ("lru_clock", _state.Now / 1000 & MaxLruClock),
             ("executable", Environment.ProcessPath ?? ""),
             ("config_file", server.Identity.ConfigurationPath ?? ""),
             ("io_threads_active", 0),
@@ -99,23 +99,23 @@ internal sealed class ServerSections(ServerContext server)
         ("instantaneous_output_repl_kbps", string.Create(CultureInfo.InvariantCulture, $"{_replicaOutput.PerSecond / 1024:F2}")),
         ("sync_full", _statistics.FullSyncs),
         ("sync_partial_ok", _statistics.PartialSyncs),
-        ("sync_partial_err", _statistics.RefusedPartialSyncs),
+        ("sync_partial_err", _statistics.RejectedPartialSyncs),
         ("rejected_connections", _statistics.RejectedConnections),
         ("client_query_buffer_limit_disconnections", _statistics.QueryBufferDisconnections),
         ("client_output_buffer_limit_disconnections", _statistics.OutputBufferDisconnections),
         ("expired_keys", _statistics.ExpiredKeys),
         ("expired_stale_perc", string.Create(CultureInfo.InvariantCulture, $"{server.Expiry.StalePercentage:F2}")),
-        ("expired_time_cap_reached_count", _statistics.ExpiryCuts),
+        ("expired_time_cap_reached_count", _statistics.ExpiryTimeCapReached),
         ("expire_cycle_cpu_milliseconds", (long)_statistics.ExpiryTime.TotalMilliseconds),
         ("keyspace_hits", _state.Reads.Hits),
         ("keyspace_misses", _state.Reads.Misses),
         ("total_error_replies", server.Errors.Total),
         ("total_reads_processed", _statistics.Reads),
         ("total_writes_processed", _statistics.Writes),
-        .. AbsentFeatures.Statistics,
+        .. PlaceholderFields.Statistics,
     ];
 
-    private static IEnumerable<(string, object)> Processor()
+    private static IEnumerable<(string, object)> Cpu()
     {
         if (OperatingSystem.IsBrowser() || OperatingSystem.IsIOS() || OperatingSystem.IsTvOS())
         {
@@ -127,7 +127,7 @@ internal sealed class ServerSections(ServerContext server)
         [
             ("used_cpu_sys", Seconds(usage.PrivilegedTime)),
             ("used_cpu_user", Seconds(usage.UserTime)),
-            .. AbsentFeatures.Processor,
+            .. PlaceholderFields.Cpu,
         ];
     }
 
@@ -136,7 +136,7 @@ internal sealed class ServerSections(ServerContext server)
         where database.Count > 0
         select (
             $"db{database.Number}",
-            (object)$"keys={database.Count},expires={database.ExpiringCount},avg_ttl={database.AverageMillisecondsLeft}");
+            (object)$"keys={database.Count},expires={database.ExpiringCount},avg_ttl={database.AverageTtlMilliseconds}");
 
     private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("F6", CultureInfo.InvariantCulture);
 
@@ -144,5 +144,5 @@ internal sealed class ServerSections(ServerContext server)
     /// Returns whether a client is blocked on a key, is paused, or is waiting for a blocking command that was forwarded to the Raft leader.
     /// </summary>
     private bool IsBlocked(Session session) =>
-        session.Blocked is not null || session.Holds.HasFlag(Hold.Paused) || server.Services.Group.Gate?.MayTakeLong(session) == true;
+        session.Blocked is not null || session.Holds.HasFlag(Hold.Paused) || server.Services.Raft.Gate?.MayBlock(session) == true;
 }

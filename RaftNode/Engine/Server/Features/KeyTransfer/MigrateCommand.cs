@@ -28,7 +28,7 @@ internal sealed class MigrateCommand(ServerCore server)
     /// </summary>
     private const int BatchBytes = 1024 * 1024;
 
-    public Command Row => new("migrate", -6, CommandFlags.Write, MigrateRequest.KeySpecification, Migrate)
+    public Command Definition => new("migrate", -6, CommandFlags.Write, MigrateRequest.KeySpecification, Migrate)
     {
         Summary = "Move keys to another server", Since = "2.6.0", Complexity = "O(N) where N is the total size of the values",
         Arguments = "host port:integer (key | \"\") destination-db:integer timeout:integer [COPY] [REPLACE] "
@@ -41,7 +41,7 @@ internal sealed class MigrateCommand(ServerCore server)
     private void Migrate(CommandContext context)
     {
         var request = new MigrateRequest(context.Request);
-        if ((((Session)context.Client).IsOfLog ? "ERR MIGRATE can't be replayed from a log" : request.Error) is { } error)
+        if ((((Session)context.Client).IsReplay ? "ERR MIGRATE can't be replayed from a log" : request.Error) is { } error)
         {
             context.Fail(error);
             return;
@@ -64,11 +64,11 @@ internal sealed class MigrateCommand(ServerCore server)
             return;
         }
 
-        var host = Errors.Repeated(context[1]);
+        var host = Errors.Quote(context[1]);
         try
         {
-            var silence = TimeSpan.FromMilliseconds(timeout > 0 ? Math.Min(timeout, int.MaxValue) : DefaultTimeoutMilliseconds);
-            using var target = new TargetConnection(server.Machine, server.Settings, server.Time, silence, TimeLeftInGroup());
+            var idleTimeout = TimeSpan.FromMilliseconds(timeout > 0 ? Math.Min(timeout, int.MaxValue) : DefaultTimeoutMilliseconds);
+            using var target = new TargetConnection(server.Machine, server.Settings, server.Time, idleTimeout, GetRaftTimeLeft());
             target.Connect(host, port);
             if ((Prepare(context, request, database, target) ?? Transfer(context, request, target)) is { } rejection)
             {
@@ -79,9 +79,9 @@ internal sealed class MigrateCommand(ServerCore server)
                 context.Reply.WriteOk();
             }
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            context.Fail($"IOERR error or timeout with the target instance: {problem.Message.ReplaceLineEndings(" ")}");
+            context.Fail($"IOERR error or timeout with the target instance: {exception.Message.ReplaceLineEndings(" ")}");
         }
     }
 
@@ -89,11 +89,11 @@ internal sealed class MigrateCommand(ServerCore server)
     /// Returns how long the command may block a Raft leader before followers could start an election, or null on a standalone server. The
     /// time is measured from the start of the event loop iteration, so pipelined commands share the same budget.
     /// </summary>
-    private TimeSpan? TimeLeftInGroup()
+    private TimeSpan? GetRaftTimeLeft()
     {
         var elapsed = Math.Max(0, server.Time.GetUtcNow().ToUnixTimeMilliseconds() - server.State.RealNow);
-        var group = server.Configuration.Group;
-        return group.IsOn ? TimeSpan.FromMilliseconds((group.ElectionMilliseconds * 3L / 4) - elapsed) : null;
+        var group = server.Configuration.Raft;
+        return group.IsEnabled ? TimeSpan.FromMilliseconds((group.ElectionMilliseconds * 3L / 4) - elapsed) : null;
     }
 
     /// <summary>

@@ -14,10 +14,10 @@ namespace RaftNode.Server.Features.KeyTransfer;
 /// <param name="machine">The machine that provides network access.</param>
 /// <param name="settings">The server settings, which include the TLS configuration.</param>
 /// <param name="time">The clock used for timeouts.</param>
-/// <param name="silence">The maximum time to wait for the target to make progress.</param>
-/// <param name="total">The timeout for the entire transfer, or null for no limit.</param>
+/// <param name="idleTimeout">The maximum time to wait for the target to make progress.</param>
+/// <param name="totalTimeout">The timeout for the entire transfer, or null for no limit.</param>
 internal sealed class TargetConnection(
-    IMachine machine, ServerSettings settings, TimeProvider time, TimeSpan silence, TimeSpan? total) : IDisposable
+    IMachine machine, ServerSettings settings, TimeProvider time, TimeSpan idleTimeout, TimeSpan? totalTimeout) : IDisposable
 {
     private const int Token = 1;
 
@@ -40,16 +40,16 @@ internal sealed class TargetConnection(
         foreach (var address in Resolve(host).OrderBy(address => address.AddressFamily))
         {
             Close();
-            var socket = machine.Network.Connecting(new IPEndPoint(address, port));
+            var socket = machine.Network.BeginConnect(new IPEndPoint(address, port));
             _socket = tls is null ? socket : new TlsSocket(socket, tls, TlsRole.DialsSource, host);
             _poller.Add(_socket, Token);
-            Await(Readiness.Write);
-            if (_socket.ConnectProblem() is not { } problem)
+            WaitFor(Readiness.Write);
+            if (_socket.GetConnectError() is not { } error)
             {
                 return;
             }
 
-            failure = problem.Message;
+            failure = error.Message;
         }
 
         throw new IOException($"can't connect: {failure}");
@@ -59,9 +59,9 @@ internal sealed class TargetConnection(
     {
         while (!bytes.IsEmpty)
         {
-            Await(Readiness.Write);
+            WaitFor(Readiness.Write);
             var sent = _socket!.Send(bytes);
-            bytes = sent >= 0 ? bytes[sent..] : throw Closed();
+            bytes = sent >= 0 ? bytes[sent..] : throw CreateClosedException();
         }
     }
 
@@ -71,9 +71,9 @@ internal sealed class TargetConnection(
         int length;
         while ((length = _input.AsSpan(0, _inputLength).IndexOf("\r\n"u8)) < 0 && _inputLength < _input.Length)
         {
-            Await(Readiness.Read);
+            WaitFor(Readiness.Read);
             var received = _socket!.Receive(_input.AsSpan(_inputLength));
-            _inputLength += received != 0 ? Math.Max(0, received) : throw Closed();
+            _inputLength += received != 0 ? Math.Max(0, received) : throw CreateClosedException();
         }
 
         var line = Encoding.Latin1.GetString(_input, 0, Math.Max(0, length));
@@ -104,10 +104,10 @@ internal sealed class TargetConnection(
 
         return addresses is { IsCompletedSuccessfully: true, Result: [_, ..] found }
             ? found
-            : throw new IOException(NameResolver.ProblemOf(addresses));
+            : throw new IOException(NameResolver.GetError(addresses));
     }
 
-    private void Await(Readiness readiness)
+    private void WaitFor(Readiness readiness)
     {
         _poller.Watch(_socket!, Token, readiness);
         var since = time.GetTimestamp();
@@ -117,14 +117,14 @@ internal sealed class TargetConnection(
     }
 
     /// <summary>Waits for socket events once and returns the number of ready sockets. Throws if a timeout has expired.</summary>
-    private int Wait(long silentSince)
+    private int Wait(long idleSince)
     {
-        var left = silence - time.GetElapsedTime(silentSince);
-        var totalLeft = total - time.GetElapsedTime(_startedAt) ?? left;
+        var left = idleTimeout - time.GetElapsedTime(idleSince);
+        var totalLeft = totalTimeout - time.GetElapsedTime(_startedAt) ?? left;
         if (left <= TimeSpan.Zero || totalLeft <= TimeSpan.Zero)
         {
             throw new IOException(left <= TimeSpan.Zero
-                ? $"no progress for {silence.TotalMilliseconds:F0} ms"
+                ? $"no progress for {idleTimeout.TotalMilliseconds:F0} ms"
                 : "the transfer would block the Raft leader for too long. Move fewer keys at a time, or raise raft.election-timeout");
         }
 
@@ -133,7 +133,7 @@ internal sealed class TargetConnection(
         return _poller.Wait(ready, (int)Math.Ceiling(Math.Min(left.TotalMilliseconds, totalLeft.TotalMilliseconds)));
     }
 
-    private IOException Closed() => new(_socket!.TlsProblem ?? "the target closed the connection");
+    private IOException CreateClosedException() => new(_socket!.TlsError ?? "the target closed the connection");
 
     private void Close()
     {

@@ -34,7 +34,7 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         "    Prints this help.",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("latency", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
@@ -45,13 +45,13 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
 
     private IReadOnlyList<Command> Subcommands =>
     [
-        new("latency|doctor", 2, Flags, KeySpecification.None, AnswerReport)
+        new("latency|doctor", 2, Flags, KeySpecification.None, ReplyReport)
         {
             Summary = "Return a human readable latency analysis report.", Since = "2.8.13", Complexity = "O(1)",
             Difference = "The wording of the report differs from Redis.",
             Tips = Tips,
         },
-        new("latency|graph", 3, Flags, KeySpecification.None, AnswerGraph)
+        new("latency|graph", 3, Flags, KeySpecification.None, ReplyGraph)
         {
             Summary = "Return a latency graph for the event.", Since = "2.8.13", Complexity = "O(1)",
             Arguments = "event",
@@ -62,20 +62,20 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         {
             Summary = "Show helpful text about the different subcommands.", Since = "2.8.13", Complexity = "O(1)",
         },
-        new("latency|histogram", -2, Flags, KeySpecification.None, AnswerHistograms)
+        new("latency|histogram", -2, Flags, KeySpecification.None, ReplyHistograms)
         {
             Summary = "Return the cumulative distribution of latencies of a subset of commands or all.", Since = "7.0.0",
             Complexity = "O(N) where N is the number of commands",
             Arguments = "[command...]",
             Tips = Tips,
         },
-        new("latency|history", 3, Flags, KeySpecification.None, AnswerHistory)
+        new("latency|history", 3, Flags, KeySpecification.None, ReplyHistory)
         {
             Summary = "Return timestamp-latency samples for the event.", Since = "2.8.13", Complexity = "O(1)",
             Arguments = "event",
             Tips = Tips,
         },
-        new("latency|latest", 2, Flags, KeySpecification.None, AnswerLatest)
+        new("latency|latest", 2, Flags, KeySpecification.None, ReplyLatest)
         {
             Summary = "Return the latest latency samples for all events.", Since = "2.8.13", Complexity = "O(1)",
             Difference = "The supported events are command, fast-command, expire-cycle, eviction-cycle, eviction-del, aof-write, "
@@ -90,19 +90,19 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         },
     ];
 
-    private static string Text(CommandContext context, int index) => Errors.Repeated(context[index]);
+    private static string GetText(CommandContext context, int index) => Errors.Quote(context[index]);
 
-    private static void AnswerText(CommandContext context, string text) =>
+    private static void ReplyText(CommandContext context, string text) =>
         context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + text));
 
-    private void AnswerReport(CommandContext context) => AnswerText(context, LatencyDoctor.ReportOf(monitor, slow, context.Now / 1000));
+    private void ReplyReport(CommandContext context) => ReplyText(context, LatencyDoctor.CreateReport(monitor, slow, context.Now / 1000));
 
-    private void AnswerGraph(CommandContext context)
+    private void ReplyGraph(CommandContext context)
     {
-        var name = Text(context, 2);
+        var name = GetText(context, 2);
         if (monitor.Events.TryGetValue(name, out var events))
         {
-            AnswerText(context, LatencyGraph.Of(name, events, context.Now / 1000));
+            ReplyText(context, LatencyGraph.Render(name, events, context.Now / 1000));
         }
         else
         {
@@ -110,9 +110,9 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         }
     }
 
-    private void AnswerHistory(CommandContext context)
+    private void ReplyHistory(CommandContext context)
     {
-        IReadOnlyList<LatencySample> samples = monitor.Events.TryGetValue(Text(context, 2), out var events) ? events.Samples : [];
+        IReadOnlyList<LatencySample> samples = monitor.Events.TryGetValue(GetText(context, 2), out var events) ? events.Samples : [];
         context.Reply.WriteArrayHeader(samples.Count);
         foreach (var sample in samples)
         {
@@ -122,7 +122,7 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         }
     }
 
-    private void AnswerLatest(CommandContext context)
+    private void ReplyLatest(CommandContext context)
     {
         context.Reply.WriteArrayHeader(monitor.Events.Count);
         foreach (var (name, events) in monitor.Events)
@@ -140,7 +140,7 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         var count = context.Count == 2 ? monitor.Reset() : 0;
         for (var i = 2; i < context.Count; i++)
         {
-            count += monitor.Reset(Text(context, i));
+            count += monitor.Reset(GetText(context, i));
         }
 
         context.Reply.WriteInteger(count);
@@ -149,18 +149,18 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
     /// <summary>
     /// Replies with the latency histograms of the named commands and their subcommands. Unknown command names are ignored.
     /// </summary>
-    private void AnswerHistograms(CommandContext context)
+    private void ReplyHistograms(CommandContext context)
     {
-        var asked = new List<Command>();
+        var requested = new List<Command>();
         for (var i = 2; i < context.Count; i++)
         {
             if (server.Services.Commands.FindByFullName(context[i]) is { } command)
             {
-                asked.Add(command);
+                requested.Add(command);
             }
         }
 
-        var measured = (context.Count == 2 ? server.Services.Commands.All : asked)
+        var measured = (context.Count == 2 ? server.Services.Commands.All : requested)
             .SelectMany(command => command.Subcommands.Prepend(command))
             .Where(command => command.Statistics.Latencies is not null)
             .ToList();
@@ -168,19 +168,19 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         foreach (var command in measured)
         {
             context.Reply.WriteBulkString(command.Name);
-            AnswerHistogram(context, command.Statistics.Latencies!);
+            ReplyHistogram(context, command.Statistics.Latencies!);
         }
     }
 
-    private static void AnswerHistogram(CommandContext context, LatencyHistogram histogram)
+    private static void ReplyHistogram(CommandContext context, LatencyHistogram histogram)
     {
-        var doublings = histogram.Doublings().ToList();
+        var buckets = histogram.GetPowerOfTwoBuckets().ToList();
         context.Reply.WriteMapHeader(2);
         context.Reply.WriteBulkString("calls"u8);
         context.Reply.WriteInteger(histogram.Count);
         context.Reply.WriteBulkString("histogram_usec"u8);
-        context.Reply.WriteMapHeader(doublings.Count);
-        foreach (var (nanoseconds, count) in doublings)
+        context.Reply.WriteMapHeader(buckets.Count);
+        foreach (var (nanoseconds, count) in buckets)
         {
             context.Reply.WriteInteger(nanoseconds / 1000);
             context.Reply.WriteInteger(count);

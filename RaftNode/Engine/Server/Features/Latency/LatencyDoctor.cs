@@ -11,7 +11,7 @@ namespace RaftNode.Server.Features.Latency;
 /// </summary>
 internal static class LatencyDoctor
 {
-    private static readonly (string Name, string Advice)[] Advices =
+    private static readonly (string Name, string Advice)[] Recommendations =
     [
         (LatencyMonitor.Command, "Use SLOWLOG GET to find slow commands, such as KEYS, SORT, or reads and writes of entire large "
             + "values. Use SCAN or range commands instead, or split the values."),
@@ -29,7 +29,7 @@ internal static class LatencyDoctor
             + "Use `appendfsync everysec` or a faster disk."),
     ];
 
-    public static string ReportOf(LatencyMonitor monitor, SlowThreshold slow, long now)
+    public static string CreateReport(LatencyMonitor monitor, SlowThreshold slow, long now)
     {
         if (monitor.Events.Count == 0)
         {
@@ -47,12 +47,12 @@ internal static class LatencyDoctor
         }
 
         report.Append("\nRecommendations:\n\n");
-        foreach (var (_, advice) in Advices.Where(advice => monitor.Events.ContainsKey(advice.Name)))
+        foreach (var (_, advice) in Recommendations.Where(advice => monitor.Events.ContainsKey(advice.Name)))
         {
             report.Append("- ").Append(advice).Append('\n');
         }
 
-        if (monitor.Events.ContainsKey(LatencyMonitor.Command) && !IsWrittenDown(slow, monitor.ThresholdMilliseconds * 1000))
+        if (monitor.Events.ContainsKey(LatencyMonitor.Command) && !IsInSlowLog(slow, monitor.ThresholdMilliseconds * 1000))
         {
             report.Append(
                 CultureInfo.InvariantCulture,
@@ -75,5 +75,5 @@ internal static class LatencyDoctor
             + $"Worst all time event {events.WorstMilliseconds}ms.");
     }
 
-    private static bool IsWrittenDown(SlowThreshold slow, long microseconds) => slow.Microseconds >= 0 && slow.Microseconds <= microseconds;
+    private static bool IsInSlowLog(SlowThreshold slow, long microseconds) => slow.Microseconds >= 0 && slow.Microseconds <= microseconds;
 }

@@ -14,15 +14,15 @@ internal sealed class LatencyFeature : Feature
             Setting.Number(
                 "latency-monitor-threshold", () => latency.ThresholdMilliseconds, value => latency.ThresholdMilliseconds = value, 0,
                 long.MaxValue),
-            Setting.Flag("latency-tracking", () => latency.Tracks, value => latency.Tracks = value),
-            Setting.OfWords(
+            Setting.Flag("latency-tracking", () => latency.IsTrackingEnabled, value => latency.IsTrackingEnabled = value),
+            Setting.CreateMultiWord(
                 "latency-tracking-info-percentiles", () => latency.PercentilesText, LatencySettings.Parse,
                 value => latency.Percentiles = value),
         ];
     }
 
-    public override FeatureParts Join(ServerContext server) => new()
+    public override FeatureParts Attach(ServerContext server) => new()
     {
-        Commands = CommandGroup.Server.Of(new LatencyCommands(server.Latency, server.Configuration.Slow, server).Rows),
+        Commands = CommandGroup.Server.Of(new LatencyCommands(server.Latency, server.Configuration.Slow, server).Definitions),
     };
 }

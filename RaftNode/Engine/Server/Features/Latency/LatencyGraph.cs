@@ -20,26 +20,26 @@ internal static class LatencyGraph
     /// <param name="name">The name of the event type.</param>
     /// <param name="events">The recorded events. There must be at least one sample.</param>
     /// <param name="now">The current time, in Unix seconds.</param>
-    public static string Of(string name, LatencyEvents events, long now)
+    public static string Render(string name, LatencyEvents events, long now)
     {
         var samples = events.Samples;
         var (high, low) = (samples.Max(sample => sample.Milliseconds), samples.Min(sample => sample.Milliseconds));
         var text = new StringBuilder()
             .Append(CultureInfo.InvariantCulture, $"{name} - high {high} ms, low {low} ms (all time high {events.WorstMilliseconds} ms)\n")
             .Append('-', Columns).Append('\n');
-        var charts = samples.Chunk(Columns).Select(chunk => ChartOf(chunk, low, Math.Max(1, high - low), now));
+        var charts = samples.Chunk(Columns).Select(chunk => RenderChart(chunk, low, Math.Max(1, high - low), now));
         return text.AppendJoin('\n', charts).ToString();
     }
 
-    private static string ChartOf(LatencySample[] samples, long low, long range, long now)
+    private static string RenderChart(LatencySample[] samples, long low, long range, long now)
     {
         const int Steps = Rows * 3;
         var heights = samples.Select(sample => Math.Min(Steps - 1, (sample.Milliseconds - low) * Steps / range)).ToArray();
-        var ages = samples.Select(sample => AgeOf(now - sample.Seconds)).ToArray();
+        var ages = samples.Select(sample => FormatAge(now - sample.Seconds)).ToArray();
         var chart = new StringBuilder();
         for (var row = Rows - 1; row >= 0; row--)
         {
-            AddLine(chart, heights.Select(height => Character(height - (row * Tops.Length))));
+            AddLine(chart, heights.Select(height => GetCell(height - (row * Tops.Length))));
         }
 
         for (var row = -1; row < ages.Max(age => age.Length); row++)
@@ -50,11 +50,11 @@ internal static class LatencyGraph
         return chart.ToString();
     }
 
-    private static char Character(long height) => height < 0 ? ' ' : height < Tops.Length ? Tops[(int)height] : Full;
+    private static char GetCell(long height) => height < 0 ? ' ' : height < Tops.Length ? Tops[(int)height] : Full;
 
     private static void AddLine(StringBuilder chart, IEnumerable<char> characters) => chart.Append([.. characters]).Append('\n');
 
-    private static string AgeOf(long seconds) => seconds switch
+    private static string FormatAge(long seconds) => seconds switch
     {
         < 60 => $"{seconds}s",
         < 3600 => $"{seconds / 60}m",

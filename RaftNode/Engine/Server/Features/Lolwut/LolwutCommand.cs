@@ -11,14 +11,14 @@ internal static class LolwutCommand
     /// <summary>The VERSION arguments for which Redis draws a picture. For other values, it prints only the version string.</summary>
     private static readonly long[] PictureVersions = [5, 6];
 
-    private const int UsualColumns = 66;
+    private const int DefaultColumns = 66;
     private const int MaxColumns = 1000;
-    private const int UsualRows = 12;
+    private const int DefaultRows = 12;
     private const int MaxRows = 200;
 
-    public static IEnumerable<Command> Rows { get; } =
+    public static IEnumerable<Command> Definitions { get; } =
     [
-        new("lolwut", -1, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.None, Answer)
+        new("lolwut", -1, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.None, Execute)
         {
             Summary = "Display some computer art and the Redis version", Since = "5.0.0",
             Complexity = "O(N) where N is the size of the picture",
@@ -28,7 +28,7 @@ internal static class LolwutCommand
         },
     ];
 
-    private static void Answer(CommandContext context)
+    private static void Execute(CommandContext context)
     {
         var text = new StringBuilder("txt:");
         if (context.Count >= 3 && context.Is(1, "VERSION"u8))
@@ -40,8 +40,8 @@ internal static class LolwutCommand
 
             if (PictureVersions.Contains(version))
             {
-                if (!TryReadSize(context, 3, UsualColumns, MaxColumns, out var columns)
-                    || !TryReadSize(context, 4, UsualRows, MaxRows, out var rows))
+                if (!TryReadSize(context, 3, DefaultColumns, MaxColumns, out var columns)
+                    || !TryReadSize(context, 4, DefaultRows, MaxRows, out var rows))
                 {
                     return;
                 }
@@ -54,16 +54,16 @@ internal static class LolwutCommand
         context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes(text.ToString()));
     }
 
-    private static bool TryReadSize(CommandContext context, int index, int usual, int most, out int size)
+    private static bool TryReadSize(CommandContext context, int index, int defaultSize, int maxSize, out int size)
     {
-        size = usual;
+        size = defaultSize;
         if (index >= context.Count)
         {
             return true;
         }
 
-        var isRead = context.TryReadInteger(index, out var wanted);
-        size = (int)Math.Clamp(wanted, 1, most);
+        var isRead = context.TryReadInteger(index, out var requested);
+        size = (int)Math.Clamp(requested, 1, maxSize);
         return isRead;
     }
 

@@ -5,5 +5,5 @@ namespace RaftNode.Server.Features.Lolwut;
 /// <summary>Provides the LOLWUT command.</summary>
 internal sealed class LolwutFeature : Feature
 {
-    public override FeatureParts Join(ServerContext server) => new() { Commands = CommandGroup.Server.Of(LolwutCommand.Rows) };
+    public override FeatureParts Attach(ServerContext server) => new() { Commands = CommandGroup.Server.Of(LolwutCommand.Definitions) };
 }

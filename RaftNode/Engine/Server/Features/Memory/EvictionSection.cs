@@ -6,9 +6,9 @@ namespace RaftNode.Server.Features.Memory;
 /// <summary>Provides the INFO stats fields for evicted keys and for the time spent above the memory limit.</summary>
 internal sealed class EvictionSection(ServerStatistics statistics, StoreState state)
 {
-    public InfoSection Section => new("Stats", Lines);
+    public InfoSection Section => new("Stats", GetFields);
 
-    private IEnumerable<(string, object)> Lines()
+    private IEnumerable<(string, object)> GetFields()
     {
         var now = state.Now;
         var current = statistics.MemoryExceededSince is { } since ? now - since : 0;

@@ -13,18 +13,18 @@ internal sealed class KeyEviction
     /// <summary>
     /// The number of keys to evict between checks of the time limit, as in Redis. This is more keys than a typical command adds.
     /// </summary>
-    private const int KeysAtOnce = 16;
+    private const int KeysPerTimeCheck = 16;
 
     private readonly ServerContext _server;
     private readonly EvictionSettings _settings;
-    private readonly EvictionEffort _effort;
+    private readonly EvictionTenacity _tenacity;
     private readonly Evictor _evictor;
     private readonly LatencyMonitor _latency;
     private bool _wasExceeded;
 
-    public KeyEviction(ServerContext server, EvictionSettings settings, EvictionEffort effort)
+    public KeyEviction(ServerContext server, EvictionSettings settings, EvictionTenacity tenacity)
     {
-        (_server, _settings, _effort) = (server, settings, effort);
+        (_server, _settings, _tenacity) = (server, settings, tenacity);
         _evictor = new Evictor(server.State, server.Databases, server.Context.Random);
         _latency = server.Latency;
         Alarm = new Alarm(Resume);
@@ -34,38 +34,38 @@ internal sealed class KeyEviction
     public Alarm Alarm { get; }
 
     /// <summary>Gets whether eviction is enabled, which is the case for every policy except <c>noeviction</c>.</summary>
-    public bool IsOn => _settings.Policy != EvictionPolicy.NoEviction;
+    public bool IsEnabled => _settings.Policy != EvictionPolicy.NoEviction;
 
     /// <summary>
     /// Gets whether memory usage exceeds the limit. Memory that is about to be freed by a background thread, a snapshot or a client isn't
     /// counted, nor is a string that is staged but not yet stored.
     /// </summary>
     public bool IsExceeded =>
-        _server.Budget.DataBytes is var most
+        _server.Budget.DataBytes is var limit
         && !_server.State.IgnoresMemoryLimit
-        && _server.Memory.Bytes > most
-        && _server.Memory.Bytes - _server.Reclaimer.PendingBytes - _server.State.LeavingBytes - _server.State.StringAhead.Bytes > most;
+        && _server.Memory.Bytes > limit
+        && _server.Memory.Bytes - _server.Reclaimer.PendingBytes - _server.State.RetainedBytes - _server.State.StagedString.Bytes > limit;
 
     /// <summary>
     /// Gets whether keys may be evicted now. The dataset must not change while clients are paused or during a leadership transfer.
     /// </summary>
-    private bool MayRemove => _server.State is { MayChange: true, AwaitsReplicas: false } && _server.Services.Group.MayRemove;
+    private bool CanEvict => _server.State is { MayChange: true, AwaitsReplicas: false } && _server.Services.Raft.CanEvict;
 
     /// <summary>Evicts keys if memory usage exceeds the limit.</summary>
     /// <returns>
     /// <see langword="true"/> if memory usage is within the limit or eviction can continue later; otherwise, <see langword="false"/>.
     /// </returns>
-    public bool TryMakeRoom()
+    public bool TryFreeMemory()
     {
         if (!IsExceeded)
         {
-            _server.Statistics.NoteMemory(isExceeded: false, _server.State.Now);
+            _server.Statistics.RecordMemoryState(isExceeded: false, _server.State.Now);
             return true;
         }
 
         _wasExceeded = true;
-        var hasRoom = IsOn && TryRemove();
-        _server.Statistics.NoteMemory(IsExceeded, _server.State.Now);
+        var hasRoom = IsEnabled && TryEvict();
+        _server.Statistics.RecordMemoryState(IsExceeded, _server.State.Now);
         return hasRoom;
     }
 
@@ -77,47 +77,47 @@ internal sealed class KeyEviction
         if (_server.State.FollowsMaster && IsExceeded)
         {
             // Commands from the master bypass the memory limit guard, so they don't trigger eviction themselves.
-            Begin();
+            Schedule();
         }
     }
 
     /// <summary>Schedules eviction for the next event loop iteration, even if no request arrives.</summary>
-    public void Begin() => Alarm.At = _server.State.Now;
+    public void Schedule() => Alarm.DueAt = _server.State.Now;
 
     private void Resume()
     {
-        Alarm.At = null;
-        TryMakeRoom();
+        Alarm.DueAt = null;
+        TryFreeMemory();
     }
 
-    private bool TryRemove()
+    private bool TryEvict()
     {
-        if (!MayRemove)
+        if (!CanEvict)
         {
             return true;
         }
 
-        var (start, watched) = (_server.Time.GetTimestamp(), _latency.Start());
+        var (start, latencyStart) = (_server.Time.GetTimestamp(), _latency.Start());
         var hasMore = true;
         for (var count = 1; hasMore && IsExceeded; count++)
         {
-            hasMore = TryRemoveOne();
-            if (count % KeysAtOnce == 0 && (_server.Time.GetElapsedTime(start) >= _effort.Time || !MayRemove))
+            hasMore = TryEvictOne();
+            if (count % KeysPerTimeCheck == 0 && (_server.Time.GetElapsedTime(start) >= _tenacity.TimeLimit || !CanEvict))
             {
-                Begin();
+                Schedule();
                 break;
             }
         }
 
-        _latency.End(LatencyMonitor.EvictionCycle, watched, _server.State.Now);
+        _latency.End(LatencyMonitor.EvictionCycle, latencyStart, _server.State.Now);
         return hasMore;
     }
 
-    private bool TryRemoveOne()
+    private bool TryEvictOne()
     {
-        var watched = _latency.Start();
+        var latencyStart = _latency.Start();
         var isRemoved = _evictor.TryEvict();
-        _latency.End(LatencyMonitor.EvictionDelete, watched, _server.State.Now);
+        _latency.End(LatencyMonitor.EvictionDelete, latencyStart, _server.State.Now);
         return isRemoved;
     }
 }

@@ -9,7 +9,7 @@ namespace RaftNode.Server.Features.Memory;
 internal sealed class MemoryCommands(ServerContext server)
 {
     /// <summary>The default number of elements that MEMORY USAGE samples to estimate the size of a large value.</summary>
-    private const long UsualSamples = 5;
+    private const long DefaultSamples = 5;
 
     private static readonly string[] Help =
     [
@@ -29,7 +29,7 @@ internal sealed class MemoryCommands(ServerContext server)
         "    Prints this help.",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("memory", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
@@ -41,7 +41,7 @@ internal sealed class MemoryCommands(ServerContext server)
     private IReadOnlyList<Command> Subcommands =>
     [
         new("memory|doctor", 2, CommandFlags.None, KeySpecification.None,
-            context => AnswerText(context, MemoryDoctor.ReportOf(MemoryReport.Of(server))))
+            context => ReplyText(context, MemoryDoctor.CreateReport(MemoryReport.Create(server))))
         {
             Summary = "Outputs memory problems report", Since = "4.0.0", Complexity = "O(N) where N is the number of clients",
             Difference = "The wording of the report differs from Redis.",
@@ -52,7 +52,7 @@ internal sealed class MemoryCommands(ServerContext server)
         {
             Summary = "Show helpful text about the different subcommands", Since = "4.0.0", Complexity = "O(1)",
         },
-        new("memory|malloc-stats", 2, CommandFlags.None, KeySpecification.None, context => AnswerText(context, AllocatorReport()))
+        new("memory|malloc-stats", 2, CommandFlags.None, KeySpecification.None, context => ReplyText(context, CreateAllocatorReport()))
         {
             Summary = "Show allocator internal stats", Since = "4.0.0", Complexity = "O(1)",
             Difference = "Reports native memory usage and .NET garbage collector statistics.",
@@ -64,12 +64,12 @@ internal sealed class MemoryCommands(ServerContext server)
             Complexity = "Depends on how much memory is allocated, could be slow",
             Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
         },
-        new("memory|stats", 2, CommandFlags.None, KeySpecification.None, AnswerStatistics)
+        new("memory|stats", 2, CommandFlags.None, KeySpecification.None, ReplyStatistics)
         {
             Summary = "Show memory usage details", Since = "4.0.0", Complexity = "O(N) where N is the number of clients",
             Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
         },
-        new("memory|usage", -3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly), AnswerUsage)
+        new("memory|usage", -3, CommandFlags.ReadOnly, KeySpecification.Second.WithUse(KeyUse.ReadOnly), ReplyUsage)
         {
             Summary = "Estimate the memory usage of a key", Since = "4.0.0", Complexity = "O(N) where N is the number of samples",
             Difference = "The result reflects this server's memory layout, so it can differ from Redis.",
@@ -77,9 +77,9 @@ internal sealed class MemoryCommands(ServerContext server)
         },
     ];
 
-    private static void AnswerUsage(CommandContext context)
+    private static void ReplyUsage(CommandContext context)
     {
-        var samples = UsualSamples;
+        var samples = DefaultSamples;
         for (var i = 3; i < context.Count; i += 2)
         {
             if (!context.Is(i, "SAMPLES"u8) || i + 1 == context.Count)
@@ -107,11 +107,11 @@ internal sealed class MemoryCommands(ServerContext server)
         }
         else
         {
-            context.Reply.WriteInteger(context.Database.BytesTaken(entry, samples == 0 ? long.MaxValue : samples));
+            context.Reply.WriteInteger(context.Database.GetMemoryUsage(entry, samples == 0 ? long.MaxValue : samples));
         }
     }
 
-    private static void AnswerText(CommandContext context, string text) =>
+    private static void ReplyText(CommandContext context, string text) =>
         context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + text));
 
     private void Purge(CommandContext context)
@@ -120,7 +120,7 @@ internal sealed class MemoryCommands(ServerContext server)
         context.Reply.WriteOk();
     }
 
-    private string AllocatorReport()
+    private string CreateAllocatorReport()
     {
         var managed = GC.GetGCMemoryInfo(GCKind.Any);
         var (heap, gaps, committed) = (managed.HeapSizeBytes, managed.FragmentedBytes, managed.TotalCommittedBytes);
@@ -140,49 +140,49 @@ internal sealed class MemoryCommands(ServerContext server)
     /// Implements MEMORY STATS, with the same field names and order as Redis. The C allocator provides no statistics, so the allocator
     /// fields report process-level values instead.
     /// </summary>
-    private void AnswerStatistics(CommandContext context)
+    private void ReplyStatistics(CommandContext context)
     {
-        var now = MemoryReport.Of(server);
+        var report = MemoryReport.Create(server);
         (string Name, object Value)[] first =
         [
-            ("peak.allocated", now.PeakBytes),
-            ("total.allocated", now.UsedBytes),
-            ("startup.allocated", now.StartupBytes),
+            ("peak.allocated", report.PeakBytes),
+            ("total.allocated", report.UsedBytes),
+            ("startup.allocated", report.StartupBytes),
             ("replication.backlog", server.Memory.BacklogBytes),
             ("clients.slaves", server.Memory.ReplicaBytes),
-            ("clients.normal", now.ClientBytes),
+            ("clients.normal", report.ClientBytes),
             ("cluster.links", 0L),
-            ("aof.buffer", now.LogBytes),
+            ("aof.buffer", report.LogBytes),
             ("lua.caches", 0L),
             ("functions.caches", 0L),
         ];
         (string Name, object Value)[] last =
         [
-            ("overhead.total", now.OverheadBytes),
-            ("keys.count", now.Keys),
-            ("keys.bytes-per-key", now.BytesPerKey),
-            ("dataset.bytes", now.DatasetBytes),
-            ("dataset.percentage", now.DatasetPercentage),
-            ("peak.percentage", now.PeakPercentage),
-            ("allocator.allocated", now.UsedBytes),
-            ("allocator.active", now.ResidentBytes),
-            ("allocator.resident", now.ResidentBytes),
-            ("allocator-fragmentation.ratio", now.FragmentationRatio),
-            ("allocator-fragmentation.bytes", now.FragmentationBytes),
+            ("overhead.total", report.OverheadBytes),
+            ("keys.count", report.Keys),
+            ("keys.bytes-per-key", report.BytesPerKey),
+            ("dataset.bytes", report.DatasetBytes),
+            ("dataset.percentage", report.DatasetPercentage),
+            ("peak.percentage", report.PeakPercentage),
+            ("allocator.allocated", report.UsedBytes),
+            ("allocator.active", report.ResidentBytes),
+            ("allocator.resident", report.ResidentBytes),
+            ("allocator-fragmentation.ratio", report.FragmentationRatio),
+            ("allocator-fragmentation.bytes", report.FragmentationBytes),
             ("allocator-rss.ratio", 1.0),
             ("allocator-rss.bytes", 0L),
             ("rss-overhead.ratio", 1.0),
             ("rss-overhead.bytes", 0L),
-            ("fragmentation", now.FragmentationRatio),
-            ("fragmentation.bytes", now.FragmentationBytes),
+            ("fragmentation", report.FragmentationRatio),
+            ("fragmentation.bytes", report.FragmentationBytes),
         ];
-        context.Reply.WriteMapHeader(first.Length + now.Databases.Count + last.Length);
-        Answer(context, first);
-        foreach (var (number, keysBytes, expiringBytes) in now.Databases)
+        context.Reply.WriteMapHeader(first.Length + report.Databases.Count + last.Length);
+        WriteFields(context, first);
+        foreach (var (number, keysBytes, expiringBytes) in report.Databases)
         {
             context.Reply.WriteBulkString($"db.{number}");
             context.Reply.WriteMapHeader(3);
-            Answer(
+            WriteFields(
                 context,
                 [
                     ("overhead.hashtable.main", keysBytes), ("overhead.hashtable.expires", expiringBytes),
@@ -190,10 +190,10 @@ internal sealed class MemoryCommands(ServerContext server)
                 ]);
         }
 
-        Answer(context, last);
+        WriteFields(context, last);
     }
 
-    private static void Answer(CommandContext context, IEnumerable<(string Name, object Value)> fields)
+    private static void WriteFields(CommandContext context, IEnumerable<(string Name, object Value)> fields)
     {
         foreach (var (name, value) in fields)
         {

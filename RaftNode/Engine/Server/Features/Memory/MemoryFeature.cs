@@ -23,7 +23,7 @@ internal sealed class MemoryFeature : Feature
     ];
 
     private readonly EvictionSettings _settings = new();
-    private readonly EvictionEffort _effort = new();
+    private readonly EvictionTenacity _tenacity = new();
     private KeyEviction? _eviction;
     private MemoryLimit? _limit;
 
@@ -34,30 +34,30 @@ internal sealed class MemoryFeature : Feature
     [
         Setting.Number("lfu-decay-time", () => _settings.DecayMinutes, value => _settings.DecayMinutes = (int)value, 0, int.MaxValue),
         Setting.Number("lfu-log-factor", () => _settings.LogFactor, value => _settings.LogFactor = (int)value, 0, int.MaxValue),
-        Setting.Memory("maxmemory", () => configuration.Server.MaxMemory, value => Limit(configuration.Server, value)),
+        Setting.Memory("maxmemory", () => configuration.Server.MaxMemory, value => SetLimit(configuration.Server, value)),
         Setting.Number(
-            "maxmemory-eviction-tenacity", () => _effort.Tenacity, value => _effort.Tenacity = (int)value, 0, EvictionEffort.Most),
+            "maxmemory-eviction-tenacity", () => _tenacity.Value, value => _tenacity.Value = (int)value, 0, EvictionTenacity.MaxValue),
         Setting.Choice("maxmemory-policy", Policies, () => _settings.Policy, value => _settings.Policy = value),
         Setting.Number("maxmemory-samples", () => _settings.Samples, value => _settings.Samples = (int)value, 1, int.MaxValue),
     ];
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
-        server.State.Uses = new KeyUses(_settings, server.Context.Random);
-        server.Memory.Passing = () => PassingBytes(server);
-        var eviction = _eviction = new KeyEviction(server, _settings, _effort);
+        server.State.AccessTracker = new KeyAccessTracker(_settings, server.Context.Random);
+        server.Memory.GetTransientBytes = () => GetTransientBytes(server);
+        var eviction = _eviction = new KeyEviction(server, _settings, _tenacity);
         var limit = _limit = new MemoryLimit(server, eviction);
         limit.Update();
         var tick = (Action)eviction.Tick + limit.Update;
         var ownsMemory = server.Machine.MemoryBytes is not null;
         return new FeatureParts
         {
-            Commands = CommandGroup.Server.Of(new MemoryCommands(server).Rows),
+            Commands = CommandGroup.Server.Of(new MemoryCommands(server).Definitions),
             Info = [new MemorySection(server, () => Policy).Section, new EvictionSection(server.Statistics, server.State).Section],
             Guard = _limit,
             Alarm = eviction.Alarm,
             Tick = server.Machine.OwnsProcess ? tick + new MemoryRelease(server.Memory).Tick : tick,
-            EndRound = ownsMemory ? (Action)limit.ResumeClients + new GarbageLimit(server.Budget).Check : limit.ResumeClients,
+            EndIteration = ownsMemory ? (Action)limit.ResumeClients + new GarbageLimit(server.Budget).Check : limit.ResumeClients,
         };
     }
 
@@ -68,16 +68,16 @@ internal sealed class MemoryFeature : Feature
     /// This memory doesn't count toward <c>maxmemory</c>. If it did, the leader would evict keys to free it, and each eviction would add
     /// more data to the buffers.
     /// </remarks>
-    private static long? PassingBytes(ServerContext server) => server.Snapshots.IsRunning
+    private static long? GetTransientBytes(ServerContext server) => server.Snapshots.IsRunning
         ? null
-        : server.Services.Storage.Log.PendingBytes + server.Services.Group.LogBytes
+        : server.Services.Storage.Log.PendingBytes + server.Services.Raft.LogBytes
             + server.Memory.BacklogBytes + server.Memory.ReplicaBytes
             + server.Sessions.All.Where(static session => session.IsHeld).Sum(static session => session.OutputBytes);
 
-    private void Limit(ServerSettings server, long bytes)
+    private void SetLimit(ServerSettings server, long bytes)
     {
         server.MaxMemory = bytes;
         _limit?.Update();
-        _eviction?.Begin();
+        _eviction?.Schedule();
     }
 }

@@ -23,7 +23,7 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
     /// Gets whether writes are outpacing a running snapshot, or are outpacing eviction while the container is close to its memory limit.
     /// </summary>
     private bool IsOutpaced => server.Budget.IsExceededBy(server.Snapshots)
-        || (eviction.Alarm.At is not null && server.Budget.Fragmentation is { IsNearLimit: true });
+        || (eviction.Alarm.DueAt is not null && server.Budget.Fragmentation is { IsNearLimit: true });
 
     /// <summary>
     /// Applies the current memory budget. If <c>maxmemory</c> isn't set, this guard stays disabled until usage approaches the system's
@@ -31,35 +31,35 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
     /// </summary>
     public void Update()
     {
-        if (IsOn && server.Budget.Fragmentation?.Update(Environment.WorkingSet, server.Memory.Bytes) == true)
+        if (IsEnabled && server.Budget.Fragmentation?.Update(Environment.WorkingSet, server.Memory.Bytes) == true)
         {
-            eviction.Begin();
+            eviction.Schedule();
         }
 
-        server.Configuration.Group.BufferBytes = server.Budget.BufferBytes;
+        server.Configuration.Raft.BufferBytes = server.Budget.BufferBytes;
         server.Tracking.Table.MaxBytes = server.Budget.TrackingBytes;
-        IsOn = server.Settings.MaxMemory > 0 || server.Memory.Bytes > server.Budget.SafeBytes - SafeDistanceBytes;
-        server.Memory.IsShort &= IsOn;
+        IsEnabled = server.Settings.MaxMemory > 0 || server.Memory.Bytes > server.Budget.SafeBytes - SafeDistanceBytes;
+        server.Memory.IsOverLimit &= IsEnabled;
     }
 
     public override void Prepare()
     {
         // Don't evict keys in the middle of a script. The commands that it calls use the out-of-memory state from when it started.
-        if (!(eviction.IsOn && server.Propagation.IsOpen))
+        if (!(eviction.IsEnabled && server.Propagation.IsOpen))
         {
-            server.Memory.IsShort = !eviction.TryMakeRoom();
+            server.Memory.IsOverLimit = !eviction.TryFreeMemory();
         }
     }
 
-    public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
-        server.Memory is { IsShort: true, MayExceedLimit: false }
+    public override string? Check(Session session, Command command, in RespRequest request) =>
+        server.Memory is { IsOverLimit: true, MayExceedLimit: false }
         && NeedsMemory(session, command) && server.Services.Dispatcher.Route != Route.Leader
             ? Errors.OutOfMemory
             : null;
 
-    public override bool Delays(Session session, Command command, in RespRequest request) =>
+    public override bool ShouldDelay(Session session, Command command, in RespRequest request) =>
         IsOutpaced && server.Services.Dispatcher.Route != Route.Leader
-        && CommandUse.MayChangeData(Transaction.FlagsOf(session, command)) && !command.Flags.Has(CommandFlags.Admin);
+        && CommandUse.MayChangeData(Transaction.GetFlags(session, command)) && !command.Flags.Has(CommandFlags.Admin);
 
     public override void HoldClient(Session session)
     {
@@ -88,6 +88,6 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
     /// transaction are allowed when the server is out of memory.
     /// </summary>
     private static bool NeedsMemory(Session session, Command command) =>
-        Transaction.FlagsOf(session, command).Has(CommandFlags.DenyOutOfMemory)
+        Transaction.GetFlags(session, command).Has(CommandFlags.DenyOutOfMemory)
         || (session.Transaction is not null && !Transaction.IsEndedBy(command));
 }

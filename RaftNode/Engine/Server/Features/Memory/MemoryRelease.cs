@@ -17,7 +17,7 @@ internal sealed class MemoryRelease(UsedMemory memory)
     /// <summary>The number of blocks to release per tick. The operating system reclaims this many blocks in a few milliseconds.</summary>
     private const int BlocksPerTick = 32;
 
-    private readonly ShrinkWatch _watch = new();
+    private readonly ShrinkDetector _detector = new();
     private readonly List<Address> _parked = [];
     private long _bytesLeft;
 
@@ -25,7 +25,7 @@ internal sealed class MemoryRelease(UsedMemory memory)
     {
         if (_bytesLeft <= 0)
         {
-            _bytesLeft = _watch.Sample(UsedMemory.DataBytes);
+            _bytesLeft = _detector.Sample(UsedMemory.DataBytes);
         }
         else if (!TryParkMore())
         {

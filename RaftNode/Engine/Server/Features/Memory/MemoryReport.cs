@@ -47,7 +47,7 @@ internal sealed record MemoryReport
 
     public long FragmentationBytes => ResidentBytes - UsedBytes;
 
-    public static MemoryReport Of(ServerContext server)
+    public static MemoryReport Create(ServerContext server)
     {
         var (memory, sessions, databases) = (server.Memory, server.Sessions, server.Databases);
         var used = memory.Bytes;

@@ -6,10 +6,10 @@ namespace RaftNode.Server.Features.Monitor;
 /// <summary>Implements the MONITOR command. See https://redis.io/docs/latest/commands/monitor/</summary>
 internal sealed class MonitorCommand(Monitors monitors)
 {
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("monitor", 1, CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
-            Begin)
+            Execute)
         {
             Summary = "Listen for all requests received by the server in real time", Since = "1.0.0",
             Complexity = "O(N) where N is the number of commands executed",
@@ -19,7 +19,7 @@ internal sealed class MonitorCommand(Monitors monitors)
     ];
 
     /// <summary>Puts the client in monitor mode. If the client is already monitoring, no reply is sent.</summary>
-    private void Begin(CommandContext context)
+    private void Execute(CommandContext context)
     {
         var session = (Session)context.Client;
         if (context.IsInTransaction)

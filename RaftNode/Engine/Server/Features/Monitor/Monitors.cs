@@ -18,8 +18,8 @@ internal sealed class Monitors(ServerCore server) : Guard
 
     public CommandObserver Observer { get; } = new();
 
-    public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
-        session.IsMonitor && (Transaction.FlagsOf(session, command) & CommandUse.OfData) != CommandFlags.None
+    public override string? Check(Session session, Command command, in RespRequest request) =>
+        session.IsMonitor && (Transaction.GetFlags(session, command) & CommandUse.DataFlags) != CommandFlags.None
             ? Errors.NotForMonitors
             : null;
 
@@ -30,7 +30,7 @@ internal sealed class Monitors(ServerCore server) : Guard
         {
             session.IsMonitor = true;
             _sessions.Add(session);
-            Switch();
+            UpdateState();
         }
     }
 
@@ -41,33 +41,33 @@ internal sealed class Monitors(ServerCore server) : Guard
         {
             session.IsMonitor = false;
             _sessions.Remove(session);
-            Switch();
+            UpdateState();
         }
     }
 
-    private void Switch()
+    private void UpdateState()
     {
-        IsOn = _sessions.Count > 0;
-        Observer.Executed = IsOn ? Show : null;
+        IsEnabled = _sessions.Count > 0;
+        Observer.Executed = IsEnabled ? Broadcast : null;
     }
 
     /// <summary>Sends a command to all monitors, formatted like <c>1700000000.123456 [0 127.0.0.1:50000] "GET" "key"</c>.</summary>
     /// <param name="session">The client that sent the command.</param>
     /// <param name="request">The command and its arguments.</param>
-    /// <param name="hidden">The indexes of the arguments to redact.</param>
-    private void Show(Session session, in RespRequest request, IReadOnlyList<int> hidden)
+    /// <param name="redacted">The indexes of the arguments to redact.</param>
+    private void Broadcast(Session session, in RespRequest request, IReadOnlyList<int> redacted)
     {
-        hidden = SecretArguments.Of(request, hidden);
+        redacted = SecretArguments.Find(request, redacted);
         _line.Clear();
         var microseconds = (server.DataTime.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        var source = SourceOf(session);
+        var source = GetSource(session);
         Write(
             string.Create(
                 CultureInfo.InvariantCulture, $"{microseconds / 1_000_000}.{microseconds % 1_000_000:D6} [{session.Database} {source}]"));
         for (var i = 0; i < request.Count; i++)
         {
             Write(" ");
-            if (hidden.Contains(i))
+            if (redacted.Contains(i))
             {
                 Write("\"(redacted)\"");
             }
@@ -87,9 +87,9 @@ internal sealed class Monitors(ServerCore server) : Guard
     /// Returns the source of a command for MONITOR output. Replicated commands use a source that looks like an address, such as
     /// <c>raft:0</c>, because client libraries split it at the colon.
     /// </summary>
-    private string SourceOf(Session session) =>
+    private string GetSource(Session session) =>
         server.Context.IsInScript ? "lua"
-        : session.IsOfLog ? (server.Configuration.Group.IsOn ? "raft:0" : "master:0")
+        : session.IsReplay ? (server.Configuration.Raft.IsEnabled ? "raft:0" : "master:0")
         : session.Socket.IsUnix ? $"unix:{server.Settings.UnixSocket}"
         : session.Socket.RemoteAddress;
 

@@ -11,7 +11,7 @@ internal sealed class FileStorage : IStorage
 {
     private readonly ServerContext _server;
     private readonly ServerConfiguration _configuration;
-    private readonly FormerData _formerData;
+    private readonly StorageModeCheck _modeCheck;
 
     public FileStorage(ServerContext server)
     {
@@ -21,10 +21,10 @@ internal sealed class FileStorage : IStorage
         var file = new DatabaseFile(server.Databases, state, _configuration.Store, _configuration.Rdb, _configuration.Snapshots, time, log);
         Saver = new Saver(server.Snapshots, file, _configuration.Snapshots, state, log);
         AppendOnlyLog = new AppendOnlyLog(
-            _configuration, new AofReplay(server), new BaseFiles(_configuration, file, time), Saver, server.Snapshots, server.Propagation,
+            _configuration, new AofReplay(server), new AofBaseWriter(_configuration, file, time), Saver, server.Snapshots, server.Propagation,
             state, time, log);
         Shutdown = new ServerShutdown(server, Saver, AppendOnlyLog);
-        _formerData = new FormerData(_configuration, server.Databases, server.State, Saver, AppendOnlyLog);
+        _modeCheck = new StorageModeCheck(_configuration, server.Databases, server.State, Saver, AppendOnlyLog);
     }
 
     public Saver Saver { get; }
@@ -33,8 +33,8 @@ internal sealed class FileStorage : IStorage
 
     public ServerShutdown Shutdown { get; }
 
-    public string? WriteProblem =>
-        Saver.WriteProblem ?? (AppendOnlyLog.Problem is { } problem ? $"MISCONF Errors writing to the AOF file: {problem}" : null);
+    public string? WriteError =>
+        Saver.WriteError ?? (AppendOnlyLog.Error is { } error ? $"MISCONF Errors writing to the AOF file: {error}" : null);
 
     public SaveMetrics Saves
     {
@@ -51,10 +51,10 @@ internal sealed class FileStorage : IStorage
     public void Open()
     {
         TemporaryFiles.Remove(
-            _configuration.Snapshots.Folder, [_configuration.Snapshots.FileName, _configuration.Aof.FileName], _server.Log);
-        if (_configuration.Group.IsOn)
+            _configuration.Snapshots.DirectoryPath, [_configuration.Snapshots.FileName, _configuration.Aof.FileName], _server.Log);
+        if (_configuration.Raft.IsEnabled)
         {
-            LeaveToGroup();
+            OpenForRaft();
         }
         else
         {
@@ -74,11 +74,11 @@ internal sealed class FileStorage : IStorage
 
     public void DataReplaced()
     {
-        AppendOnlyLog.BeginAnew();
+        AppendOnlyLog.Restart();
         Saver.Status.IsScheduled |= _configuration.Snapshots.Rules.All.Count > 0;
     }
 
-    public bool TryEnd() => (!_server.State.IsDraining && Shutdown.TryAwaitReplicas()) || Shutdown.TryEnd();
+    public bool TryShutDown() => (!_server.State.IsDraining && Shutdown.TryAwaitReplicas()) || Shutdown.TryShutDown();
 
     public void Stop() => AppendOnlyLog.Stop();
 
@@ -88,31 +88,31 @@ internal sealed class FileStorage : IStorage
 
     private void Load()
     {
-        if (_configuration.Aof.IsOn)
+        if (_configuration.Aof.IsEnabled)
         {
             AppendOnlyLog.Start();
         }
         else
         {
-            AppendOnlyLog.StartWithout(hasSnapshot: Saver.Load());
+            AppendOnlyLog.StartDisabled(hasSnapshot: Saver.Load());
         }
 
-        _formerData.CheckAlone();
-        Saver.Saved = AppendOnlyLog.SnapshotSaved;
-        _configuration.Aof.Turning = AppendOnlyLog.Turn;
+        _modeCheck.CheckStandalone();
+        Saver.Saved = AppendOnlyLog.OnSnapshotSaved;
+        _configuration.Aof.EnabledChanging = AppendOnlyLog.SetEnabled;
     }
 
-    private void LeaveToGroup()
+    private void OpenForRaft()
     {
-        if (_configuration.Aof.IsOn)
+        if (_configuration.Aof.IsEnabled)
         {
             throw new ConfigurationException(
                 "appendonly can't be combined with raft.enabled because the Raft log already persists the data. Disable one of them");
         }
 
-        _formerData.CheckNewMember();
+        _modeCheck.CheckNewNode();
         _configuration.Snapshots.Rules.TryApply([""]);
-        _configuration.Aof.Turning = static isOn =>
+        _configuration.Aof.EnabledChanging = static isOn =>
         {
             if (isOn)
             {

@@ -9,18 +9,18 @@ namespace RaftNode.Server.Features.Persistence;
 internal sealed class PersistenceFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
-        [.. AofSettingRows.Of(configuration.Aof), .. SnapshotSettingRows.Of(configuration.Snapshots, configuration.Rdb)];
+        [.. AofSettingDefinitions.Create(configuration.Aof), .. SnapshotSettingDefinitions.Create(configuration.Snapshots, configuration.Rdb)];
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
         var storage = new FileStorage(server);
         var (saver, log) = (storage.Saver, storage.AppendOnlyLog);
-        server.News.Cleared += storage.Saver.DataCleared;
+        server.KeyspaceEvents.Cleared += storage.Saver.OnDataCleared;
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(
-                new SnapshotCommands(saver, server.Snapshots).Rows, new AofCommands(log).Rows, new ShutdownCommand(storage.Shutdown).Rows),
-            Debugging = [.. new SnapshotDebugging(saver, server.Log).Subcommands, .. new AofDebugging(log, server.Log).Subcommands],
+                new SnapshotCommands(saver, server.Snapshots).Definitions, new AofCommands(log).Definitions, new ShutdownCommand(storage.Shutdown).Definitions),
+            Debugging = [.. new DebugSnapshotCommands(saver, server.Log).Subcommands, .. new DebugAofCommands(log, server.Log).Subcommands],
             Info = [new PersistenceSection(saver, server.Snapshots.Progress, log, () => server.IsLoading).Section],
             Storage = storage,
             Open = storage.Open,

@@ -6,13 +6,13 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Server.Features.Persistence;
 
 /// <summary>Provides the Persistence section of INFO. The copy-on-write fields are always 0 because this server doesn't fork.</summary>
-internal sealed class PersistenceSection(Saver saver, SavingProgress progress, AppendOnlyLog log, Func<bool> isLoading)
+internal sealed class PersistenceSection(Saver saver, SaveProgress progress, AppendOnlyLog log, Func<bool> isLoading)
 {
-    public InfoSection Section => new("Persistence", () => [.. Saving(saver.Status), .. Logging(log.Status)]);
+    public InfoSection Section => new("Persistence", () => [.. GetRdbFields(saver.Status), .. GetAofFields(log.Status)]);
 
-    private static string Text(bool isOk) => isOk ? "ok" : "err";
+    private static string FormatStatus(bool isOk) => isOk ? "ok" : "err";
 
-    private IEnumerable<(string Name, object Value)> Saving(SaveStatus status) =>
+    private IEnumerable<(string Name, object Value)> GetRdbFields(SaveStatus status) =>
     [
         ("loading", isLoading() ? 1 : 0),
         ("async_loading", 0),
@@ -25,7 +25,7 @@ internal sealed class PersistenceSection(Saver saver, SavingProgress progress, A
         ("rdb_changes_since_last_save", status.Changes),
         ("rdb_bgsave_in_progress", status.CurrentSeconds >= 0 ? 1 : 0),
         ("rdb_last_save_time", status.LastSaveAt),
-        ("rdb_last_bgsave_status", Text(status.HasSucceeded)),
+        ("rdb_last_bgsave_status", FormatStatus(status.HasSucceeded)),
         ("rdb_last_bgsave_time_sec", status.LastSeconds),
         ("rdb_current_bgsave_time_sec", status.CurrentSeconds),
         ("rdb_saves", status.Count),
@@ -34,28 +34,28 @@ internal sealed class PersistenceSection(Saver saver, SavingProgress progress, A
         ("rdb_last_load_keys_loaded", status.LoadedKeys),
     ];
 
-    private static IEnumerable<(string Name, object Value)> Logging(AofStatus status)
+    private static IEnumerable<(string Name, object Value)> GetAofFields(AofStatus status)
     {
-        IEnumerable<(string Name, object Value)> always =
+        IEnumerable<(string Name, object Value)> common =
         [
             ("aof_enabled", status.IsEnabled ? 1 : 0),
             ("aof_rewrite_in_progress", status.IsRewriting ? 1 : 0),
             ("aof_rewrite_scheduled", status.IsRewriteScheduled ? 1 : 0),
             ("aof_last_rewrite_time_sec", status.LastRewriteSeconds),
             ("aof_current_rewrite_time_sec", status.CurrentRewriteSeconds),
-            ("aof_last_bgrewrite_status", Text(status.IsLastRewriteOk)),
+            ("aof_last_bgrewrite_status", FormatStatus(status.IsLastRewriteOk)),
             ("aof_rewrites", status.Rewrites),
             ("aof_rewrites_consecutive_failures", status.RewriteFailures),
-            ("aof_last_write_status", Text(status.IsLastWriteOk)),
+            ("aof_last_write_status", FormatStatus(status.IsLastWriteOk)),
             ("aof_last_cow_size", 0),
             ("module_fork_in_progress", 0),
             ("module_fork_last_cow_size", 0),
         ];
         return !status.IsEnabled
-            ? always
+            ? common
             :
             [
-                .. always,
+                .. common,
                 ("aof_current_size", status.CurrentBytes),
                 ("aof_base_size", status.BaseBytes),
                 ("aof_pending_rewrite", 0),

@@ -10,31 +10,31 @@ namespace RaftNode.Server.Features.Persistence;
 /// <param name="log">The append-only file, which isn't usable until its initial base file is complete.</param>
 internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOnlyLog log)
 {
-    private (bool? Saves, bool IsForced) _postponed;
+    private (bool? Saves, bool IsForced) _deferred;
 
     /// <summary>Gets the error reply for a SHUTDOWN command that failed or was aborted.</summary>
-    public static ReadOnlySpan<byte> Failed => "ERR Errors trying to SHUTDOWN. Check logs."u8;
+    public static ReadOnlySpan<byte> FailedError => "ERR Errors trying to SHUTDOWN. Check logs."u8;
 
     /// <summary>
     /// Starts a graceful Raft shutdown, which hands off leadership or client connections first. Returns true if the server will shut down
     /// on its own when the handoff completes.
     /// </summary>
-    public bool TryHandOver() => server.Services.Group.TryBeginEnding();
+    public bool TryStartHandoff() => server.Services.Raft.TryBeginShutdown();
 
     /// <summary>
-    /// Defers <see cref="TryEnd"/> until the replicas have received all writes. Returns false if there is no need to wait.
+    /// Defers <see cref="TryShutDown"/> until the replicas have received all writes. Returns false if there is no need to wait.
     /// </summary>
     public bool TryAwaitReplicas(bool? saves = null, bool isForced = false)
     {
-        _postponed = (saves, isForced);
+        _deferred = (saves, isForced);
         return server.State.IsDraining || server.Services.ReplicaDrain?.TryBegin() == true;
     }
 
     public void Tick()
     {
-        if (server is { State.IsDraining: true, IsOver: false, Services.ReplicaDrain.IsOver: true })
+        if (server is { State.IsDraining: true, IsStopped: false, Services.ReplicaDrain.IsComplete: true })
         {
-            TryEnd(_postponed.Saves, _postponed.IsForced);
+            TryShutDown(_deferred.Saves, _deferred.IsForced);
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
         server.Services.ReplicaDrain!.Abort();
         foreach (var session in server.Sessions.All.Where(static session => session.Blocked?.Command.Name == "shutdown").ToArray())
         {
-            server.Blocked.Unblock(session, Failed);
+            server.Blocked.Unblock(session, FailedError);
         }
 
         return true;
@@ -59,10 +59,10 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
     /// <param name="saves">Whether to save a snapshot, or null to save only if save points are configured.</param>
     /// <param name="isForced">Whether to shut down even if the save fails or the initial AOF is incomplete.</param>
     /// <returns><see langword="false"/> if the server keeps running because shutting down would lose data.</returns>
-    public bool TryEnd(bool? saves = null, bool isForced = false)
+    public bool TryShutDown(bool? saves = null, bool isForced = false)
     {
         server.Log.ShuttingDown();
-        if (!TryKeepData(saves, isForced))
+        if (!TryPersist(saves, isForced))
         {
             TryAbort();
             return false;
@@ -70,13 +70,13 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
 
         server.Services.ReplicaDrain?.LogLagging();
         server.Log.Bye();
-        server.IsOver = true;
+        server.IsStopped = true;
         return true;
     }
 
-    private bool TryKeepData(bool? saves, bool isForced)
+    private bool TryPersist(bool? saves, bool isForced)
     {
-        if (log.IsBeginning)
+        if (log.IsInitializing)
         {
             // A replica can shut down safely because it will resynchronize with its master.
             if (!isForced && !server.State.FollowsMaster)

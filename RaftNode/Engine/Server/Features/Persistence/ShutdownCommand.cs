@@ -10,7 +10,7 @@ internal sealed class ShutdownCommand(ServerShutdown shutdown)
         CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.NoMulti
         | CommandFlags.AllowBusy;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("shutdown", -1, Flags, KeySpecification.None, Shutdown)
         {
@@ -55,7 +55,7 @@ internal sealed class ShutdownCommand(ServerShutdown shutdown)
 
         if (!isAborted)
         {
-            End(context, saves, isForced, isNow);
+            Start(context, saves, isForced, isNow);
         }
         else if (isNow || isForced || saves is not null)
         {
@@ -67,15 +67,15 @@ internal sealed class ShutdownCommand(ServerShutdown shutdown)
         }
     }
 
-    private void End(CommandContext context, bool? saves, bool isForced, bool isNow)
+    private void Start(CommandContext context, bool? saves, bool isForced, bool isNow)
     {
         if (!isNow && shutdown.TryAwaitReplicas(saves, isForced))
         {
-            context.Block(BlockingTimeout.Never, static reply => reply.WriteError(ServerShutdown.Failed));
+            context.Block(BlockingTimeout.Never, static reply => reply.WriteError(ServerShutdown.FailedError));
         }
-        else if ((isNow || !shutdown.TryHandOver()) && !shutdown.TryEnd(saves, isForced))
+        else if ((isNow || !shutdown.TryStartHandoff()) && !shutdown.TryShutDown(saves, isForced))
         {
-            context.Fail(ServerShutdown.Failed);
+            context.Fail(ServerShutdown.FailedError);
         }
     }
 

@@ -9,11 +9,11 @@ namespace RaftNode.Server.Features.PubSub;
 /// <param name="outputs">
 /// The client output buffers. Subscription confirmations are written to them directly, so they are sent even after CLIENT REPLY OFF.
 /// </param>
-/// <param name="isOfGroup">Whether this server is in a Raft group, whose other nodes may also have subscribers.</param>
-internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool isOfGroup)
+/// <param name="isRaftEnabled">Whether this server is in a Raft group, whose other nodes may also have subscribers.</param>
+internal sealed class PubSubCommands(Publisher publisher, OutputBuffers outputs, bool isRaftEnabled)
 {
     private const CommandFlags Flags = CommandFlags.PubSub | CommandFlags.Loading;
-    private const CommandFlags Subscribing = Flags | CommandFlags.NoScript | CommandFlags.WhileSubscribed;
+    private const CommandFlags SubscribeFlags = Flags | CommandFlags.NoScript | CommandFlags.WhileSubscribed;
 
     private static readonly string[] Help =
     [
@@ -33,14 +33,14 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
         "    Prints this help.",
     ];
 
-    private delegate int Counting(Session session);
+    private delegate int SubscriptionCounter(Session session);
 
-    private delegate int Delivery(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message);
+    private delegate int MessageDeliverer(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message);
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("psubscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.None,
-            context => Subscribe(context, publisher.Patterns, "psubscribe"u8, publisher.CountOf))
+        new("psubscribe", -2, SubscribeFlags | CommandFlags.Stale, KeySpecification.None,
+            context => Subscribe(context, publisher.Patterns, "psubscribe"u8, publisher.GetCount))
         {
             Summary = "Listen for messages published to channels matching the given patterns", Since = "2.0.0",
             Complexity = "O(N) where N is the number of patterns",
@@ -58,42 +58,42 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
             Summary = "A container for Pub/Sub commands", Since = "2.8.0", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
         },
-        new("punsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None,
-            context => Unsubscribe(context, publisher.Patterns, "punsubscribe"u8, publisher.CountOf))
+        new("punsubscribe", -1, SubscribeFlags | CommandFlags.Stale, KeySpecification.None,
+            context => Unsubscribe(context, publisher.Patterns, "punsubscribe"u8, publisher.GetCount))
         {
             Summary = "Stop listening for messages posted to channels matching the given patterns", Since = "2.0.0",
             Complexity = "O(N) where N is the number of patterns",
             Arguments = "[pattern:pattern...]",
         },
         new("spublish", 3, Flags | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.MayReplicate,
-            KeySpecification.One.For(KeyUse.NotKey), context => Publish(context, publisher.PublishToShard))
+            KeySpecification.One.WithUse(KeyUse.NotKey), context => Publish(context, publisher.PublishToShard))
         {
             Summary = "Post a message to a shard channel", Since = "7.0.0", Complexity = "O(N) where N is the number of subscribers",
             Arguments = "shardchannel message",
         },
-        new("ssubscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey),
-            context => Subscribe(context, publisher.ShardChannels, "ssubscribe"u8, publisher.ShardChannels.CountOf))
+        new("ssubscribe", -2, SubscribeFlags | CommandFlags.Stale, KeySpecification.All.WithUse(KeyUse.NotKey),
+            context => Subscribe(context, publisher.ShardChannels, "ssubscribe"u8, publisher.ShardChannels.GetCount))
         {
             Summary = "Listen for messages published to the given shard channels", Since = "7.0.0",
             Complexity = "O(N) where N is the number of channels",
             Arguments = "shardchannel...",
         },
-        new("subscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.None,
-            context => Subscribe(context, publisher.Channels, "subscribe"u8, publisher.CountOf))
+        new("subscribe", -2, SubscribeFlags | CommandFlags.Stale, KeySpecification.None,
+            context => Subscribe(context, publisher.Channels, "subscribe"u8, publisher.GetCount))
         {
             Summary = "Listen for messages published to the given channels", Since = "2.0.0",
             Complexity = "O(N) where N is the number of channels",
             Arguments = "channel...",
         },
-        new("sunsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey),
-            context => Unsubscribe(context, publisher.ShardChannels, "sunsubscribe"u8, publisher.ShardChannels.CountOf))
+        new("sunsubscribe", -1, SubscribeFlags | CommandFlags.Stale, KeySpecification.All.WithUse(KeyUse.NotKey),
+            context => Unsubscribe(context, publisher.ShardChannels, "sunsubscribe"u8, publisher.ShardChannels.GetCount))
         {
             Summary = "Stop listening for messages posted to the given shard channels", Since = "7.0.0",
             Complexity = "O(N) where N is the number of channels",
             Arguments = "[shardchannel...]",
         },
-        new("unsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None,
-            context => Unsubscribe(context, publisher.Channels, "unsubscribe"u8, publisher.CountOf))
+        new("unsubscribe", -1, SubscribeFlags | CommandFlags.Stale, KeySpecification.None,
+            context => Unsubscribe(context, publisher.Channels, "unsubscribe"u8, publisher.GetCount))
         {
             Summary = "Stop listening for messages posted to the given channels", Since = "2.0.0",
             Complexity = "O(N) where N is the number of channels",
@@ -103,7 +103,7 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
 
     private IReadOnlyList<Command> Subcommands =>
     [
-        new("pubsub|channels", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => AnswerNames(context, publisher.Channels))
+        new("pubsub|channels", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => ReplyNames(context, publisher.Channels))
         {
             Summary = "List active channels", Since = "2.8.0", Complexity = "O(N) where N is the number of active channels",
             Arguments = "[pattern:pattern]",
@@ -118,19 +118,19 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
         {
             Summary = "Get the count of unique patterns pattern subscriptions", Since = "2.8.0", Complexity = "O(1)",
         },
-        new("pubsub|numsub", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => AnswerCounts(context, publisher.Channels))
+        new("pubsub|numsub", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => ReplyCounts(context, publisher.Channels))
         {
             Summary = "Get the count of subscribers for channels", Since = "2.8.0", Complexity = "O(N) where N is the number of channels",
             Arguments = "[channel...]",
         },
         new("pubsub|shardchannels", -2, Flags | CommandFlags.Stale, KeySpecification.None,
-            context => AnswerNames(context, publisher.ShardChannels))
+            context => ReplyNames(context, publisher.ShardChannels))
         {
             Summary = "List active shard channels", Since = "7.0.0", Complexity = "O(N) where N is the number of active shard channels",
             Arguments = "[pattern:pattern]",
         },
         new("pubsub|shardnumsub", -2, Flags | CommandFlags.Stale, KeySpecification.None,
-            context => AnswerCounts(context, publisher.ShardChannels))
+            context => ReplyCounts(context, publisher.ShardChannels))
         {
             Summary = "Get the count of subscribers for shard channels", Since = "7.0.0",
             Complexity = "O(N) where N is the number of channels",
@@ -141,16 +141,16 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
     /// <summary>
     /// Delivers a message to local subscribers and propagates it to replicas and other Raft nodes. Messages aren't written to the AOF.
     /// </summary>
-    private void Publish(CommandContext context, Delivery deliver)
+    private void Publish(CommandContext context, MessageDeliverer deliver)
     {
         context.Reply.WriteInteger(deliver(context[1], context[2]));
-        if (isOfGroup || context.Propagation.CarriesMessages)
+        if (isRaftEnabled || context.Propagation.ForwardsMessages)
         {
             context.Propagation.AddMessage(context.Request);
         }
     }
 
-    private void Subscribe(CommandContext context, Subscriptions subscriptions, ReadOnlySpan<byte> kind, Counting count)
+    private void Subscribe(CommandContext context, Subscriptions subscriptions, ReadOnlySpan<byte> kind, SubscriptionCounter count)
     {
         var session = (Session)context.Client;
         for (var i = 1; i < context.Count; i++)
@@ -160,7 +160,7 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
         }
     }
 
-    private void Unsubscribe(CommandContext context, Subscriptions subscriptions, ReadOnlySpan<byte> kind, Counting count)
+    private void Unsubscribe(CommandContext context, Subscriptions subscriptions, ReadOnlySpan<byte> kind, SubscriptionCounter count)
     {
         var session = (Session)context.Client;
         for (var i = 1; i < context.Count; i++)
@@ -174,7 +174,7 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
             return;
         }
 
-        var names = subscriptions.NamesOf(session);
+        var names = subscriptions.GetNames(session);
         foreach (var name in names)
         {
             subscriptions.Remove(session, name);
@@ -189,7 +189,7 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
 
     private void Confirm(Session session, ReadOnlySpan<byte> kind, byte[]? name, int count)
     {
-        var writer = outputs.WriterOf(session);
+        var writer = outputs.GetWriter(session);
         writer.WritePushHeader(3);
         writer.WriteBulkString(kind);
         if (name is null)
@@ -204,7 +204,7 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
         writer.WriteInteger(count);
     }
 
-    private static void AnswerNames(CommandContext context, Subscriptions subscriptions)
+    private static void ReplyNames(CommandContext context, Subscriptions subscriptions)
     {
         if (context.Count > 3)
         {
@@ -221,13 +221,13 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
         }
     }
 
-    private static void AnswerCounts(CommandContext context, Subscriptions subscriptions)
+    private static void ReplyCounts(CommandContext context, Subscriptions subscriptions)
     {
         context.Reply.WriteArrayHeader((context.Count - 2) * 2);
         for (var i = 2; i < context.Count; i++)
         {
             context.Reply.WriteBulkString(context[i]);
-            context.Reply.WriteInteger(subscriptions.SubscribersOf(context[i]).Count);
+            context.Reply.WriteInteger(subscriptions.GetSubscribers(context[i]).Count);
         }
     }
 }

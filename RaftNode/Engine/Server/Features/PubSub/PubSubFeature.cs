@@ -8,19 +8,19 @@ internal sealed class PubSubFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
-        Setting.Of(
-            "notify-keyspace-events", () => KeyspaceNotifications.Format(configuration.Server.NotifyKeyspaceEvents), Events,
+        Setting.Create(
+            "notify-keyspace-events", () => KeyspaceNotifications.Format(configuration.Server.NotifyKeyspaceEvents), ParseEvents,
             value => configuration.Server.NotifyKeyspaceEvents = value),
     ];
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
         var guard = new SubscriberGuard();
         var publisher = new Publisher(server.Outputs, guard);
-        server.News.Publish = new KeyspaceNotifications(publisher, server.Settings).Publish;
+        server.KeyspaceEvents.Publish = new KeyspaceNotifications(publisher, server.Settings).Publish;
         return new FeatureParts
         {
-            Commands = CommandGroup.PubSub.Of(new PubSubCommands(publisher, server.Outputs, server.Configuration.Group.IsOn).Rows),
+            Commands = CommandGroup.PubSub.Of(new PubSubCommands(publisher, server.Outputs, server.Configuration.Raft.IsEnabled).Definitions),
             Info =
             [
                 new InfoSection("Stats", () =>
@@ -36,7 +36,7 @@ internal sealed class PubSubFeature : Feature
         };
     }
 
-    private static KeyEvents Events(string letters) => KeyspaceNotifications.TryParse(letters, out var events)
+    private static KeyEvents ParseEvents(string letters) => KeyspaceNotifications.TryParse(letters, out var events)
         ? events
         : throw new SettingException("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
 }

@@ -4,7 +4,7 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features.PubSub;
 
 /// <summary>Delivers pub/sub messages to subscribers. See https://redis.io/docs/latest/develop/interact/pubsub/</summary>
-internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPublisher
+internal sealed class Publisher(OutputBuffers outputs, SubscriberGuard guard) : IPublisher
 {
     /// <summary>
     /// Gets or sets whether messages are discarded instead of delivered. This prevents messages that were already published from being
@@ -19,26 +19,26 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
     public Subscriptions ShardChannels { get; } = new(guard);
 
     /// <summary>Returns the number of channels and patterns that a client is subscribed to.</summary>
-    public int CountOf(Session session) => Channels.CountOf(session) + Patterns.CountOf(session);
+    public int GetCount(Session session) => Channels.GetCount(session) + Patterns.GetCount(session);
 
     public (int Channels, int Patterns) Counts => (Channels.Names.Count + ShardChannels.Names.Count, Patterns.Names.Count);
 
-    public (int Channels, int Patterns, int ShardChannels) CountsOf(Session session) =>
-        (Channels.CountOf(session), Patterns.CountOf(session), ShardChannels.CountOf(session));
+    public (int Channels, int Patterns, int ShardChannels) GetCounts(Session session) =>
+        (Channels.GetCount(session), Patterns.GetCount(session), ShardChannels.GetCount(session));
 
-    public IEnumerable<(byte[] Name, bool IsPattern)> SubscriptionsOf(Session session) =>
+    public IEnumerable<(byte[] Name, bool IsPattern)> GetSubscriptions(Session session) =>
         from kind in (Subscriptions[])[Channels, ShardChannels, Patterns]
-        from name in kind.NamesOf(session)
+        from name in kind.GetNames(session)
         select (name, kind == Patterns);
 
-    public int CountSubscribers(ReadOnlySpan<byte> channel, bool isOfShard)
+    public int CountSubscribers(ReadOnlySpan<byte> channel, bool isSharded)
     {
-        if (isOfShard)
+        if (isSharded)
         {
-            return ShardChannels.SubscribersOf(channel).Count;
+            return ShardChannels.GetSubscribers(channel).Count;
         }
 
-        var count = Channels.SubscribersOf(channel).Count;
+        var count = Channels.GetSubscribers(channel).Count;
         foreach (var (pattern, sessions) in Patterns.Names)
         {
             count += Glob.Matches(pattern, channel) ? sessions.Count : 0;
@@ -48,17 +48,17 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
     }
 
     /// <summary>Publishes a message to a channel and returns the number of subscribers that received it.</summary>
-    public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, only: null);
+    public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, filter: null);
 
-    public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? only)
+    public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? filter)
     {
-        IReadOnlyList<Session> Chosen(IReadOnlyList<Session> all) => only is null ? all : [.. all.Where(only)];
-        var count = Deliver(Chosen(Channels.SubscribersOf(channel)), "message"u8, pattern: null, channel, message);
+        IReadOnlyList<Session> Filter(IReadOnlyList<Session> all) => filter is null ? all : [.. all.Where(filter)];
+        var count = Deliver(Filter(Channels.GetSubscribers(channel)), "message"u8, pattern: null, channel, message);
         foreach (var (pattern, sessions) in Patterns.Names)
         {
             if (Glob.Matches(pattern, channel))
             {
-                count += Deliver(Chosen(sessions), "pmessage"u8, pattern, channel, message);
+                count += Deliver(Filter(sessions), "pmessage"u8, pattern, channel, message);
             }
         }
 
@@ -67,7 +67,7 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
 
     /// <summary>Publishes a message to a shard channel and returns the number of subscribers that received it.</summary>
     public int PublishToShard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) =>
-        Deliver(ShardChannels.SubscribersOf(channel), "smessage"u8, pattern: null, channel, message);
+        Deliver(ShardChannels.GetSubscribers(channel), "smessage"u8, pattern: null, channel, message);
 
     public void Forget(Session session)
     {
@@ -86,8 +86,8 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
 
         for (var i = 0; i < sessions.Count; i++)
         {
-            sessions[i].TellsOfData = true;
-            var writer = outputs.WriterOf(sessions[i]);
+            sessions[i].RevealsData = true;
+            var writer = outputs.GetWriter(sessions[i]);
             writer.WritePushHeader(pattern is null ? 3 : 4);
             writer.WriteBulkString(kind);
             if (pattern is not null)

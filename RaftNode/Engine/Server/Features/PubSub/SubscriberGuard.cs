@@ -18,11 +18,11 @@ internal sealed class SubscriberGuard : Guard
         set
         {
             field = value;
-            IsOn = value > 0;
+            IsEnabled = value > 0;
         }
     }
 
-    public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
+    public override string? Check(Session session, Command command, in RespRequest request) =>
         session.SubscriptionCount > 0 && session.Version == RespVersion.Resp2 && !command.Flags.Has(CommandFlags.WhileSubscribed)
             ? Errors.OnlySubscriptions(command.Name)
             : null;

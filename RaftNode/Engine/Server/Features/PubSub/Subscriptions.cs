@@ -14,13 +14,13 @@ internal sealed class Subscriptions(SubscriberGuard guard)
     public IReadOnlyDictionary<byte[], List<Session>> Names => _names;
 
     /// <summary>Returns the number of channels or patterns that a client is subscribed to.</summary>
-    public int CountOf(Session session) => _sessions.TryGetValue(session, out var names) ? names.Count : 0;
+    public int GetCount(Session session) => _sessions.TryGetValue(session, out var names) ? names.Count : 0;
 
     /// <summary>Returns the channels or patterns that a client is subscribed to.</summary>
-    public IReadOnlyCollection<byte[]> NamesOf(Session session) => _sessions.TryGetValue(session, out var names) ? [.. names] : [];
+    public IReadOnlyCollection<byte[]> GetNames(Session session) => _sessions.TryGetValue(session, out var names) ? [.. names] : [];
 
     /// <summary>Returns the clients that are subscribed to a channel or pattern.</summary>
-    public IReadOnlyList<Session> SubscribersOf(ReadOnlySpan<byte> name) =>
+    public IReadOnlyList<Session> GetSubscribers(ReadOnlySpan<byte> name) =>
         _names.Count > 0 && _names.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var subscribers) ? subscribers : [];
 
     /// <summary>Subscribes a client to a channel or pattern. Does nothing if the client is already subscribed.</summary>
@@ -31,17 +31,17 @@ internal sealed class Subscriptions(SubscriberGuard guard)
             _sessions[session] = names = new HashSet<byte[]>(BytesComparer.Instance);
         }
 
-        var kept = name.ToArray();
-        if (!names.Add(kept))
+        var copy = name.ToArray();
+        if (!names.Add(copy))
         {
             return;
         }
 
         session.SubscriptionCount++;
         guard.Count++;
-        if (!_names.TryGetValue(kept, out var subscribers))
+        if (!_names.TryGetValue(copy, out var subscribers))
         {
-            _names[kept] = subscribers = [];
+            _names[copy] = subscribers = [];
         }
 
         subscribers.Add(session);
@@ -50,8 +50,8 @@ internal sealed class Subscriptions(SubscriberGuard guard)
     /// <summary>Unsubscribes a client from a channel or pattern. Does nothing if the client isn't subscribed.</summary>
     public void Remove(Session session, ReadOnlySpan<byte> name)
     {
-        var kept = name.ToArray();
-        if (!_sessions.TryGetValue(session, out var names) || !names.Remove(kept))
+        var copy = name.ToArray();
+        if (!_sessions.TryGetValue(session, out var names) || !names.Remove(copy))
         {
             return;
         }
@@ -63,17 +63,17 @@ internal sealed class Subscriptions(SubscriberGuard guard)
             _sessions.Remove(session);
         }
 
-        var subscribers = _names[kept];
+        var subscribers = _names[copy];
         subscribers.Remove(session);
         if (subscribers.Count == 0)
         {
-            _names.Remove(kept);
+            _names.Remove(copy);
         }
     }
 
     public void RemoveAll(Session session)
     {
-        foreach (var name in NamesOf(session))
+        foreach (var name in GetNames(session))
         {
             Remove(session, name);
         }

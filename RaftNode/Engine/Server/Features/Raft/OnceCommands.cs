@@ -7,38 +7,38 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft;
 
 /// <summary>Implements RAFT.ONCE, which deduplicates requests by sequence number so that a retried request is applied only once.</summary>
-internal sealed class OnceCommands(RetryTable retries, GroupVersion version, ServerContext server)
+internal sealed class OnceCommands(RetryTable retries, RaftVersion version, ServerContext server)
 {
     /// <summary>
     /// The index of the wrapped command's name. It follows four arguments: RAFT.ONCE, the session, the sequence number and the acknowledged
     /// sequence number.
     /// </summary>
-    public const int FirstInner = 4;
+    public const int InnerCommandIndex = 4;
 
     private const CommandFlags Flags = CommandFlags.Write | CommandFlags.NoScript | CommandFlags.NoMulti;
 
-    private static ReadOnlySpan<byte> NotKept => "-ERR the request was executed before, and its answer was too long to be kept\r\n"u8;
+    private static ReadOnlySpan<byte> ReplyTooLargeError => "-ERR the request was executed before, and its answer was too long to be kept\r\n"u8;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        RaftRow.Own("raft.done", -6, Flags, Done) with
+        RaftCommand.Define("raft.done", -6, Flags, Done) with
         {
             Summary = "An internal command that records the reply to a RAFT.ONCE request in the log",
             Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string [user:string]",
         },
-        RaftRow.Own("raft.once", -5, Flags | CommandFlags.AnyUser, Once) with
+        RaftCommand.Define("raft.once", -5, Flags | CommandFlags.AnyUser, Once) with
         {
             Keys = new(KeyRange.Unknown("The keys depend on the command that is executed", KeyUse.ReadWrite)) { Finder = FindKeys },
             Summary = "Execute a command at most once, returning the cached reply if the session repeats a sequence number",
-            Complexity = "Depends on the command that is executed", InnerAt = FirstInner,
+            Complexity = "Depends on the command that is executed", InnerCommandIndex = InnerCommandIndex,
             Arguments = "session:integer sequence:integer acknowledged:integer command:string [argument...]",
         },
     ];
 
     private bool FindKeys(in RespRequest request, List<KeyPosition> found)
     {
-        var inner = request.From(FirstInner);
-        if (server.Services.Commands.Find(inner) is not { InnerAt: 0 } command || !command.Accepts(inner.Count))
+        var inner = request.From(InnerCommandIndex);
+        if (server.Services.Commands.Find(inner) is not { InnerCommandIndex: 0 } command || !command.Accepts(inner.Count))
         {
             return false;
         }
@@ -47,7 +47,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
         var isFound = command.Keys.TryFind(inner, found);
         for (var i = start; i < found.Count; i++)
         {
-            found[i] = found[i] with { Position = found[i].Position + FirstInner };
+            found[i] = found[i] with { Position = found[i].Position + InnerCommandIndex };
         }
 
         return isFound;
@@ -88,7 +88,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
     private void Execute(CommandContext context, string user, ulong session, long sequence, long acknowledged)
     {
         var start = context.Reply.WrittenCount;
-        if (!server.Services.Dispatcher.ExecuteWithin((Session)context.Client, context.Request.From(FirstInner), context.Reply))
+        if (!server.Services.Dispatcher.ExecuteNested((Session)context.Client, context.Request.From(InnerCommandIndex), context.Reply))
         {
             return;
         }
@@ -100,7 +100,7 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
             return;
         }
 
-        var reply = KeptOf(context.Reply.Written.Span[start..]);
+        var reply = GetReplyToCache(context.Reply.Written.Span[start..]);
         var isOwned = user != RetryTable.AnyUser && version.TryRaise();
         retries.Record(isOwned ? user : RetryTable.AnyUser, session, sequence, acknowledged, context.Now, reply);
         var effect = context.Propagation.Add(isOwned ? 7 : 6);
@@ -117,11 +117,11 @@ internal sealed class OnceCommands(RetryTable retries, GroupVersion version, Ser
     }
 
     /// <summary>Returns the reply to cache for retries. A reply that is too large for a snapshot field is replaced with an error.</summary>
-    private static byte[] KeptOf(ReadOnlySpan<byte> reply) => reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : NotKept.ToArray();
+    private static byte[] GetReplyToCache(ReadOnlySpan<byte> reply) => reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : ReplyTooLargeError.ToArray();
 
     private void Done(CommandContext context)
     {
-        if (!((Session)context.Client).IsOfLog)
+        if (!((Session)context.Client).IsReplay)
         {
             context.Fail("ERR RAFT.DONE is an internal command"u8);
         }

@@ -10,9 +10,9 @@ namespace RaftNode.Server.Features.Raft;
 /// The follower requests the leader's commit index once per event loop iteration, and resumes the clients after applying the log up to that
 /// index.
 /// </remarks>
-internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
+internal sealed class ReadIndexWaits(RaftHostSettings settings, ClientHolds holds)
 {
-    private readonly Dictionary<long, List<Reader>> _asked = [];
+    private readonly Dictionary<long, List<Reader>> _requested = [];
     private readonly Queue<(long Index, List<Reader> Readers, TimeSpan Deadline)> _confirmed = new();
     private List<Reader> _new = [];
 
@@ -20,32 +20,32 @@ internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
     /// Returns whether the client's next read was received before the read index was requested, and this follower has applied the log up to
     /// that index.
     /// </summary>
-    public static bool IsConfirmed(Session session, Execution execution)
+    public static bool IsConfirmed(Session session, LogApplier applier)
     {
-        var (receivedBytes, index) = GroupSession.Of(session).ConfirmedReads;
-        return session.Reader.ReadBytesInAll <= receivedBytes && execution.IsAgreed && execution.Position.Index >= index;
+        var (receivedBytes, index) = RaftSession.Get(session).ConfirmedReads;
+        return session.Reader.ReadBytesInAll <= receivedBytes && applier.IsCommitted && applier.Position.Index >= index;
     }
 
     public void Add(Session session)
     {
-        ClientHolds.Hold(session, Hold.Group);
+        ClientHolds.Hold(session, Hold.Raft);
         _new.Add(new Reader(session, session.Reader.ReceivedBytesInAll));
     }
 
-    public void Step(GroupNode node)
+    public void Step(RaftHost node)
     {
         if (_new.Count > 0)
         {
-            _asked.Add(node.BeginRead(mayUseLease: false), _new);
+            _requested.Add(node.BeginRead(mayUseLease: false), _new);
             _new = [];
             node.Flush(node.Now);
         }
 
-        while (node.ReadOutcomes.TryDequeue(out var outcome))
+        while (node.ReadOutcomes.TryDequeue(out var result))
         {
-            if (_asked.Remove(outcome.Token, out var readers) && outcome.IsConfirmed)
+            if (_requested.Remove(result.Token, out var readers) && result.IsConfirmed)
             {
-                _confirmed.Enqueue((outcome.Index, readers, node.Now + TimeSpan.FromMilliseconds(settings.LeaderlessMilliseconds)));
+                _confirmed.Enqueue((result.Index, readers, node.Now + TimeSpan.FromMilliseconds(settings.LeaderlessMilliseconds)));
             }
             else if (readers is not null)
             {
@@ -53,7 +53,7 @@ internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
             }
         }
 
-        while (_confirmed.TryPeek(out var next) && next.Index <= node.Execution.Position.Index && node.Execution.IsAgreed)
+        while (_confirmed.TryPeek(out var next) && next.Index <= node.Execution.Position.Index && node.Execution.IsCommitted)
         {
             Resume(_confirmed.Dequeue().Readers, next.Index);
         }
@@ -68,10 +68,10 @@ internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
     /// <summary>Resumes all waiting clients without confirming their reads. Called when this node is no longer a follower.</summary>
     public void Cancel()
     {
-        if (_new.Count + _asked.Count + _confirmed.Count > 0)
+        if (_new.Count + _requested.Count + _confirmed.Count > 0)
         {
-            Resume(_asked.Values.Concat(_confirmed.Select(one => one.Readers)).Append(_new).SelectMany(readers => readers), index: null);
-            _asked.Clear();
+            Resume(_requested.Values.Concat(_confirmed.Select(one => one.Readers)).Append(_new).SelectMany(readers => readers), index: null);
+            _requested.Clear();
             _confirmed.Clear();
             _new.Clear();
         }
@@ -81,10 +81,10 @@ internal sealed class ReadIndexWaits(GroupSettings settings, ClientHolds holds)
     {
         foreach (var (session, receivedBytes) in readers.Where(reader => !reader.Session.IsClosed))
         {
-            var client = GroupSession.Of(session);
-            client.IsReadRefused = index is null;
+            var client = RaftSession.Get(session);
+            client.IsReadRejected = index is null;
             client.ConfirmedReads = index is { } confirmed ? (receivedBytes, confirmed) : default;
-            holds.Release(session, Hold.Group);
+            holds.Release(session, Hold.Raft);
         }
     }
 

@@ -5,18 +5,18 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features.Raft;
 
 /// <summary>Implements RAFT.READS and RAFT.PROXY, which control how a connection's requests are routed.</summary>
-internal sealed class SessionCommands(GroupView group)
+internal sealed class SessionCommands(RaftView group)
 {
-    private const long LongestMilliseconds = long.MaxValue / TimeSpan.TicksPerMillisecond;
+    private const long MaxMilliseconds = long.MaxValue / TimeSpan.TicksPerMillisecond;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        RaftRow.Own("raft.reads", -2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast, SetReads) with
+        RaftCommand.Define("raft.reads", -2, RaftCommand.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast, SetReads) with
         {
             Summary = "Set the read consistency of this connection, which determines the nodes that can serve its reads",
             Arguments = "(LINEARIZABLE | LEASE | FOLLOWER | STALE milliseconds:integer)",
         },
-        RaftRow.Own("raft.proxy", 2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
+        RaftCommand.Define("raft.proxy", 2, RaftCommand.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
         {
             Summary = "Set whether a follower forwards this connection's requests to the leader (YES), "
                 + "forwards them at most one more hop (ONCE), or replies with a redirect (NO)",
@@ -40,7 +40,7 @@ internal sealed class SessionCommands(GroupView group)
         {
             var session = (Session)context.Client;
             session.Reads = chosen;
-            GroupSession.Of(session).MaxStaleness = TimeSpan.FromMilliseconds(Math.Min(milliseconds, LongestMilliseconds));
+            RaftSession.Get(session).MaxStaleness = TimeSpan.FromMilliseconds(Math.Min(milliseconds, MaxMilliseconds));
             context.Reply.WriteOk();
         }
     }
@@ -58,11 +58,11 @@ internal sealed class SessionCommands(GroupView group)
         }
 
         var session = (Session)context.Client;
-        GroupSession.Of(session).Forwarding = chosen;
+        RaftSession.Get(session).Forwarding = chosen;
 
         // A forwarded client may have written over an earlier connection and then send WAIT over this one, so make WAIT cover all entries
         // so far.
-        session.Kept<AgreedEntry>().Index = group.Node?.Execution.Position.Index ?? 0;
+        session.GetState<CommittedPosition>().Index = group.Node?.Execution.Position.Index ?? 0;
         context.Reply.WriteOk();
     }
 }

@@ -15,27 +15,27 @@ internal sealed class ReplicationFeature : Feature
     private Action? _applyRules;
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
-        [.. ReplicaSettingRows.Of(_settings, () => _applyRules?.Invoke()), .. _masterSettings.Rows(configuration), _importSettings.Row];
+        [.. ReplicaSettingDefinitions.Create(_settings, () => _applyRules?.Invoke()), .. _masterSettings.GetDefinitions(configuration), _importSettings.Definition];
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
         var history = new ReplicationHistory();
 
         // A Raft group replicates from a master only for migration, so it protects its data by default. A standalone replica must keep
         // following a restarted master, as in Redis.
-        _settings.ProtectsData ??= server.Configuration.Group.IsOn;
-        if (server.Configuration.Group.IsOn)
+        _settings.ProtectsData ??= server.Configuration.Raft.IsEnabled;
+        if (server.Configuration.Raft.IsEnabled)
         {
             return _settings.Master is null
-                ? new GroupImport(server, _settings, _importSettings, history.Discard).Parts with
+                ? new RaftImport(server, _settings, _importSettings, history.Discard).Parts with
                 {
-                    Sides = [MasterSide.Join(server, history, _masterSettings, _settings, upstream: null)],
+                    AdditionalParts = [MasterSide.Join(server, history, _masterSettings, _settings, upstream: null)],
                 }
                 : throw new ConfigurationException("replicaof cannot be set with raft.enabled yes. Send REPLICAOF to the running group");
         }
 
         var role = new ReplicaRole(server, _settings, new Downstream(history, server.State));
         _applyRules = role.ApplyRules;
-        return role.Parts with { Sides = [MasterSide.Join(server, history, _masterSettings, _settings, role)] };
+        return role.Parts with { AdditionalParts = [MasterSide.Join(server, history, _masterSettings, _settings, role)] };
     }
 }

@@ -10,7 +10,7 @@ internal static class ByteOrderMark
     /// as a library.
     /// </summary>
     /// <exception cref="ScriptException">The code starts with a UTF-8 or UTF-16 byte order mark.</exception>
-    public static void Refuse(ReadOnlySpan<byte> text)
+    public static void ThrowIfPresent(ReadOnlySpan<byte> text)
     {
         if (text is [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..])
         {

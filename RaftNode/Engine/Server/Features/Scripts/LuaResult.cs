@@ -25,13 +25,13 @@ internal static class LuaResult
     /// <param name="value">The script's return value.</param>
     /// <param name="state">The Lua state, which counts execution steps.</param>
     /// <exception cref="ScriptException">The result has too many values or takes too long to traverse.</exception>
-    public static void Look(in LuaValue value, LuaState state)
+    public static void CheckLimits(in LuaValue value, LuaState state)
     {
         var left = MaxValues;
-        Look(value, state, ref left);
+        CheckLimits(value, state, ref left);
     }
 
-    private static void Look(in LuaValue value, LuaState state, ref int left)
+    private static void CheckLimits(in LuaValue value, LuaState state, ref int left)
     {
         state.Step();
         if (--left < 0)
@@ -44,7 +44,7 @@ internal static class LuaResult
             LuaValue key = default;
             while (table.Next(ref key, out var item) == true)
             {
-                Look(item, state, ref left);
+                CheckLimits(item, state, ref left);
             }
         }
     }
@@ -52,10 +52,10 @@ internal static class LuaResult
     /// <summary>Writes a Lua value as a RESP reply.</summary>
     /// <param name="reply">The writer that receives the reply.</param>
     /// <param name="value">The value to write.</param>
-    /// <param name="hasTypes">
+    /// <param name="isResp3">
     /// Whether the script selected RESP3, in which case true and false are written as Booleans instead of 1 and null.
     /// </param>
-    public static void Write(RespWriter reply, in LuaValue value, bool hasTypes)
+    public static void Write(RespWriter reply, in LuaValue value, bool isResp3)
     {
         switch (value.Type)
         {
@@ -65,14 +65,14 @@ internal static class LuaResult
             case LuaType.Number:
                 reply.WriteInteger(LuaCall.ToInteger(value.Number));
                 break;
-            case LuaType.Boolean when hasTypes:
+            case LuaType.Boolean when isResp3:
                 reply.WriteBoolean(!value.IsFalse);
                 break;
             case LuaType.Boolean when !value.IsFalse:
                 reply.WriteInteger(1);
                 break;
             case LuaType.Table:
-                Write(reply, value.As<LuaTable>()!, hasTypes);
+                Write(reply, value.As<LuaTable>()!, isResp3);
                 break;
             default:
                 reply.WriteNull();
@@ -80,19 +80,19 @@ internal static class LuaResult
         }
     }
 
-    private static void Write(RespWriter reply, LuaTable table, bool hasTypes)
+    private static void Write(RespWriter reply, LuaTable table, bool isResp3)
     {
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
             reply.WriteError("ERR reached lua stack limit"u8);
         }
-        else if (TextOf(table[LuaReply.Error]) is { } error)
+        else if (AsString(table[LuaReply.Error]) is { } error)
         {
-            reply.WriteError(Errors.BytesOf(Errors.Repeated(error.Span)));
+            reply.WriteError(Errors.GetBytes(Errors.Quote(error.Span)));
         }
-        else if (TextOf(table[LuaReply.Status]) is { } status)
+        else if (AsString(table[LuaReply.Status]) is { } status)
         {
-            reply.WriteSimpleString(OneLine(status));
+            reply.WriteSimpleString(ToSingleLine(status));
         }
         else if (table[LuaReply.Double] is { IsNumber: true } number)
         {
@@ -100,30 +100,30 @@ internal static class LuaResult
         }
         else if (table[LuaReply.Map].Is<LuaTable>(out var map))
         {
-            WriteMap(reply, map, hasTypes);
+            WriteMap(reply, map, isResp3);
         }
         else if (table[LuaReply.Set].Is<LuaTable>(out var set))
         {
-            WriteSet(reply, set, hasTypes);
+            WriteSet(reply, set, isResp3);
         }
-        else if (TextOf(table[LuaReply.BigNumber]) is { } digits)
+        else if (AsString(table[LuaReply.BigNumber]) is { } digits)
         {
-            reply.WriteBigNumber(OneLine(digits));
+            reply.WriteBigNumber(ToSingleLine(digits));
         }
         else if (table[LuaReply.Verbatim].Is<LuaTable>(out var verbatim)
-            && TextOf(verbatim[LuaReply.Text]) is { } text
-            && TextOf(verbatim[LuaReply.Format]) is { } format)
+            && AsString(verbatim[LuaReply.Text]) is { } text
+            && AsString(verbatim[LuaReply.Format]) is { } format)
         {
             reply.WriteVerbatimString([.. format.Span, (byte)':', .. text.Span]);
         }
         else
         {
-            WriteArray(reply, table, hasTypes);
+            WriteArray(reply, table, isResp3);
         }
     }
 
     /// <summary>Writes a table as an array, stopping at the first nil element.</summary>
-    private static void WriteArray(RespWriter reply, LuaTable table, bool hasTypes)
+    private static void WriteArray(RespWriter reply, LuaTable table, bool isResp3)
     {
         var count = 0;
         while (!table[count + 1].IsNil)
@@ -134,35 +134,35 @@ internal static class LuaResult
         reply.WriteArrayHeader(count);
         for (var i = 1; i <= count; i++)
         {
-            Write(reply, table[i], hasTypes);
+            Write(reply, table[i], isResp3);
         }
     }
 
-    private static void WriteMap(RespWriter reply, LuaTable map, bool hasTypes)
+    private static void WriteMap(RespWriter reply, LuaTable map, bool isResp3)
     {
-        reply.WriteMapHeader(CountOf(map));
+        reply.WriteMapHeader(CountEntries(map));
         LuaValue key = default;
         while (map.Next(ref key, out var value) == true)
         {
-            Write(reply, key, hasTypes);
-            Write(reply, value, hasTypes);
+            Write(reply, key, isResp3);
+            Write(reply, value, isResp3);
         }
     }
 
-    private static void WriteSet(RespWriter reply, LuaTable set, bool hasTypes)
+    private static void WriteSet(RespWriter reply, LuaTable set, bool isResp3)
     {
-        reply.WriteSetHeader(CountOf(set));
+        reply.WriteSetHeader(CountEntries(set));
         LuaValue member = default;
         while (set.Next(ref member, out _) == true)
         {
-            Write(reply, member, hasTypes);
+            Write(reply, member, isResp3);
         }
     }
 
     /// <summary>
     /// Replaces CR and LF with spaces. A line break in a single-line reply would make the client read the rest as another reply.
     /// </summary>
-    private static byte[] OneLine(LuaString text)
+    private static byte[] ToSingleLine(LuaString text)
     {
         var line = text.Span.ToArray();
         line.AsSpan().Replace((byte)'\r', (byte)' ');
@@ -170,7 +170,7 @@ internal static class LuaResult
         return line;
     }
 
-    private static int CountOf(LuaTable table)
+    private static int CountEntries(LuaTable table)
     {
         var count = 0;
         LuaValue key = default;
@@ -182,5 +182,5 @@ internal static class LuaResult
         return count;
     }
 
-    private static LuaString? TextOf(in LuaValue value) => value.As<LuaString>();
+    private static LuaString? AsString(in LuaValue value) => value.As<LuaString>();
 }

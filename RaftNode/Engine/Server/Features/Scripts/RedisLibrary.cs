@@ -14,7 +14,7 @@ namespace RaftNode.Server.Features.Scripts;
 /// </summary>
 internal static class RedisLibrary
 {
-    private const int LeastArgumentsOfLog = 2;
+    private const int MinLogArguments = 2;
 
     /// <summary>Adds the <c>redis</c> library to a Lua state.</summary>
     /// <param name="state">The Lua state.</param>
@@ -27,14 +27,14 @@ internal static class RedisLibrary
         library.Add("pcall", (in call) => call.Return(calls.Execute(call)));
         library.Add("error_reply", static (in call) => call.Return(
             call is { Count: 1 } && call[0].As<LuaString>() is { } text
-                ? WithCode(text.Span)
+                ? CreateErrorReply(text.Span)
                 : Error("wrong number or type of arguments")));
         library.Add("status_reply", static (in call) => call.Return(
             call is { Count: 1 } && call[0].As<LuaString>() is { } text
                 ? new LuaTable { [LuaReply.Status] = text }
                 : Error("wrong number or type of arguments")));
         library.Add("sha1hex", static (in call) => call.Count == 1
-            ? call.Return(LuaString.Of(ScriptCache.HashOf(call.Text(0).Span)))
+            ? call.Return(LuaString.Of(ScriptCache.ComputeHash(call.Text(0).Span)))
             : throw new LuaException(Error("wrong number of arguments")));
         library.Add("setresp", (in call) => SetVersion(call, calls));
         library.Add("log", (in call) => Log(call, log));
@@ -54,7 +54,7 @@ internal static class RedisLibrary
     }
 
     /// <summary>Creates the Lua table that represents an <c>ERR</c> error reply with the given message.</summary>
-    public static LuaTable Error(string message) => ErrorOf(Encoding.UTF8.GetBytes($"ERR {message}"));
+    public static LuaTable Error(string message) => CreateErrorTable(Encoding.UTF8.GetBytes($"ERR {message}"));
 
     private static IEnumerable<(string Name, int Value)> Constants =>
     [
@@ -67,13 +67,13 @@ internal static class RedisLibrary
     /// Creates the error table for <c>redis.error_reply</c>. A single word is treated as a message without an error code and gets the
     /// <c>ERR</c> prefix.
     /// </summary>
-    private static LuaTable WithCode(ReadOnlySpan<byte> text)
+    private static LuaTable CreateErrorReply(ReadOnlySpan<byte> text)
     {
         var words = text is [(byte)'-', ..] ? text[1..] : text;
-        return ErrorOf(words.Contains((byte)' ') ? words : [.. "ERR "u8, .. words]);
+        return CreateErrorTable(words.Contains((byte)' ') ? words : [.. "ERR "u8, .. words]);
     }
 
-    private static LuaTable ErrorOf(ReadOnlySpan<byte> text) => new() { [LuaReply.Error] = LuaString.Of(text) };
+    private static LuaTable CreateErrorTable(ReadOnlySpan<byte> text) => new() { [LuaReply.Error] = LuaString.Of(text) };
 
     private static int Throw(in LuaCall call, in LuaValue reply) =>
         reply.As<LuaTable>() is { } table && !table[LuaReply.Error].IsNil ? throw new LuaException(reply) : call.Return(reply);
@@ -96,7 +96,7 @@ internal static class RedisLibrary
 
     private static int Log(in LuaCall call, ILogger log)
     {
-        if (call.Count < LeastArgumentsOfLog)
+        if (call.Count < MinLogArguments)
         {
             throw new LuaException(Error("redis.log() requires two arguments or more."));
         }
@@ -117,7 +117,7 @@ internal static class RedisLibrary
         var text = new StringBuilder();
         for (var i = 1; i < call.Count; i++)
         {
-            text.Append(i > 1 ? " " : "").Append(LuaThread.TextOf(call[i]));
+            text.Append(i > 1 ? " " : "").Append(LuaThread.ToLuaString(call[i]));
         }
 
         log.ScriptLogged(level, text.ToString());

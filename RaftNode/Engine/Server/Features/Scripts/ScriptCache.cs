@@ -13,31 +13,31 @@ namespace RaftNode.Server.Features.Scripts;
 /// The source code of the scripts added with SCRIPT LOAD. These are kept until SCRIPT FLUSH and are replicated to all nodes of a Raft
 /// group.
 /// </param>
-internal sealed class ScriptCache(ProgramTexts texts)
+internal sealed class ScriptCache(ScriptSources texts)
 {
     /// <summary>
     /// The maximum number of EVAL scripts to cache, as in Redis 7.4 and later. The limit is needed because some applications generate a new
     /// script for each call.
     /// </summary>
-    private const int MaxPassing = 500;
+    private const int MaxEvalScripts = 500;
 
     private readonly Dictionary<string, Script> _loaded = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, LinkedListNode<Script>> _passing = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, LinkedListNode<Script>> _evalScripts = new(StringComparer.Ordinal);
 
     /// <summary>The cached EVAL scripts, ordered from least to most recently used.</summary>
-    private readonly LinkedList<Script> _byUse = new();
+    private readonly LinkedList<Script> _lru = new();
 
     /// <summary>
     /// The script from the last EVAL. The next EVAL often sends the same script, and comparing the source is cheaper than hashing it.
     /// </summary>
     private Script? _latest;
     private long _generation;
-    private long _passingBytes;
+    private long _evalBytes;
 
-    public int Count => Loaded.Count + _passing.Count;
+    public int Count => Loaded.Count + _evalScripts.Count;
 
     /// <summary>Gets the total size of the source code of all cached scripts, in bytes.</summary>
-    public long Bytes => texts.Bytes + _passingBytes;
+    public long Bytes => texts.Bytes + _evalBytes;
 
     /// <summary>
     /// Gets the scripts added with SCRIPT LOAD, keyed by hash. The dictionary is rebuilt if a snapshot has replaced the stored scripts.
@@ -49,9 +49,9 @@ internal sealed class ScriptCache(ProgramTexts texts)
             if (_generation != texts.Generation)
             {
                 _loaded.Clear();
-                foreach (var text in texts.All.Select(StoredScript.TextOf))
+                foreach (var text in texts.All.Select(StoredScript.Decode))
                 {
-                    var script = new Script(HashOf(text), text);
+                    var script = new Script(ComputeHash(text), text);
                     _loaded.Add(script.Hash, script);
                 }
 
@@ -64,7 +64,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
 
     /// <summary>Returns the SHA-1 hash that identifies a script, as lowercase hexadecimal.</summary>
     [SuppressMessage("Security", "CA5350", Justification = "Redis clients identify scripts by SHA-1. The hash isn't used for security.")]
-    public static string HashOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA1.HashData(text));
+    public static string ComputeHash(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA1.HashData(text));
 
     /// <summary>Returns the script with the given hash, ignoring case, or null if it isn't cached.</summary>
     public Script? Find(ReadOnlySpan<byte> hash)
@@ -80,38 +80,38 @@ internal sealed class ScriptCache(ProgramTexts texts)
             return script;
         }
 
-        if (!_passing.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(hash, out var node))
+        if (!_evalScripts.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(hash, out var node))
         {
             return null;
         }
 
-        _byUse.Remove(node);
-        _byUse.AddLast(node);
+        _lru.Remove(node);
+        _lru.AddLast(node);
         return node.Value;
     }
 
     /// <summary>Returns the cached script for an EVAL command, compiling and caching it first if it is new.</summary>
     /// <exception cref="Lua.Syntax.LuaSyntaxException">The source code isn't valid Lua.</exception>
     /// <exception cref="ScriptException">The shebang is invalid.</exception>
-    public Script Take(ReadOnlySpan<byte> text)
+    public Script GetOrCompile(ReadOnlySpan<byte> text)
     {
         if (_latest is { } latest && text.SequenceEqual(latest.Text))
         {
             return latest;
         }
 
-        var hash = HashOf(text);
-        if (Find(hash) is { } known)
+        var hash = ComputeHash(text);
+        if (Find(hash) is { } cached)
         {
-            return _latest = known;
+            return _latest = cached;
         }
 
         var script = _latest = Script.Compile(hash, text);
-        _passing.Add(hash, _byUse.AddLast(script));
-        _passingBytes += text.Length;
-        while (_passing.Count > MaxPassing || (_passingBytes > ProgramTexts.MaxBytes && _passing.Count > 1))
+        _evalScripts.Add(hash, _lru.AddLast(script));
+        _evalBytes += text.Length;
+        while (_evalScripts.Count > MaxEvalScripts || (_evalBytes > ScriptSources.MaxBytes && _evalScripts.Count > 1))
         {
-            Forget(_byUse.First!);
+            Evict(_lru.First!);
         }
 
         return script;
@@ -119,7 +119,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
 
     /// <summary>Adds a script that stays in the cache until SCRIPT FLUSH.</summary>
     /// <param name="text">The source code of the script.</param>
-    /// <param name="isAccepted">
+    /// <param name="isValidated">
     /// Whether the script is being replayed from a log and was therefore already validated. Such a script is compiled when it first runs.
     /// </param>
     /// <param name="isNew">Set to true if the script wasn't already loaded.</param>
@@ -127,26 +127,26 @@ internal sealed class ScriptCache(ProgramTexts texts)
     /// <exception cref="ScriptException">
     /// The shebang is invalid, or the script is rejected, for example because the cache is full.
     /// </exception>
-    public Script Load(ReadOnlySpan<byte> text, bool isAccepted, out bool isNew)
+    public Script Load(ReadOnlySpan<byte> text, bool isValidated, out bool isNew)
     {
-        text = isAccepted ? StoredScript.TextOf(text.ToArray()) : text;
-        var hash = HashOf(text);
+        text = isValidated ? StoredScript.Decode(text.ToArray()) : text;
+        var hash = ComputeHash(text);
         isNew = !Loaded.TryGetValue(hash, out var script);
         if (isNew)
         {
-            if (!isAccepted && texts.Bytes + text.Length > ProgramTexts.MaxBytes)
+            if (!isValidated && texts.Bytes + text.Length > ScriptSources.MaxBytes)
             {
                 throw new ScriptException(
-                    $"ERR the loaded scripts would exceed the limit of {ProgramTexts.MaxBytes >> 20} MB. Use SCRIPT FLUSH to remove them");
+                    $"ERR the loaded scripts would exceed the limit of {ScriptSources.MaxBytes >> 20} MB. Use SCRIPT FLUSH to remove them");
             }
 
-            script = isAccepted ? new Script(hash, text.ToArray()) : Script.Compile(hash, text);
+            script = isValidated ? new Script(hash, text.ToArray()) : Script.Compile(hash, text);
             _loaded.Add(hash, script);
-            texts.Add(StoredScript.Of(script.Text));
+            texts.Add(StoredScript.Encode(script.Text));
             _generation = texts.Generation;
-            if (_passing.TryGetValue(hash, out var node))
+            if (_evalScripts.TryGetValue(hash, out var node))
             {
-                Forget(node);
+                Evict(node);
             }
         }
 
@@ -156,16 +156,16 @@ internal sealed class ScriptCache(ProgramTexts texts)
     public void Clear()
     {
         texts.Clear();
-        _passing.Clear();
-        _byUse.Clear();
+        _evalScripts.Clear();
+        _lru.Clear();
         _latest = null;
-        _passingBytes = 0;
+        _evalBytes = 0;
     }
 
-    private void Forget(LinkedListNode<Script> node)
+    private void Evict(LinkedListNode<Script> node)
     {
-        _passing.Remove(node.Value.Hash);
-        _byUse.Remove(node);
-        _passingBytes -= node.Value.Text.Length;
+        _evalScripts.Remove(node.Value.Hash);
+        _lru.Remove(node);
+        _evalBytes -= node.Value.Text.Length;
     }
 }

@@ -28,12 +28,12 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     }
 
     /// <summary>Gets whether memory usage exceeded the limit when the current command started.</summary>
-    public bool IsMemoryShort => server.Memory.IsShort;
+    public bool IsOutOfMemory => server.Memory.IsOverLimit;
 
     /// <summary>
     /// Returns an error if the server's replication state doesn't allow a script with these flags to start, or null otherwise.
     /// </summary>
-    public string? RefusalByRole(Session session, ScriptFlags flags) => server.Services.Guards.JudgeScript(
+    public string? CheckRole(Session session, ScriptFlags flags) => server.Services.Guards.CheckScript(
         session,
         CommandFlags.Loading
         | (flags.HasFlag(ScriptFlags.Declared) && !flags.HasFlag(ScriptFlags.NoWrites) ? CommandFlags.Write : CommandFlags.None)
@@ -42,7 +42,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     /// <summary>
     /// Sends the request that starts a script to MONITOR clients, so that it appears before the commands that the script calls.
     /// </summary>
-    public void Announce(CommandContext context) =>
+    public void NotifyMonitors(CommandContext context) =>
         server.Services.Observer.Executed?.Invoke((Session)context.Client, context.Request, []);
 
     /// <summary>Allows a script to call commands on behalf of a client until <see cref="End"/> is called.</summary>
@@ -78,19 +78,19 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
             return RedisLibrary.Error("Please specify at least one argument for this redis lib call");
         }
 
-        if (!TryTake(call))
+        if (!TryBuildRequest(call))
         {
             return RedisLibrary.Error("Lua redis lib command arguments must be strings or integers");
         }
 
         var request = _request.Request;
-        if (ProblemOf(request) is { } problem)
+        if (Validate(request) is { } message)
         {
-            return Refuse(request, problem);
+            return Reject(request, message);
         }
 
         _reply.Clear();
-        server.Services.Dispatcher.ExecuteWithin(_session, request, _reply);
+        server.Services.Dispatcher.ExecuteNested(_session, request, _reply);
         if (_reply.IsOverflowed)
         {
             return RedisLibrary.Error("The reply is too long for a script");
@@ -102,16 +102,16 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     /// <summary>Implements <c>redis.acl_check_cmd</c>, which returns whether the script's ACL user may run a command.</summary>
     public bool MayExecute(in LuaCall call)
     {
-        if (_session is null || call.Count == 0 || !TryTake(call) || server.Services.Commands.Find(_request.Request) is not { } command)
+        if (_session is null || call.Count == 0 || !TryBuildRequest(call) || server.Services.Commands.Find(_request.Request) is not { } command)
         {
             throw new LuaException(RedisLibrary.Error("Invalid command passed to redis.acl_check_cmd()"));
         }
 
-        return server.Services.Permissions.Judge(_session, command, _request.Request) is null;
+        return server.Services.Permissions.Check(_session, command, _request.Request) is null;
     }
 
     /// <summary>Builds a request from the arguments of a Lua call. Returns false if an argument isn't a string or a number.</summary>
-    private bool TryTake(in LuaCall call)
+    private bool TryBuildRequest(in LuaCall call)
     {
         _request.Clear();
         for (var i = 0; i < call.Count; i++)
@@ -141,9 +141,9 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     }
 
     /// <summary>Creates the error table for a rejected command and records the rejection in the error and command statistics.</summary>
-    private LuaTable Refuse(in RespRequest request, string problem)
+    private LuaTable Reject(in RespRequest request, string message)
     {
-        var error = RedisLibrary.Error(problem);
+        var error = RedisLibrary.Error(message);
         error[LuaReply.IsCounted] = true;
         server.Errors.Add(error[LuaReply.Error].As<LuaString>()!.Span);
         if (server.Services.Commands.Find(request) is { } command)
@@ -154,7 +154,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         return error;
     }
 
-    private string? ProblemOf(in RespRequest request)
+    private string? Validate(in RespRequest request)
     {
         if (server.Services.Commands.Find(request) is not { } command)
         {
@@ -178,7 +178,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
 
         if (command.Name.StartsWith("xread", StringComparison.Ordinal) && ReadOptions.HasBlock(request))
         {
-            return $"{Errors.Repeated(request[0])} command is not allowed with BLOCK option from scripts";
+            return $"{Errors.Quote(request[0])} command is not allowed with BLOCK option from scripts";
         }
 
         return _isReadOnly && CommandUse.MayChangeData(command.Flags)

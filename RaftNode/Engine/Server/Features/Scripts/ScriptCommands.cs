@@ -8,8 +8,8 @@ namespace RaftNode.Server.Features.Scripts;
 /// </summary>
 /// <param name="cache">The script cache.</param>
 /// <param name="engine">The engine that runs the scripts.</param>
-/// <param name="isOfGroup">Whether this server is in a Raft group, where SCRIPT LOAD and SCRIPT FLUSH are replicated like writes.</param>
-internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, bool isOfGroup)
+/// <param name="isRaftEnabled">Whether this server is in a Raft group, where SCRIPT LOAD and SCRIPT FLUSH are replicated like writes.</param>
+internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, bool isRaftEnabled)
 {
     public const CommandFlags RunFlags =
         CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.SkipMonitor | CommandFlags.MayReplicate | CommandFlags.NoMandatoryKeys;
@@ -18,7 +18,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     public const string Difference =
         "A script that exceeds `busy-reply-threshold` is aborted. Redis instead replies `BUSY` to other clients until it is killed.";
 
-    public const string DifferenceOfKill =
+    public const string KillDifference =
         "Always replies `NOTBUSY`, because no other commands run during a script. A script that runs too long is aborted automatically.";
 
     private const string Complexity = "Depends on the script that is executed.";
@@ -27,8 +27,8 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     /// <summary>The argument index of the first key, which follows the script and <c>numkeys</c>.</summary>
     private const int FirstKey = 3;
 
-    private readonly CommandFlags _readsAtLeader = isOfGroup ? CommandFlags.ReadOnly : CommandFlags.None;
-    private readonly CommandFlags _changesAtLeader = isOfGroup ? CommandFlags.MayReplicate : CommandFlags.None;
+    private readonly CommandFlags _readsAtLeader = isRaftEnabled ? CommandFlags.ReadOnly : CommandFlags.None;
+    private readonly CommandFlags _changesAtLeader = isRaftEnabled ? CommandFlags.MayReplicate : CommandFlags.None;
 
     private static readonly string[] OnAllNodes = ["request_policy:all_nodes", "response_policy:all_succeeded"];
 
@@ -49,26 +49,26 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         "    Prints this help.",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("eval", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunText(context, isReadOnly: false))
+        new("eval", -3, RunFlags, GetKeySpecification(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunText(context, isReadOnly: false))
         {
             Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity,
             Arguments = $"script:string {RunArguments}", Difference = Difference,
-            OnlyReads = static (in request, _) => Shebang.DeclaresNoWrites(request[1]),
+            IsReadOnlyRequest = static (in request, _) => Shebang.DeclaresNoWrites(request[1]),
         },
-        new("eval_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => RunText(context, isReadOnly: true))
+        new("eval_ro", -3, ReadFlags, GetKeySpecification(KeyUse.ReadOnly | KeyUse.Access), context => RunText(context, isReadOnly: true))
         {
             Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity,
             Arguments = $"script:string {RunArguments}", Difference = Difference,
         },
-        new("evalsha", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunHash(context, isReadOnly: false))
+        new("evalsha", -3, RunFlags, GetKeySpecification(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunHash(context, isReadOnly: false))
         {
             Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity,
             Arguments = $"sha1:string {RunArguments}", Difference = Difference,
-            OnlyReads = (in request, _) => cache.Find(request[1]) is { } script && script.Flags.HasFlag(ScriptFlags.NoWrites),
+            IsReadOnlyRequest = (in request, _) => cache.Find(request[1]) is { } script && script.Flags.HasFlag(ScriptFlags.NoWrites),
         },
-        new("evalsha_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => RunHash(context, isReadOnly: true))
+        new("evalsha_ro", -3, ReadFlags, GetKeySpecification(KeyUse.ReadOnly | KeyUse.Access), context => RunHash(context, isReadOnly: true))
         {
             Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity,
             Arguments = $"sha1:string {RunArguments}", Difference = Difference,
@@ -79,29 +79,29 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
             Categories = AclCategories.None,
             Subcommands =
             [
-                Row("exists", -3, Exists) with
+                Define("exists", -3, Exists) with
                 {
                     Flags = CommandFlags.NoScript | _readsAtLeader, Summary = "Check existence of scripts in the script cache.",
                     Complexity = "O(N) where N is the number of scripts to check", Arguments = "sha1:string...",
                     Tips = ["request_policy:all_shards", "response_policy:agg_logical_and"],
                 },
-                Row("flush", -2, Flush) with
+                Define("flush", -2, Flush) with
                 {
                     Flags = CommandFlags.NoScript | _changesAtLeader, Summary = "Remove all the scripts from the script cache.",
                     Complexity = "O(N) where N is the number of cached scripts", Arguments = "[ASYNC | SYNC]", Tips = OnAllNodes,
                 },
-                Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
+                Define("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
                 {
                     Summary = "Show helpful text about the different subcommands", Since = "5.0.0",
                     Flags = CommandFlags.Loading | CommandFlags.Stale,
                 },
-                Row("kill", 2, static context => context.Fail("NOTBUSY No scripts in execution right now."u8)) with
+                Define("kill", 2, static context => context.Fail("NOTBUSY No scripts in execution right now."u8)) with
                 {
                     Summary = "Kill the script currently in execution.", Flags = CommandFlags.NoScript | CommandFlags.AllowBusy,
                     Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
-                    Difference = DifferenceOfKill,
+                    Difference = KillDifference,
                 },
-                Row("load", 3, Load) with
+                Define("load", 3, Load) with
                 {
                     Summary = "Load the specified Lua script into the script cache.",
                     Complexity = "O(N) where N is the length of the script in bytes",
@@ -109,7 +109,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
                     Difference = "In a Raft group, this command and SCRIPT FLUSH are writes that run on the leader. "
                         + "CLIENT PAUSE WRITE delays them.",
                 },
-                Row("show", 3, Show) with
+                Define("show", 3, Show) with
                 {
                     Summary = "Get the source of a script in the script cache.", Since = "8.0.0", Arguments = "sha1:string",
                     Flags = CommandFlags.NoScript | CommandFlags.Stale | _readsAtLeader, Difference = "This is a Valkey command.",
@@ -119,7 +119,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     ];
 
     /// <summary>Returns the key specification for a command that runs a script or a function.</summary>
-    public static KeySpecification Keys(KeyUse use) => new(KeyRange.CountedAt(FirstKey - 1) with
+    public static KeySpecification GetKeySpecification(KeyUse use) => new(KeyRange.CountedAt(FirstKey - 1) with
     {
         Use = use,
         Note = use.HasFlag(KeyUse.ReadWrite) ? "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE" : null,
@@ -129,7 +129,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     /// Checks that <c>numkeys</c> isn't negative and doesn't exceed the number of arguments. Otherwise, replies with an error and returns
     /// false.
     /// </summary>
-    public static bool HasKeys(CommandContext context, long keyCount)
+    public static bool CheckKeyCount(CommandContext context, long keyCount)
     {
         if (keyCount > context.Count - FirstKey)
         {
@@ -143,21 +143,21 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         return keyCount >= 0 && keyCount <= context.Count - FirstKey;
     }
 
-    private static Command Row(string name, int arity, CommandMethod method) =>
-        new($"script|{name}", arity, CommandFlags.NoScript, KeySpecification.None, method)
+    private static Command Define(string name, int arity, CommandHandler handler) =>
+        new($"script|{name}", arity, CommandFlags.NoScript, KeySpecification.None, handler)
     {
         Summary = "", Since = "2.6.0", Complexity = "O(1)",
     };
 
     private void RunText(CommandContext context, bool isReadOnly)
     {
-        engine.Announce(context);
-        Run(context, Compile(context, 1, cache.Take), isReadOnly);
+        engine.NotifyMonitors(context);
+        Run(context, Compile(context, 1, cache.GetOrCompile), isReadOnly);
     }
 
     private void RunHash(CommandContext context, bool isReadOnly)
     {
-        engine.Announce(context);
+        engine.NotifyMonitors(context);
         Run(context, Find(context), isReadOnly);
     }
 
@@ -165,8 +165,8 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     {
         if (script is not null
             && context.TryReadInteger(FirstKey - 1, out var keyCount)
-            && HasKeys(context, keyCount)
-            && IsCompiled(context, script))
+            && CheckKeyCount(context, keyCount)
+            && EnsureCompiled(context, script))
         {
             engine.Run(context, script, FirstKey, (int)keyCount, isReadOnly);
         }
@@ -187,7 +187,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     /// Ensures that a script is compiled, or replies with an error and returns false. A script from a log or snapshot is compiled on first
     /// use and may have been accepted by a different server version.
     /// </summary>
-    private static bool IsCompiled(CommandContext context, Script script) => Compile(context, 1, text =>
+    private static bool EnsureCompiled(CommandContext context, Script script) => Compile(context, 1, text =>
     {
         _ = script.Prototype;
         return script;
@@ -200,13 +200,13 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         {
             return compile(context[argument]);
         }
-        catch (LuaSyntaxException problem)
+        catch (LuaSyntaxException exception)
         {
-            context.Fail($"ERR Error compiling script (new function): {problem.Message}");
+            context.Fail($"ERR Error compiling script (new function): {exception.Message}");
         }
-        catch (ScriptException problem)
+        catch (ScriptException exception)
         {
-            context.Fail(problem.Message);
+            context.Fail(exception.Message);
         }
 
         return null;
@@ -222,12 +222,12 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         }
 
         context.Reply.WriteBulkString(script.Hash);
-        if (isNew && isOfGroup)
+        if (isNew && isRaftEnabled)
         {
             var effect = context.Propagation.Add(3);
             effect.WriteBulkString("SCRIPT"u8);
             effect.WriteBulkString("LOAD"u8);
-            effect.WriteBulkString(StoredScript.Of(script.Text));
+            effect.WriteBulkString(StoredScript.Encode(script.Text));
         }
     }
 
@@ -262,7 +262,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
         cache.Clear();
         context.Reply.WriteOk();
-        if (isOfGroup)
+        if (isRaftEnabled)
         {
             context.Propagation.Add(context.Count).WriteStrings(context.Request);
         }

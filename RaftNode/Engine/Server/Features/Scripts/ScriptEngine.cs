@@ -27,13 +27,13 @@ internal sealed class ScriptEngine
     /// The time limit for loading a function library, in milliseconds, as in Redis. It is short because a library's top-level code only
     /// registers functions.
     /// </summary>
-    private const long LongestLoadMilliseconds = 500;
+    private const long LoadTimeoutMilliseconds = 500;
 
     private readonly LuaState _state = new();
     private readonly ScriptCalls _calls;
     private readonly ScriptSettings _settings;
     private readonly TimeProvider _time;
-    private readonly Func<LuaValue, LuaValue> _describe;
+    private readonly Func<LuaValue, LuaValue> _errorHandler;
     private long _startedAt;
     private long _allocatedAtStart;
 
@@ -44,27 +44,27 @@ internal sealed class ScriptEngine
     private long? _memoryAtStart;
 
     /// <summary>The time limit for the library that is being loaded, in milliseconds, or 0 if no library is being loaded.</summary>
-    private long _longestLoad;
+    private long _loadTimeout;
 
     public ScriptEngine(ScriptCalls calls, ScriptSettings settings, TimeProvider time, ILogger log)
     {
         (_calls, _settings, _time) = (calls, settings, time);
-        _describe = Describe;
-        _state.Interrupt = EndIfTooMuch;
+        _errorHandler = AddErrorLocation;
+        _state.Interrupt = EnforceLimits;
         StandardLibraries.AddTo(_state, new ScriptRandom());
         RedisLibrary.AddTo(_state, calls, log);
         _state.Globals.Add("pcall", static (in call) => CallProtected(call));
-        Protect(_state.Globals);
+        MakeReadOnly(_state.Globals);
         _state.Globals.Metatable = new LuaTable();
         _state.Globals.Metatable.Add("__index", static (in call) =>
-            throw call.Error($"Script attempted to access nonexistent global variable '{LuaThread.TextOf(call[1])}'"));
+            throw call.Error($"Script attempted to access nonexistent global variable '{LuaThread.ToLuaString(call[1])}'"));
         _state.Globals.Metatable.IsReadOnly = true;
     }
 
     public LuaState State => _state;
 
-    /// <inheritdoc cref="ScriptCalls.Announce"/>
-    public void Announce(CommandContext context) => _calls.Announce(context);
+    /// <inheritdoc cref="ScriptCalls.NotifyMonitors"/>
+    public void NotifyMonitors(CommandContext context) => _calls.NotifyMonitors(context);
 
     /// <summary>Runs a script and writes its result as the reply to the current command.</summary>
     /// <param name="context">The command, whose keys and arguments follow <c>numkeys</c>.</param>
@@ -74,8 +74,8 @@ internal sealed class ScriptEngine
     /// <param name="isReadOnly">Whether the script is prevented from modifying data.</param>
     public void Run(CommandContext context, Script script, int firstKey, int keyCount, bool isReadOnly)
     {
-        _state.Globals[Keys] = TableOf(context, firstKey, firstKey + keyCount);
-        _state.Globals[Arguments] = TableOf(context, firstKey + keyCount, context.Count);
+        _state.Globals[Keys] = CreateTable(context, firstKey, firstKey + keyCount);
+        _state.Globals[Arguments] = CreateTable(context, firstKey + keyCount, context.Count);
         Run(context, script.Hash, _state.Load(script.Prototype), script.Flags, isReadOnly);
         _state.Globals[Keys] = _state.Globals[Arguments] = default;
     }
@@ -85,7 +85,7 @@ internal sealed class ScriptEngine
     /// </summary>
     public void Run(CommandContext context, Function function, int firstKey, int keyCount, bool isReadOnly)
     {
-        var (keys, arguments) = (TableOf(context, firstKey, firstKey + keyCount), TableOf(context, firstKey + keyCount, context.Count));
+        var (keys, arguments) = (CreateTable(context, firstKey, firstKey + keyCount), CreateTable(context, firstKey + keyCount, context.Count));
         Run(context, function.Name, function.Body, function.Flags, isReadOnly, keys, arguments);
     }
 
@@ -96,7 +96,7 @@ internal sealed class ScriptEngine
     public void Load(LuaClosure code, bool hasLimit)
     {
         Begin();
-        _longestLoad = hasLimit ? LongestLoadMilliseconds : long.MaxValue;
+        _loadTimeout = hasLimit ? LoadTimeoutMilliseconds : long.MaxValue;
         try
         {
             if (!_state.Main.TryCall(code, static error => error, out var result))
@@ -108,7 +108,7 @@ internal sealed class ScriptEngine
         }
         finally
         {
-            _longestLoad = 0;
+            _loadTimeout = 0;
             End();
         }
     }
@@ -117,9 +117,9 @@ internal sealed class ScriptEngine
         CommandContext context, string name, LuaFunction function, ScriptFlags flags, bool isReadOnly,
         params ReadOnlySpan<LuaValue> arguments)
     {
-        if ((ProblemOf(flags, isReadOnly) ?? _calls.RefusalByRole((Session)context.Client, flags)) is { } problem)
+        if ((CheckFlags(flags, isReadOnly) ?? _calls.CheckRole((Session)context.Client, flags)) is { } rejection)
         {
-            context.Fail(problem);
+            context.Fail(rejection);
             return;
         }
 
@@ -127,14 +127,14 @@ internal sealed class ScriptEngine
         Begin();
         try
         {
-            if (_state.Main.TryCall(function, _describe, out var result, arguments))
+            if (_state.Main.TryCall(function, _errorHandler, out var result, arguments))
             {
-                Answer(context, result);
+                Reply(context, result);
             }
             else
             {
                 var error = result.As<LuaTable>()!;
-                Fail(context, error, TextOf(error, name));
+                Fail(context, error, FormatError(error, name));
             }
         }
         catch (ScriptException end)
@@ -149,23 +149,23 @@ internal sealed class ScriptEngine
     }
 
     /// <summary>Returns an error if a script's declared flags don't allow it to run now, or null otherwise.</summary>
-    private string? ProblemOf(ScriptFlags flags, bool isReadOnly) =>
+    private string? CheckFlags(ScriptFlags flags, bool isReadOnly) =>
         !flags.HasFlag(ScriptFlags.Declared) || flags.HasFlag(ScriptFlags.NoWrites) ? null
         : isReadOnly ? "ERR Can not execute a script with write flag using *_ro command."
-        : _calls.IsMemoryShort && !flags.HasFlag(ScriptFlags.AllowOutOfMemory)
+        : _calls.IsOutOfMemory && !flags.HasFlag(ScriptFlags.AllowOutOfMemory)
             ? "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"
         : null;
 
-    private void Answer(CommandContext context, in LuaValue result)
+    private void Reply(CommandContext context, in LuaValue result)
     {
         if (result.Is<LuaTable>(out var table) && table[LuaReply.Error].Is<LuaString>(out var error))
         {
-            Fail(context, table, Errors.Repeated(error.Span));
+            Fail(context, table, Errors.Quote(error.Span));
         }
         else
         {
-            LuaResult.Look(result, _state);
-            LuaResult.Write(context.Reply, result, hasTypes: _calls.Version == RespVersion.Resp3);
+            LuaResult.CheckLimits(result, _state);
+            LuaResult.Write(context.Reply, result, isResp3: _calls.Version == RespVersion.Resp3);
         }
     }
 
@@ -180,7 +180,7 @@ internal sealed class ScriptEngine
         }
         else
         {
-            context.FailWithin(text);
+            context.FailNested(text);
         }
     }
 
@@ -198,7 +198,7 @@ internal sealed class ScriptEngine
         _state.Main.Reset();
     }
 
-    private static LuaTable TableOf(CommandContext context, int first, int end)
+    private static LuaTable CreateTable(CommandContext context, int first, int end)
     {
         var table = new LuaTable(end - first);
         for (var i = first; i < end; i++)
@@ -210,7 +210,7 @@ internal sealed class ScriptEngine
     }
 
     /// <summary>Makes a table and its nested tables read-only, so that a script can't modify state that later scripts see.</summary>
-    private static void Protect(LuaTable table)
+    private static void MakeReadOnly(LuaTable table)
     {
         if (table.IsReadOnly)
         {
@@ -223,7 +223,7 @@ internal sealed class ScriptEngine
         {
             if (value.Is<LuaTable>(out var inner))
             {
-                Protect(inner);
+                MakeReadOnly(inner);
             }
         }
     }
@@ -233,12 +233,12 @@ internal sealed class ScriptEngine
     {
         call.Any(0);
         var thread = call.Thread;
-        var isGood = thread.TryCall(call.First, call.Count - 1);
-        if (!isGood && thread[call.First].Is<LuaTable>(out var error))
+        var succeeded = thread.TryCall(call.First, call.Count - 1);
+        if (!succeeded && thread[call.First].Is<LuaTable>(out var error))
         {
             // If the error table has no message, return the table followed by nil, as Redis does.
             var text = error[LuaReply.Error];
-            if (LuaThread.TextOf(text) is null)
+            if (LuaThread.ToLuaString(text) is null)
             {
                 thread.Push(text);
             }
@@ -248,13 +248,13 @@ internal sealed class ScriptEngine
             }
         }
 
-        return BaseLibrary.ReturnOutcome(call, isGood);
+        return BaseLibrary.ReturnOutcome(call, succeeded);
     }
 
     /// <summary>Converts an error to a table, if necessary, and adds the source name and line number where it was raised.</summary>
-    private LuaValue Describe(LuaValue error)
+    private LuaValue AddErrorLocation(LuaValue error)
     {
-        var (script, line) = _state.Current.PlaceOfError;
+        var (script, line) = _state.Current.ErrorLocation;
         if (!error.Is<LuaTable>(out var table))
         {
             table = RedisLibrary.Error(BaseLibrary.ToText(_state.Main, error).As<LuaString>()?.ToString() ?? "");
@@ -265,35 +265,35 @@ internal sealed class ScriptEngine
         return table;
     }
 
-    private static string TextOf(LuaTable error, string name)
+    private static string FormatError(LuaTable error, string name)
     {
         var text = error[LuaReply.Error].As<LuaString>();
-        return $"{Errors.Repeated((text ?? LuaString.Of("ERR unknown error"u8)).Span)} script: {name}, "
-            + $"on {error[Source].As<LuaString>()}:{LuaThread.TextOf(error[Line])}.";
+        return $"{Errors.Quote((text ?? LuaString.Of("ERR unknown error"u8)).Span)} script: {name}, "
+            + $"on {error[Source].As<LuaString>()}:{LuaThread.ToLuaString(error[Line])}.";
     }
 
-    private void EndIfTooMuch()
+    private void EnforceLimits()
     {
         _memoryAtStart ??= GC.GetTotalMemory(forceFullCollection: false) - (GC.GetAllocatedBytesForCurrentThread() - _allocatedAtStart);
 
         // Check again after a garbage collection, so that garbage doesn't count toward the limit.
-        if (HasTakenTooMuch(isCollected: false) && HasTakenTooMuch(isCollected: true))
+        if (IsOverMemoryLimit(forceCollection: false) && IsOverMemoryLimit(forceCollection: true))
         {
             throw new ScriptException(
                 $"ERR the script was aborted because it used over {MaxMemoryBytes >> 20} MB of memory. Its writes were not rolled back");
         }
 
-        if (_longestLoad > 0)
+        if (_loadTimeout > 0)
         {
-            if (_time.GetElapsedTime(_startedAt).TotalMilliseconds > _longestLoad)
+            if (_time.GetElapsedTime(_startedAt).TotalMilliseconds > _loadTimeout)
             {
                 throw new ScriptException("ERR Error registering functions: ERR FUNCTION LOAD timeout");
             }
         }
-        else if (_settings.LongestMilliseconds > 0 && _time.GetElapsedTime(_startedAt).TotalMilliseconds > _settings.LongestMilliseconds)
+        else if (_settings.TimeoutMilliseconds > 0 && _time.GetElapsedTime(_startedAt).TotalMilliseconds > _settings.TimeoutMilliseconds)
         {
             throw new ScriptException(
-                $"ERR the script was aborted because it ran longer than busy-reply-threshold ({_settings.LongestMilliseconds} ms). "
+                $"ERR the script was aborted because it ran longer than busy-reply-threshold ({_settings.TimeoutMilliseconds} ms). "
                 + "Its writes were not rolled back");
         }
     }
@@ -302,7 +302,7 @@ internal sealed class ScriptEngine
     /// Returns whether the running script has exceeded the memory limit. Both this thread's allocations and the heap growth must exceed the
     /// limit, because other threads also grow the heap, especially in a test process.
     /// </summary>
-    private bool HasTakenTooMuch(bool isCollected) =>
+    private bool IsOverMemoryLimit(bool forceCollection) =>
         GC.GetAllocatedBytesForCurrentThread() - _allocatedAtStart > MaxMemoryBytes
-        && GC.GetTotalMemory(isCollected) - _memoryAtStart > MaxMemoryBytes;
+        && GC.GetTotalMemory(forceCollection) - _memoryAtStart > MaxMemoryBytes;
 }

@@ -13,22 +13,22 @@ internal sealed class ScriptsFeature : Feature
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
         Setting.Number(
-            "busy-reply-threshold", () => _settings.LongestMilliseconds, value => _settings.LongestMilliseconds = value, 0, long.MaxValue),
+            "busy-reply-threshold", () => _settings.TimeoutMilliseconds, value => _settings.TimeoutMilliseconds = value, 0, long.MaxValue),
     ];
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
-        var isOfGroup = server.Configuration.Group.IsOn;
-        var cache = new ScriptCache(isOfGroup ? server.State.Scripts : new ProgramTexts());
+        var isRaftEnabled = server.Configuration.Raft.IsEnabled;
+        var cache = new ScriptCache(isRaftEnabled ? server.State.Scripts : new ScriptSources());
         var engine = new ScriptEngine(new ScriptCalls(server, _settings), _settings, server.Time, server.Log);
 
         // As in Redis, functions use a separate Lua state, so they are isolated from EVAL scripts.
         var functionEngine = new ScriptEngine(new ScriptCalls(server, _settings), _settings, server.Time, server.Log);
         var libraries = new FunctionLibraries(functionEngine, server.State.Libraries, server.Log);
-        var functions = new FunctionCommands(libraries, functionEngine, server.Configuration.Rdb, isOfGroup);
+        var functions = new FunctionCommands(libraries, functionEngine, server.Configuration.Rdb, isRaftEnabled);
         return new FeatureParts
         {
-            Commands = CommandGroup.Scripting.Of(new ScriptCommands(cache, engine, isOfGroup).Rows, functions.Rows),
+            Commands = CommandGroup.Scripting.Of(new ScriptCommands(cache, engine, isRaftEnabled).Definitions, functions.Definitions),
             Debugging =
             [
                 new DebugSubcommand(

@@ -54,7 +54,7 @@ internal static class Shebang
     ];
 
     /// <summary>Returns the flag with the given name, or null if the name is unknown.</summary>
-    public static ScriptFlags? FlagOf(string name)
+    public static ScriptFlags? FindFlag(string name)
     {
         foreach (var (known, flag) in FlagNames)
         {
@@ -68,14 +68,14 @@ internal static class Shebang
     }
 
     /// <summary>Returns a script's shebang line without the line feed, or an empty span if the script has no shebang.</summary>
-    public static ReadOnlySpan<byte> LineOf(ReadOnlySpan<byte> script) =>
+    public static ReadOnlySpan<byte> GetLine(ReadOnlySpan<byte> script) =>
         script.StartsWith("#!"u8) ? script[..Math.Max(0, script.IndexOf((byte)'\n'))] : [];
 
     /// <summary>
     /// Returns whether a script declares the <c>no-writes</c> flag. A substring search is enough because a shebang that contains this text
     /// anywhere else is invalid.
     /// </summary>
-    public static bool DeclaresNoWrites(ReadOnlySpan<byte> script) => LineOf(script).IndexOf("no-writes"u8) >= 0;
+    public static bool DeclaresNoWrites(ReadOnlySpan<byte> script) => GetLine(script).IndexOf("no-writes"u8) >= 0;
 
     /// <summary>Parses the shebang line of a script.</summary>
     /// <returns>
@@ -116,7 +116,7 @@ internal static class Shebang
 
             foreach (var flag in option[FlagsOption.Length..].Split(',', StringSplitOptions.RemoveEmptyEntries))
             {
-                flags |= FlagOf(flag) ?? throw new ScriptException($"ERR Unexpected flag in script shebang: {flag}");
+                flags |= FindFlag(flag) ?? throw new ScriptException($"ERR Unexpected flag in script shebang: {flag}");
             }
         }
 

@@ -13,11 +13,11 @@ internal static class StoredScript
     /// <summary>
     /// The marker byte that is prefixed to a script whose shebang older versions can't parse. No valid script starts with this character.
     /// </summary>
-    private const byte Mark = (byte)'!';
+    private const byte Marker = (byte)'!';
 
-    private static readonly SearchValues<byte> UnknownToOlder = SearchValues.Create("\r\t\v\f\"'"u8);
+    private static readonly SearchValues<byte> UnsupportedByOlderVersions = SearchValues.Create("\r\t\v\f\"'"u8);
 
-    public static byte[] Of(byte[] text) => Shebang.LineOf(text).ContainsAny(UnknownToOlder) ? [Mark, .. text] : text;
+    public static byte[] Encode(byte[] text) => Shebang.GetLine(text).ContainsAny(UnsupportedByOlderVersions) ? [Marker, .. text] : text;
 
-    public static byte[] TextOf(byte[] stored) => stored is [Mark, .. var text] ? text : stored;
+    public static byte[] Decode(byte[] stored) => stored is [Marker, .. var text] ? text : stored;
 }

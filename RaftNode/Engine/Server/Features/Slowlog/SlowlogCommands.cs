@@ -3,11 +3,11 @@ using RaftNode.Commands;
 namespace RaftNode.Server.Features.Slowlog;
 
 /// <summary>Implements the SLOWLOG command. See https://redis.io/docs/latest/commands/slowlog-get/</summary>
-internal sealed class SlowlogCommands(SlowCommands slow)
+internal sealed class SlowlogCommands(SlowlogBuffer slow)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.Loading | CommandFlags.Stale;
 
-    private const int UsualCount = 10;
+    private const int DefaultCount = 10;
 
     private static readonly string[] Help =
     [
@@ -25,7 +25,7 @@ internal sealed class SlowlogCommands(SlowCommands slow)
         "    Prints this help.",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("slowlog", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
@@ -73,7 +73,7 @@ internal sealed class SlowlogCommands(SlowCommands slow)
             return;
         }
 
-        long count = UsualCount;
+        long count = DefaultCount;
         if (context.Count == 3)
         {
             var error = "ERR count should be greater than or equal to -1"u8;
@@ -93,11 +93,11 @@ internal sealed class SlowlogCommands(SlowCommands slow)
         context.Reply.WriteArrayHeader(shown);
         foreach (var command in slow.All.Take(shown))
         {
-            Answer(context, command);
+            WriteEntry(context, command);
         }
     }
 
-    private static void Answer(CommandContext context, SlowCommand command)
+    private static void WriteEntry(CommandContext context, SlowlogEntry command)
     {
         context.Reply.WriteArrayHeader(6);
         context.Reply.WriteInteger(command.Id);

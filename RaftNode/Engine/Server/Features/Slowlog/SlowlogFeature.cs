@@ -6,7 +6,7 @@ namespace RaftNode.Server.Features.Slowlog;
 /// <summary>Provides the slow log, which records commands that exceed an execution time threshold.</summary>
 internal sealed class SlowlogFeature : Feature
 {
-    private readonly SlowCommands _commands = new();
+    private readonly SlowlogBuffer _commands = new();
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
@@ -16,11 +16,11 @@ internal sealed class SlowlogFeature : Feature
         Setting.Number("slowlog-max-len", () => _commands.MaxCount, value => _commands.MaxCount = value, 0, long.MaxValue),
     ];
 
-    public override FeatureParts Join(ServerContext server) => new()
+    public override FeatureParts Attach(ServerContext server) => new()
     {
-        Commands = CommandGroup.Server.Of(new SlowlogCommands(_commands).Rows),
+        Commands = CommandGroup.Server.Of(new SlowlogCommands(_commands).Definitions),
 
         // Start recording only after the data has loaded, so that commands replayed from the AOF don't appear in the slow log.
-        Open = () => server.Meter.TookLong = _commands.Add,
+        Open = () => server.Meter.OnSlowCommand = _commands.Add,
     };
 }

@@ -10,13 +10,13 @@ internal sealed class TlsFeature : Feature
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
-        .. new TlsSettingRows(configuration.Server).OfContext.Select(row => row with { Activate = Activate }),
-        .. new TlsSettingRows(configuration.Server).Announced,
+        .. new TlsSettingDefinitions(configuration.Server).ContextSettings.Select(definition => definition with { Activate = Activate }),
+        .. new TlsSettingDefinitions(configuration.Server).AnnouncedPorts,
         Setting.Number("tls-auto-reload-interval", () => _reloadSeconds, value => _reloadSeconds = value, 0, int.MaxValue),
-        Setting.Flag("http-tls", () => configuration.Http.UsesTls, value => configuration.Http.UsesTls = value) with { IsFixed = true },
+        Setting.Flag("http-tls", () => configuration.Http.UsesTls, value => configuration.Http.UsesTls = value) with { IsImmutable = true },
     ];
 
-    public override FeatureParts Join(ServerContext server)
+    public override FeatureParts Attach(ServerContext server)
     {
         // Load the certificates now, because the HTTPS listener starts before the features are opened.
         var loader = _loader = new TlsLoader(server);

@@ -12,7 +12,7 @@ internal sealed class TlsLoader(ServerCore server)
 {
     private Task<TlsContext?>? _reload;
     private long _checkedAt;
-    private string? _loggedProblem;
+    private string? _loggedError;
 
     /// <summary>Applies the TLS settings. If an error occurs, the current configuration stays in effect.</summary>
     /// <exception cref="TlsException">A setting or a file is invalid.</exception>
@@ -20,7 +20,7 @@ internal sealed class TlsLoader(ServerCore server)
     public void Load()
     {
         var context = Read(server.Configuration);
-        server.Settings.MovingTls(server.Settings.Tls.Port);
+        server.Settings.RebindTls(server.Settings.Tls.Port);
 
         // Discard any reload that started with the previous settings, so that it can't overwrite the new context.
         _reload = null;
@@ -34,14 +34,14 @@ internal sealed class TlsLoader(ServerCore server)
         {
             Load();
         }
-        catch (TlsException problem)
+        catch (TlsException error)
         {
-            server.Log.CertificatesNotLoaded(problem.Message);
-            throw new SettingException($"Unable to update TLS configuration. {problem.Message.ReplaceLineEndings(" ")}");
+            server.Log.CertificatesNotLoaded(error.Message);
+            throw new SettingException($"Unable to update TLS configuration. {error.Message.ReplaceLineEndings(" ")}");
         }
-        catch (SocketException problem)
+        catch (SocketException error)
         {
-            throw new SettingException($"Unable to listen on this port. {problem.Message}");
+            throw new SettingException($"Unable to listen on this port. {error.Message}");
         }
     }
 
@@ -67,30 +67,30 @@ internal sealed class TlsLoader(ServerCore server)
 
     private Task<TlsContext?> ReadIfChangedAsync(TlsFiles used) => Task.Run(() =>
     {
-        var files = new TlsFiles(used.Settings, used.Folder);
+        var files = new TlsFiles(used.Settings, used.BaseDirectory);
         return files.HasSameContent(used) ? null : new TlsContext(files, server.Time.GetUtcNow());
     });
 
     private void Complete(Task<TlsContext?> reload)
     {
-        var problem = reload.Exception?.InnerException!.Message;
-        if (problem is null && reload.Result is { } renewed)
+        var error = reload.Exception?.InnerException!.Message;
+        if (error is null && reload.Result is { } renewed)
         {
             Use(renewed);
         }
-        else if (problem is not null && problem != _loggedProblem)
+        else if (error is not null && error != _loggedError)
         {
-            server.Log.CertificatesNotLoaded(problem);
+            server.Log.CertificatesNotLoaded(error);
         }
 
-        _loggedProblem = problem;
+        _loggedError = error;
     }
 
     private TlsContext? Read(ServerConfiguration configuration)
     {
         var settings = configuration.Server.Tls;
-        var dialsMembers = configuration.Group.IsOn && configuration.Server.PrefersTls;
-        if (settings.Port == 0 && dialsMembers)
+        var connectsToPeers = configuration.Raft.IsEnabled && configuration.Server.PrefersTls;
+        if (settings.Port == 0 && connectsToPeers)
         {
             throw new TlsException("tls-cluster and tls-replication require tls-port, which followers use to connect to the leader");
         }
@@ -100,11 +100,11 @@ internal sealed class TlsLoader(ServerCore server)
             return null;
         }
 
-        var files = new TlsFiles(settings, Path.GetFullPath(configuration.Snapshots.Folder));
-        var verifies = dialsMembers || settings is { Port: > 0, ClientCertificates: not ClientCertificates.NotAsked };
-        return verifies && files.Authorities.Count == 0
+        var files = new TlsFiles(settings, Path.GetFullPath(configuration.Snapshots.DirectoryPath));
+        var verifies = connectsToPeers || settings is { Port: > 0, ClientCertificates: not ClientCertificates.NotRequested };
+        return verifies && files.CaFiles.Count == 0
             ? throw new TlsException("Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or "
-                + $"tls-auth-clients are enabled{(dialsMembers ? ", or when a Raft node has port set to 0" : "")}!")
+                + $"tls-auth-clients are enabled{(connectsToPeers ? ", or when a Raft node has port set to 0" : "")}!")
             : new TlsContext(files, server.Time.GetUtcNow());
     }
 
@@ -116,9 +116,9 @@ internal sealed class TlsLoader(ServerCore server)
             server.Log.CertificatesLoaded(certificate.Subject, certificate.SerialNumber, $"{certificate.NotAfter.ToUniversalTime():u}");
         }
 
-        foreach (var problem in context?.Credentials.Skipped ?? [])
+        foreach (var error in context?.Credentials.Skipped ?? [])
         {
-            server.Log.AuthoritySkipped(problem);
+            server.Log.AuthoritySkipped(error);
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class TraceCommand(CommandSpans spans)
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast
         | CommandFlags.SkipMonitor | CommandFlags.SkipSlowlog | CommandFlags.NoQueue | CommandFlags.WhileSubscribed | CommandFlags.AnyUser;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("raft.trace", 2, Flags, KeySpecification.None, Trace)
         {

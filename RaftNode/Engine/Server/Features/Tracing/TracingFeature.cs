@@ -10,12 +10,12 @@ internal sealed class TracingFeature : Feature
     [
         Setting.Number(
             "trace-spans-per-second", () => configuration.Spans.MaxPerSecond, value => configuration.Spans.MaxPerSecond = (int)value, 0,
-            SpanSettings.MostPerSecond),
+            SpanSettings.MaxPerSecondLimit),
     ];
 
-    public override FeatureParts Join(ServerContext server) => new()
+    public override FeatureParts Attach(ServerContext server) => new()
     {
-        Commands = CommandGroup.Connection.Of(new TraceCommand(server.Spans).Rows),
+        Commands = CommandGroup.Connection.Of(new TraceCommand(server.Spans).Definitions),
         Tick = server.Spans.Tick,
     };
 }

@@ -34,7 +34,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
         {
             Summary = "Forget about all watched keys", Since = "2.2.0", Complexity = "O(1)",
         },
-        new("watch", -2, Flags | CommandFlags.Stale | CommandFlags.AllowBusy, KeySpecification.All.For(KeyUse.ReadOnly), Watch)
+        new("watch", -2, Flags | CommandFlags.Stale | CommandFlags.AllowBusy, KeySpecification.All.WithUse(KeyUse.ReadOnly), Watch)
         {
             Summary = "Watch the given keys to determine execution of the MULTI/EXEC block", Since = "2.2.0",
             Complexity = "O(1) for every key",
@@ -77,7 +77,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
             return;
         }
 
-        var hasChanged = session.Kept<KeyWatch>().IsBroken || watched.HasExpired(session, context.Databases);
+        var hasChanged = session.GetState<KeyWatch>().IsBroken || watched.HasExpired(session, context.Databases);
         session.EndTransaction();
         if (hasChanged && !transaction.HasFailed)
         {
@@ -98,19 +98,19 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
             return;
         }
 
-        for (var i = 1; i < context.Count && !session.Kept<KeyWatch>().IsBroken; i++)
+        for (var i = 1; i < context.Count && !session.GetState<KeyWatch>().IsBroken; i++)
         {
             watched.Watch(session, context.Database, context[i]);
         }
 
         // Treat WATCH as a read. It detects only later changes, so a subsequent read on another Raft node must see all earlier changes.
-        session.TellsOfData = true;
+        session.RevealsData = true;
         context.Reply.WriteOk();
     }
 
     private static void Unwatch(CommandContext context)
     {
-        ((Session)context.Client).Kept<KeyWatch>().End();
+        ((Session)context.Client).GetState<KeyWatch>().End();
         context.Reply.WriteOk();
     }
 }

@@ -5,9 +5,9 @@ namespace RaftNode.Server.Features.Transactions;
 /// <summary>Provides MULTI/EXEC transactions and optimistic locking with WATCH.</summary>
 internal sealed class TransactionsFeature : Feature
 {
-    public override FeatureParts Join(ServerContext server) => new()
+    public override FeatureParts Attach(ServerContext server) => new()
     {
-        Commands = CommandGroup.Transactions.Of(new TransactionCommands(new WatchedKeys(server.News), server).Rows),
+        Commands = CommandGroup.Transactions.Of(new TransactionCommands(new WatchedKeys(server.KeyspaceEvents), server).Rows),
         Forget = static session => session.EndTransaction(),
     };
 }

@@ -10,19 +10,19 @@ namespace RaftNode.Server.Features.Transactions;
 /// Tracks the keys that clients are watching, so that EXEC runs only if those keys are unchanged. See
 /// https://redis.io/docs/latest/commands/watch/
 /// </summary>
-/// <param name="news">The source of key events. This class subscribes to it only while a key is being watched.</param>
-internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
+/// <param name="events">The source of key events. This class subscribes to it only while a key is being watched.</param>
+internal sealed class WatchedKeys(KeyspaceEvents events) : IKeyObserver
 {
-    private static readonly List<Mark> NoMarks = [];
+    private static readonly List<WatchEntry> NoWatches = [];
 
-    private readonly Dictionary<int, Dictionary<byte[], List<Mark>>> _databases = [];
+    private readonly Dictionary<int, Dictionary<byte[], List<WatchEntry>>> _databases = [];
     private readonly Dictionary<Session, List<(int Database, byte[] Key)>> _sessions = [];
 
     public void Watch(Session session, Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         if (!_databases.TryGetValue(keyspace.Number, out var keys))
         {
-            _databases[keyspace.Number] = keys = new Dictionary<byte[], List<Mark>>(BytesComparer.Instance);
+            _databases[keyspace.Number] = keys = new Dictionary<byte[], List<WatchEntry>>(BytesComparer.Instance);
         }
 
         var name = key.ToArray();
@@ -36,14 +36,14 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
             return;
         }
 
-        watches.Add(new Mark(session) { IsExpired = keyspace.PresenceOf(key) == KeyPresence.Expired });
+        watches.Add(new WatchEntry(session) { IsExpired = keyspace.GetPresence(key) == KeyPresence.Expired });
         if (!_sessions.TryGetValue(session, out var watched))
         {
             _sessions[session] = watched = [];
-            session.Kept<KeyWatch>().Begin(() => Forget(session));
+            session.GetState<KeyWatch>().Begin(() => UnwatchAll(session));
             if (_sessions.Count == 1)
             {
-                news.Follow(this);
+                events.Subscribe(this);
             }
         }
 
@@ -51,7 +51,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
     }
 
     /// <summary>Removes all of a client's watches.</summary>
-    private void Forget(Session session)
+    private void UnwatchAll(Session session)
     {
         if (!_sessions.Remove(session, out var watched))
         {
@@ -60,7 +60,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
 
         if (_sessions.Count == 0)
         {
-            news.Unfollow(this);
+            events.Unsubscribe(this);
         }
 
         foreach (var (database, key) in watched)
@@ -77,9 +77,9 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
     /// <summary>Marks the clients that are watching a modified key, so that their next EXEC fails.</summary>
     public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer)
     {
-        foreach (var watch in MarksOf(keyspace, key))
+        foreach (var watch in GetWatches(keyspace, key))
         {
-            watch.Session.Kept<KeyWatch>().IsBroken = true;
+            watch.Session.GetState<KeyWatch>().IsBroken = true;
         }
     }
 
@@ -88,9 +88,9 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
     /// </summary>
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
-        foreach (var watch in MarksOf(keyspace, key))
+        foreach (var watch in GetWatches(keyspace, key))
         {
-            watch.Become(KeyPresence.Expired, KeyPresence.Missing);
+            watch.OnReplacing(KeyPresence.Expired, KeyPresence.Missing);
         }
     }
 
@@ -106,10 +106,10 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
 
         foreach (var (key, watches) in keys)
         {
-            var (before, after) = (keyspace.PresenceOf(key), other?.PresenceOf(key) ?? KeyPresence.Missing);
+            var (before, after) = (keyspace.GetPresence(key), other?.GetPresence(key) ?? KeyPresence.Missing);
             foreach (var watch in watches)
             {
-                watch.Become(before, after);
+                watch.OnReplacing(before, after);
             }
         }
     }
@@ -117,17 +117,17 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
     /// <summary>Returns whether any key that a client is watching has expired since the client started watching it.</summary>
     public bool HasExpired(Session session, IReadOnlyList<Keyspace> databases) =>
         _sessions.TryGetValue(session, out var watched) && watched.Exists(name =>
-            databases[name.Database].PresenceOf(name.Key) == KeyPresence.Expired
+            databases[name.Database].GetPresence(name.Key) == KeyPresence.Expired
             && _databases[name.Database][name.Key].Exists(watch => watch.Session == session && !watch.IsExpired));
 
-    private List<Mark> MarksOf(Keyspace keyspace, ReadOnlySpan<byte> key) =>
+    private List<WatchEntry> GetWatches(Keyspace keyspace, ReadOnlySpan<byte> key) =>
         _databases.TryGetValue(keyspace.Number, out var keys)
             && keys.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out var watches)
             ? watches
-            : NoMarks;
+            : NoWatches;
 
     /// <summary>Represents one client's watch on a key.</summary>
-    private sealed class Mark(Session session)
+    private sealed class WatchEntry(Session session)
     {
         public Session Session { get; } = session;
 
@@ -141,7 +141,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
         /// Handles a key that is about to be removed or replaced without a write command. The watch is invalidated unless the key is
         /// logically missing both before and after.
         /// </summary>
-        public void Become(KeyPresence before, KeyPresence after)
+        public void OnReplacing(KeyPresence before, KeyPresence after)
         {
             if ((IsExpired || before == KeyPresence.Missing) && after != KeyPresence.Live)
             {
@@ -149,7 +149,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
             }
             else
             {
-                Session.Kept<KeyWatch>().IsBroken = true;
+                Session.GetState<KeyWatch>().IsBroken = true;
             }
         }
     }

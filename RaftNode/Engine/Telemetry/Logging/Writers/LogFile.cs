@@ -17,9 +17,9 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
         {
             Append(lines);
         }
-        catch (UnauthorizedAccessException problem)
+        catch (UnauthorizedAccessException exception)
         {
-            throw new IOException(problem.Message, problem);
+            throw new IOException(exception.Message, exception);
         }
     }
 
@@ -35,7 +35,7 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
             if (settings.MaxFileBytes > 0 && file.Length > 0 && file.Length + lines.Length > settings.MaxFileBytes)
             {
                 file.Dispose();
-                PutAside();
+                Rotate();
                 file = Open();
             }
 
@@ -50,13 +50,13 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
     /// <summary>Opens the file for appending, while allowing other processes to read, move or delete it.</summary>
     private FileStream Open() => new(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
-    private void PutAside()
+    private void Rotate()
     {
         for (var number = settings.MaxOldFiles - 1; number >= 1; number--)
         {
-            if (File.Exists(OldPath(number)))
+            if (File.Exists(GetRotatedPath(number)))
             {
-                File.Move(OldPath(number), OldPath(number + 1), overwrite: true);
+                File.Move(GetRotatedPath(number), GetRotatedPath(number + 1), overwrite: true);
             }
         }
 
@@ -66,9 +66,9 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
         }
         else
         {
-            File.Move(path, OldPath(1), overwrite: true);
+            File.Move(path, GetRotatedPath(1), overwrite: true);
         }
     }
 
-    private string OldPath(int number) => $"{path}.{number}";
+    private string GetRotatedPath(int number) => $"{path}.{number}";
 }

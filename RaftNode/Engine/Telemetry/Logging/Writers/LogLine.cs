@@ -29,31 +29,31 @@ internal static class LogLine
     /// <param name="id">The event ID.</param>
     /// <param name="message">The formatted message.</param>
     /// <param name="values">The named values in the message, or null if there are none.</param>
-    /// <param name="problem">The related exception, or null.</param>
+    /// <param name="exception">The related exception, or null.</param>
     public static byte[] Format(
         DateTimeOffset time,
         LogVerbosity verbosity,
         EventId id,
         string message,
         IReadOnlyList<KeyValuePair<string, object?>>? values,
-        Exception? problem)
+        Exception? exception)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, Options))
         {
             json.WriteStartObject();
             json.WriteString("time"u8, time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
-            json.WriteString("level"u8, LogVerbosities.WordOf(verbosity));
+            json.WriteString("level"u8, LogVerbosities.GetName(verbosity));
             if (id.Name is { } name)
             {
                 json.WriteString("event"u8, name);
             }
 
-            json.WriteString("message"u8, Shortened(message));
+            json.WriteString("message"u8, Truncate(message));
             WriteData(json, values ?? []);
-            if (problem is not null)
+            if (exception is not null)
             {
-                json.WriteString("exception"u8, problem.ToString());
+                json.WriteString("exception"u8, exception.ToString());
             }
 
             json.WriteEndObject();
@@ -109,13 +109,13 @@ internal static class LogLine
                 json.WriteBooleanValue(flag);
                 break;
             default:
-                json.WriteStringValue(Shortened(value.ToString() ?? ""));
+                json.WriteStringValue(Truncate(value.ToString() ?? ""));
                 break;
         }
     }
 
     /// <summary>Truncates a string to the maximum length without splitting a surrogate pair.</summary>
-    private static string Shortened(string text)
+    private static string Truncate(string text)
     {
         if (text.Length <= MaxTextCharacters)
         {

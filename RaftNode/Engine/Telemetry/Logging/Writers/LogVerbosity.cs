@@ -18,7 +18,7 @@ internal enum LogVerbosity
 internal static class LogVerbosities
 {
     /// <summary>Gets the names of the log levels, as used in the <c>loglevel</c> setting and in log output.</summary>
-    public static IReadOnlyList<(string Word, LogVerbosity Value)> Words { get; } =
+    public static IReadOnlyList<(string Word, LogVerbosity Value)> Names { get; } =
     [
         ("debug", LogVerbosity.Debug),
         ("verbose", LogVerbosity.Verbose),
@@ -30,7 +30,7 @@ internal static class LogVerbosities
     /// <summary>
     /// Converts a .NET log level to a Redis log level. Error and Critical map to warning, which is the highest level in Redis.
     /// </summary>
-    public static LogVerbosity Of(LogLevel level) => level switch
+    public static LogVerbosity FromLogLevel(LogLevel level) => level switch
     {
         LogLevel.Trace => LogVerbosity.Debug,
         LogLevel.Debug => LogVerbosity.Verbose,
@@ -38,5 +38,5 @@ internal static class LogVerbosities
         _ => LogVerbosity.Warning,
     };
 
-    public static string WordOf(LogVerbosity verbosity) => Words[(int)verbosity].Word;
+    public static string GetName(LogVerbosity verbosity) => Names[(int)verbosity].Word;
 }

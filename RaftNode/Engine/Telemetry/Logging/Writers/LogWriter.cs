@@ -13,7 +13,7 @@ internal sealed class LogWriter : IDisposable
     /// The maximum number of queued lines. A line is usually a few hundred bytes and at most a few thousand, so a full queue uses little
     /// memory.
     /// </summary>
-    private const int MaxWaitingLines = 4096;
+    private const int MaxQueuedLines = 4096;
 
     /// <summary>
     /// The target size of a batch, in bytes. Lines are batched because writing them one at a time can't keep up with heavy logging.
@@ -24,19 +24,19 @@ internal sealed class LogWriter : IDisposable
     /// The maximum time to wait for queued lines to be written on shutdown, so that a blocked target doesn't prevent the process from
     /// exiting.
     /// </summary>
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly BlockingCollection<byte[]> _lines = new(MaxWaitingLines);
+    private readonly BlockingCollection<byte[]> _lines = new(MaxQueuedLines);
     private readonly ArrayBufferWriter<byte> _batch = new(BatchBytes);
-    private readonly Func<long, byte[]> _lineOfLost;
+    private readonly Func<long, byte[]> _formatDropped;
     private Thread? _thread;
-    private int _waitingInBatch;
+    private int _linesInBatch;
     private long _lost;
-    private long _lostTold;
+    private long _lostReported;
 
     /// <summary>Initializes a writer that queues lines until <see cref="Start"/> is called.</summary>
-    /// <param name="lineOfLost">A function that formats the line that reports the number of dropped lines.</param>
-    public LogWriter(Func<long, byte[]> lineOfLost) => _lineOfLost = lineOfLost;
+    /// <param name="formatDropped">A function that formats the line that reports the number of dropped lines.</param>
+    public LogWriter(Func<long, byte[]> formatDropped) => _formatDropped = formatDropped;
 
     /// <summary>Gets the number of lines dropped since startup.</summary>
     public long LostLines => Interlocked.Read(ref _lost);
@@ -61,7 +61,7 @@ internal sealed class LogWriter : IDisposable
     public void Dispose()
     {
         _lines.CompleteAdding();
-        if (_thread?.Join(EndPatience) != false)
+        if (_thread?.Join(ShutdownTimeout) != false)
         {
             _lines.Dispose();
         }
@@ -71,20 +71,20 @@ internal sealed class LogWriter : IDisposable
     {
         foreach (var line in _lines.GetConsumingEnumerable())
         {
-            Take(line);
+            AddToBatch(line);
             while (_batch.WrittenCount < BatchBytes && _lines.TryTake(out var next))
             {
-                Take(next);
+                AddToBatch(next);
             }
 
             Write(target);
         }
     }
 
-    private void Take(byte[] line)
+    private void AddToBatch(byte[] line)
     {
         _batch.Write(line);
-        _waitingInBatch++;
+        _linesInBatch++;
     }
 
     /// <summary>
@@ -93,22 +93,22 @@ internal sealed class LogWriter : IDisposable
     private void Write(ILogTarget target)
     {
         var lost = LostLines;
-        if (lost > _lostTold)
+        if (lost > _lostReported)
         {
-            _batch.Write(_lineOfLost(lost - _lostTold));
+            _batch.Write(_formatDropped(lost - _lostReported));
         }
 
         try
         {
             target.Write(_batch.WrittenSpan);
-            _lostTold = lost;
+            _lostReported = lost;
         }
         catch (IOException)
         {
-            Interlocked.Add(ref _lost, _waitingInBatch);
+            Interlocked.Add(ref _lost, _linesInBatch);
         }
 
         _batch.ResetWrittenCount();
-        _waitingInBatch = 0;
+        _linesInBatch = 0;
     }
 }

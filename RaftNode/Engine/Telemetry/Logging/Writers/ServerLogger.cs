@@ -16,19 +16,19 @@ internal sealed class ServerLogger : ILogger, IDisposable
     {
         _settings = settings;
         _time = time;
-        _writer = new LogWriter(LineOfLost);
+        _writer = new LogWriter(FormatDropped);
     }
 
     /// <summary>Gets or sets an additional logger that receives the same messages, or null.</summary>
-    public ILogger? Also { get; set; }
+    public ILogger? Secondary { get; set; }
 
     /// <summary>Gets the number of log lines that were dropped.</summary>
     public long LostLines => _writer.LostLines;
 
     /// <summary>Starts writing to the configured log file or to standard output.</summary>
-    /// <param name="folder">The base directory for a relative log file path.</param>
+    /// <param name="directory">The base directory for a relative log file path.</param>
     /// <exception cref="IOException">The log file can't be written.</exception>
-    public void Start(string folder)
+    public void Start(string directory)
     {
         if (_settings.File.Length == 0)
         {
@@ -36,20 +36,20 @@ internal sealed class ServerLogger : ILogger, IDisposable
             return;
         }
 
-        var file = new LogFile(Path.Combine(folder, _settings.File), _settings);
+        var file = new LogFile(Path.Combine(directory, _settings.File), _settings);
         try
         {
             file.Check();
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            throw new IOException($"logfile {_settings.File}: {problem.Message}", problem);
+            throw new IOException($"logfile {_settings.File}: {exception.Message}", exception);
         }
 
         _writer.Start(file);
     }
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None && LogVerbosities.Of(logLevel) >= _settings.Verbosity;
+    public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None && LogVerbosities.FromLogLevel(logLevel) >= _settings.Verbosity;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
@@ -64,24 +64,24 @@ internal sealed class ServerLogger : ILogger, IDisposable
 
         var values = state as IReadOnlyList<KeyValuePair<string, object?>>;
         _writer.Add(
-            LogLine.Format(_time.GetUtcNow(), LogVerbosities.Of(logLevel), eventId, formatter(state, exception), values, exception));
-        Also?.Log(logLevel, eventId, state, exception, formatter);
+            LogLine.Format(_time.GetUtcNow(), LogVerbosities.FromLogLevel(logLevel), eventId, formatter(state, exception), values, exception));
+        Secondary?.Log(logLevel, eventId, state, exception, formatter);
     }
 
     /// <summary>Logs an unhandled exception and flushes the log, because the process is about to exit.</summary>
-    public void CrashedBy(Exception? problem)
+    public void LogCrash(Exception? exception)
     {
-        this.Crashed(problem);
+        this.Crashed(exception);
         Dispose();
     }
 
     public void Dispose() => _writer.Dispose();
 
-    private byte[] LineOfLost(long count) => LogLine.Format(
+    private byte[] FormatDropped(long count) => LogLine.Format(
         _time.GetUtcNow(),
         LogVerbosity.Warning,
         new EventId(0, "LinesLost"),
         $"Dropped {count} log lines because the log output was too slow or could not be written",
         [new("Count", count)],
-        problem: null);
+        exception: null);
 }

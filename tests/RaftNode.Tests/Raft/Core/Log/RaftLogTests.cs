@@ -7,7 +7,7 @@ public sealed class RaftLogTests
 {
     /// <summary>Compares the log with a plain list of entries across random append, truncate, compact and release operations.</summary>
     [Fact]
-    public void It_is_a_list_of_which_the_beginning_is_gone()
+    public void The_log_matches_a_list_model_under_random_operations()
     {
         for (var seed = 0; seed < 200; seed++)
         {
@@ -21,33 +21,33 @@ public sealed class RaftLogTests
     }
 
     [Fact]
-    public void The_highest_common_position_is_the_last_one_of_a_term_that_both_can_have()
+    public void The_last_possible_match_is_bounded_by_both_term_and_index()
     {
         var log = new RaftLog(new Model(0));
         log.Reset(new LogPosition(2, 10));
         foreach (var (term, index) in ((long, long)[])[(2, 11), (4, 12), (4, 13), (7, 14)])
         {
-            log.Append(TestMember.Entry(term, index));
+            log.Append(TestNode.Entry(term, index));
         }
 
-        Assert.Equal(new LogPosition(4, 13), log.HighestCommon(new LogPosition(6, 20)));
-        Assert.Equal(new LogPosition(4, 12), log.HighestCommon(new LogPosition(4, 12)));
-        Assert.Equal(new LogPosition(2, 11), log.HighestCommon(new LogPosition(3, 14)));
-        Assert.Equal(new LogPosition(2, 10), log.HighestCommon(new LogPosition(9, 10)));
-        Assert.True(log.HighestCommon(new LogPosition(1, 13)).Index < 10);
-        Assert.Equal(new LogPosition(1, 3), log.HighestCommon(new LogPosition(1, 3)));
+        Assert.Equal(new LogPosition(4, 13), log.FindLastPossibleMatch(new LogPosition(6, 20)));
+        Assert.Equal(new LogPosition(4, 12), log.FindLastPossibleMatch(new LogPosition(4, 12)));
+        Assert.Equal(new LogPosition(2, 11), log.FindLastPossibleMatch(new LogPosition(3, 14)));
+        Assert.Equal(new LogPosition(2, 10), log.FindLastPossibleMatch(new LogPosition(9, 10)));
+        Assert.True(log.FindLastPossibleMatch(new LogPosition(1, 13)).Index < 10);
+        Assert.Equal(new LogPosition(1, 3), log.FindLastPossibleMatch(new LogPosition(1, 3)));
     }
 
     [Fact]
-    public void What_does_not_follow_ends_the_member()
+    public void An_out_of_sequence_operation_violates_an_invariant()
     {
         var log = new RaftLog(new Model(0));
         log.Reset(new LogPosition(2, 10));
 
-        Assert.Throws<InvariantException>(() => log.Append(TestMember.Entry(2, 12)));
-        Assert.Throws<InvariantException>(() => log.Append(TestMember.Entry(1, 11)));
+        Assert.Throws<InvariantException>(() => log.Append(TestNode.Entry(2, 12)));
+        Assert.Throws<InvariantException>(() => log.Append(TestNode.Entry(1, 11)));
         Assert.Throws<InvariantException>(() => log.TruncateFrom(10));
-        Assert.Throws<InvariantException>(() => log.PositionOf(9));
+        Assert.Throws<InvariantException>(() => log.GetPosition(9));
     }
 
     /// <summary>A reference model that keeps every entry that was appended and not truncated. It also acts as the log's disk.</summary>
@@ -79,7 +79,7 @@ public sealed class RaftLogTests
             if (number < 14)
             {
                 var term = Last == 0 ? 1 : _entries[^1].Term;
-                var entry = TestMember.Entry(term + (_random.Next(5) / 4), Last + 1, new string('a', _random.Next(100)));
+                var entry = TestNode.Entry(term + (_random.Next(5) / 4), Last + 1, new string('a', _random.Next(100)));
                 _entries.Add(entry);
                 _log.Append(entry);
             }
@@ -102,12 +102,12 @@ public sealed class RaftLogTests
 
         public void Check()
         {
-            Assert.Equal((PositionOf(_start), PositionOf(Last)), (_log.Start, _log.Last));
+            Assert.Equal((GetPosition(_start), GetPosition(Last)), (_log.Start, _log.Last));
             for (var index = _start; index <= Last; index++)
             {
-                Assert.Equal(PositionOf(index), _log.PositionOf(index));
-                Assert.True(_log.Has(PositionOf(index)));
-                Assert.False(_log.Has(PositionOf(index) with { Term = 99 }));
+                Assert.Equal(GetPosition(index), _log.GetPosition(index));
+                Assert.True(_log.Has(GetPosition(index)));
+                Assert.False(_log.Has(GetPosition(index) with { Term = 99 }));
             }
 
             if (Last > _start)
@@ -119,6 +119,6 @@ public sealed class RaftLogTests
             }
         }
 
-        private LogPosition PositionOf(long index) => index == 0 ? LogPosition.Origin : _entries[(int)index - 1].Position;
+        private LogPosition GetPosition(long index) => index == 0 ? LogPosition.Origin : _entries[(int)index - 1].Position;
     }
 }

@@ -22,16 +22,16 @@ public sealed class HostAndPortTests
     [InlineData("host:+1")]
     [InlineData("two words:1")]
     [InlineData("bell\a:1")]
-    public void Another_text_is_no_address(string text) => Assert.Null(HostAndPort.Parse(text));
+    public void An_invalid_address_is_rejected(string text) => Assert.Null(HostAndPort.Parse(text));
 
     [Fact]
-    public void A_host_is_no_longer_than_a_name_in_DNS()
+    public void A_host_name_is_limited_to_255_characters()
     {
         Assert.NotNull(HostAndPort.Parse($"{new string('a', 255)}:1"));
         Assert.Null(HostAndPort.Parse($"{new string('a', 256)}:1"));
     }
 
     [Fact]
-    public void An_IPv6_address_is_written_in_brackets_but_for_replies_of_Redis() =>
+    public void An_IPv6_address_is_formatted_with_brackets_except_in_Redis_replies() =>
         Assert.Equal(("[::1]:1", "::1:1"), (new HostAndPort("::1", 1).ToString(), new HostAndPort("::1", 1).Unbracketed));
 }

@@ -4,7 +4,7 @@ namespace RaftNode.Tests.Raft.Core.Membership;
 
 public sealed class MemberSetCodecTests
 {
-    private static readonly MemberSet Three = MemberSet.Of(
+    private static readonly MemberSet Three = MemberSet.Create(
         [
             new Member(3, new HostAndPort("::1", 7003), new HostAndPort("localhost", 6003), MemberRole.Learner),
             new Member(1, new HostAndPort("one", 7001), new HostAndPort("one", 6001), MemberRole.Voter),
@@ -13,22 +13,22 @@ public sealed class MemberSetCodecTests
         [7, 5]);
 
     [Fact]
-    public void Members_come_back_as_they_were_written()
+    public void A_membership_round_trips()
     {
         Assert.Equal(Three, MemberSetCodec.Decode(MemberSetCodec.Encode(Three)));
         Assert.Equal(MemberSet.Empty, MemberSetCodec.Decode(MemberSetCodec.Encode(MemberSet.Empty)));
     }
 
     [Fact]
-    public void The_bytes_never_change()
+    public void The_binary_format_is_stable()
     {
-        var one = MemberSet.Of([new Member(1, new HostAndPort("a", 2), new HostAndPort("b", 3), MemberRole.Voter)], [9]);
+        var one = MemberSet.Create([new Member(1, new HostAndPort("a", 2), new HostAndPort("b", 3), MemberRole.Voter)], [9]);
 
         Assert.Equal("010100010000000000000001010061020001006203000100" + "0900000000000000", Convert.ToHexString(MemberSetCodec.Encode(one)));
     }
 
     [Fact]
-    public void Bytes_that_are_cut_off_are_refused_wherever()
+    public void Truncated_data_is_rejected_at_every_length()
     {
         var bytes = MemberSetCodec.Encode(Three);
 
@@ -36,7 +36,7 @@ public sealed class MemberSetCodecTests
     }
 
     [Fact]
-    public void Garbage_gives_a_clear_error_and_never_another()
+    public void Corrupt_data_throws_only_FormatException()
     {
         var random = new Random(1);
         var good = MemberSetCodec.Encode(Three);
@@ -44,9 +44,9 @@ public sealed class MemberSetCodecTests
         {
             var bytes = good.ToArray();
             bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-            var problem = Record.Exception(() => MemberSetCodec.Decode(bytes));
+            var error = Record.Exception(() => MemberSetCodec.Decode(bytes));
 
-            Assert.True(problem is null or FormatException, $"{problem}");
+            Assert.True(error is null or FormatException, $"{error}");
         }
     }
 
@@ -57,16 +57,16 @@ public sealed class MemberSetCodecTests
     [InlineData("010000000000", "unexpected trailing bytes")]
     public void The_error_says_what_is_wrong(string bytes, string expected)
     {
-        var problem = Assert.Throws<FormatException>(() => MemberSetCodec.Decode(Convert.FromHexString(bytes)));
+        var error = Assert.Throws<FormatException>(() => MemberSetCodec.Decode(Convert.FromHexString(bytes)));
 
-        Assert.Contains(expected, problem.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_host_that_could_not_be_read_again_is_not_written()
+    public void Encoding_rejects_an_address_that_could_not_be_decoded()
     {
-        var longName = MemberSet.Of([new Member(1, new HostAndPort(new string('a', 256), 1), new HostAndPort("b", 3), MemberRole.Voter)]);
-        var port = MemberSet.Of([new Member(1, new HostAndPort("a", 65536), new HostAndPort("b", 3), MemberRole.Voter)]);
+        var longName = MemberSet.Create([new Member(1, new HostAndPort(new string('a', 256), 1), new HostAndPort("b", 3), MemberRole.Voter)]);
+        var port = MemberSet.Create([new Member(1, new HostAndPort("a", 65536), new HostAndPort("b", 3), MemberRole.Voter)]);
 
         Assert.Throws<ArgumentException>(() => MemberSetCodec.Encode(longName));
         Assert.Throws<ArgumentException>(() => MemberSetCodec.Encode(port));

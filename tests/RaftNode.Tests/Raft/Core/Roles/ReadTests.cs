@@ -9,106 +9,106 @@ public sealed class ReadTests
     [Fact]
     public void A_read_waits_for_a_round_of_heartbeats_that_began_after_it()
     {
-        var member = Established();
-        member.Wait(60);
-        var before = member.TakeSent<HeartbeatRequest>()[^1].Round;
-        member.Read(7);
-        Assert.True(member.TakeSent<HeartbeatRequest>()[^1].Round > before);
-        member.Receive(new HeartbeatReply(2, 1, member.Raft.Term, before));
-        Assert.Empty(member.Reads);
-        member.Receive(new HeartbeatReply(2, 1, member.Raft.Term, before + 1));
+        var node = CreateEstablishedLeader();
+        node.Wait(60);
+        var before = node.TakeSent<HeartbeatRequest>()[^1].Round;
+        node.Read(7);
+        Assert.True(node.TakeSent<HeartbeatRequest>()[^1].Round > before);
+        node.Receive(new HeartbeatReply(2, 1, node.Raft.Term, before));
+        Assert.Empty(node.Reads);
+        node.Receive(new HeartbeatReply(2, 1, node.Raft.Term, before + 1));
 
-        Assert.Equal(new ReadOutcome(7, IsConfirmed: true, Index: 2), Assert.Single(member.Reads));
+        Assert.Equal(new ReadOutcome(7, IsConfirmed: true, Index: 2), Assert.Single(node.Reads));
     }
 
     [Fact]
-    public void A_read_needs_the_answers_of_a_majority()
+    public void A_read_needs_heartbeat_replies_from_a_majority()
     {
-        var member = TestMember.Leading(voters: 5);
-        member.Read(7);
-        member.AnswerHeartbeats(2);
-        Assert.Empty(member.Reads);
-        member.AnswerHeartbeats(3);
-        Assert.Single(member.Reads);
+        var node = TestNode.CreateLeader(voters: 5);
+        node.Read(7);
+        node.ReplyToHeartbeats(2);
+        Assert.Empty(node.Reads);
+        node.ReplyToHeartbeats(3);
+        Assert.Single(node.Reads);
     }
 
     [Fact]
-    public void Answers_of_learners_do_not_confirm_a_read()
+    public void Replies_from_learners_do_not_confirm_a_read()
     {
-        var member = Established();
-        Assert.Equal(default, member.Raft.ChangeMembers(new RaftNode.Raft.Core.Membership.AddMember(Simulation.RaftGroup.Member(9)), out _));
-        member.Take();
-        member.Read(7);
-        var round = member.TakeSent<HeartbeatRequest>()[^1].Round;
-        member.Receive(new HeartbeatReply(9, 1, member.Raft.Term, round));
+        var node = CreateEstablishedLeader();
+        Assert.Equal(default, node.Raft.ChangeMembers(new RaftNode.Raft.Core.Membership.AddMember(Simulation.RaftGroup.Member(9)), out _));
+        node.DrainEffects();
+        node.Read(7);
+        var round = node.TakeSent<HeartbeatRequest>()[^1].Round;
+        node.Receive(new HeartbeatReply(9, 1, node.Raft.Term, round));
 
-        Assert.Empty(member.Reads);
+        Assert.Empty(node.Reads);
     }
 
     /// <summary>Scenario J4: a new leader doesn't know which entries are committed until the first entry of its term is applied.</summary>
     [Fact]
-    public void J4_a_read_of_a_new_leader_waits_for_the_first_entry_of_its_term()
+    public void J4_a_read_on_a_new_leader_waits_for_the_first_entry_of_its_term()
     {
-        var member = TestMember.Leading(recovered: TestMember.Log(3, term: 4, 2, 3));
-        member.Read(7);
-        member.AnswerHeartbeats(2);
+        var node = TestNode.CreateLeader(recovered: TestNode.Log(3, term: 4, 2, 3));
+        node.Read(7);
+        node.ReplyToHeartbeats(2);
 
-        Assert.Equal(4, Assert.Single(member.Reads).Index);
-        Assert.Equal(0, member.Raft.Commit);
+        Assert.Equal(4, Assert.Single(node.Reads).Index);
+        Assert.Equal(0, node.Raft.Commit);
     }
 
     /// <summary>Scenario E10: heartbeat replies from an earlier term don't confirm leadership in the current term.</summary>
     [Fact]
-    public void E10_reads_end_with_the_leadership_and_late_answers_confirm_nothing()
+    public void E10_pending_reads_fail_on_step_down_and_stale_replies_confirm_nothing()
     {
-        var member = Established();
-        member.Read(7);
-        var (term, round) = (member.Raft.Term, member.TakeSent<HeartbeatRequest>()[^1].Round);
-        member.Receive(new HeartbeatRequest(3, 1, term + 1, 0, 1));
-        Assert.Equal(new ReadOutcome(7, IsConfirmed: false, Index: 2), Assert.Single(member.Reads));
-        member.Reads.Clear();
+        var node = CreateEstablishedLeader();
+        node.Read(7);
+        var (term, round) = (node.Raft.Term, node.TakeSent<HeartbeatRequest>()[^1].Round);
+        node.Receive(new HeartbeatRequest(3, 1, term + 1, 0, 1));
+        Assert.Equal(new ReadOutcome(7, IsConfirmed: false, Index: 2), Assert.Single(node.Reads));
+        node.Reads.Clear();
 
-        member.Campaign();
-        member.Receive(new VoteReply(2, 1, member.Raft.Term, IsGranted: true));
-        Assert.Equal(RaftRole.Leader, member.Raft.Role);
-        member.Read(8);
-        member.Receive(new HeartbeatReply(2, 1, term, round + 100));
-        Assert.Empty(member.Reads);
-        member.AnswerHeartbeats(2);
-        Assert.True(Assert.Single(member.Reads).IsConfirmed);
+        node.Campaign();
+        node.Receive(new VoteReply(2, 1, node.Raft.Term, IsGranted: true));
+        Assert.Equal(RaftRole.Leader, node.Raft.Role);
+        node.Read(8);
+        node.Receive(new HeartbeatReply(2, 1, term, round + 100));
+        Assert.Empty(node.Reads);
+        node.ReplyToHeartbeats(2);
+        Assert.True(Assert.Single(node.Reads).IsConfirmed);
     }
 
     [Fact]
-    public void Many_reads_share_a_round_and_few_rounds_are_under_way()
+    public void Reads_share_heartbeat_rounds_and_the_rounds_in_flight_are_limited()
     {
-        var member = Established(TestMember.Impatient with { MaxReadRounds = 2 });
-        member.Wait(1);
-        member.Sent.Clear();
+        var node = CreateEstablishedLeader(TestNode.FastSettings with { MaxReadRounds = 2 });
+        node.Wait(1);
+        node.Sent.Clear();
         for (var token = 0; token < 100; token++)
         {
-            member.Read(token);
+            node.Read(token);
         }
 
-        Assert.Equal(2, member.Sent.OfType<HeartbeatRequest>().Count(request => request.To == 2));
-        member.AnswerHeartbeats(2);
-        member.AnswerHeartbeats(2);
-        Assert.Equal(Enumerable.Range(0, 100), member.Reads.Select(read => (int)read.Token));
+        Assert.Equal(2, node.Sent.OfType<HeartbeatRequest>().Count(request => request.To == 2));
+        node.ReplyToHeartbeats(2);
+        node.ReplyToHeartbeats(2);
+        Assert.Equal(Enumerable.Range(0, 100), node.Reads.Select(read => (int)read.Token));
     }
 
     [Fact]
-    public void A_lease_answers_at_once_and_ends_before_others_may_elect()
+    public void A_lease_confirms_reads_immediately_and_expires_before_an_election_is_possible()
     {
-        var member = Established();
-        member.Wait(60);
-        member.AnswerHeartbeats(2);
-        member.Wait(239);
-        member.Read(7, mayUseLease: true);
-        Assert.True(Assert.Single(member.Reads).IsConfirmed);
+        var node = CreateEstablishedLeader();
+        node.Wait(60);
+        node.ReplyToHeartbeats(2);
+        node.Wait(239);
+        node.Read(7, mayUseLease: true);
+        Assert.True(Assert.Single(node.Reads).IsConfirmed);
 
-        member.Wait(1);
-        member.Read(8, mayUseLease: true);
-        Assert.Single(member.Reads);
-        Assert.False(member.Raft.HasLease);
+        node.Wait(1);
+        node.Read(8, mayUseLease: true);
+        Assert.Single(node.Reads);
+        Assert.False(node.Raft.HasLease);
     }
 
     /// <summary>
@@ -117,142 +117,142 @@ public sealed class ReadTests
     [Fact]
     public void B5_a_lease_counts_from_when_the_round_was_sent()
     {
-        var member = Established();
-        member.Wait(60);
-        var round = member.TakeSent<HeartbeatRequest>()[^1].Round;
-        member.Wait(200);
-        member.Receive(new HeartbeatReply(2, 1, member.Raft.Term, round));
-        Assert.True(member.Raft.HasLease);
-        member.Wait(40);
+        var node = CreateEstablishedLeader();
+        node.Wait(60);
+        var round = node.TakeSent<HeartbeatRequest>()[^1].Round;
+        node.Wait(200);
+        node.Receive(new HeartbeatReply(2, 1, node.Raft.Term, round));
+        Assert.True(node.Raft.HasLease);
+        node.Wait(40);
 
-        Assert.False(member.Raft.HasLease);
+        Assert.False(node.Raft.HasLease);
     }
 
     /// <summary>
     /// Scenario B5: the target of a leadership transfer can be elected even while other nodes still receive the leader's heartbeats.
     /// </summary>
     [Fact]
-    public void B5_no_lease_holds_while_handing_over_nor_after_it_was_tried()
+    public void B5_the_lease_is_invalid_during_and_after_an_attempted_leadership_transfer()
     {
-        var member = Established();
-        member.AnswerHeartbeats(2);
-        Assert.True(member.Raft.HasLease);
-        Assert.Equal(TransferRefusal.None, member.Raft.TransferTo(2, member.Now));
-        member.Take();
-        Assert.Single(member.TakeSent<TransferRequest>());
-        Assert.False(member.Raft.HasLease);
+        var node = CreateEstablishedLeader();
+        node.ReplyToHeartbeats(2);
+        Assert.True(node.Raft.HasLease);
+        Assert.Equal(TransferError.None, node.Raft.TransferTo(2, node.Now));
+        node.DrainEffects();
+        Assert.Single(node.TakeSent<TransferRequest>());
+        Assert.False(node.Raft.HasLease);
 
         for (var i = 0; i < 12; i++)
         {
-            member.Wait(60);
-            member.AnswerHeartbeats(2);
-            member.AnswerHeartbeats(3);
+            node.Wait(60);
+            node.ReplyToHeartbeats(2);
+            node.ReplyToHeartbeats(3);
         }
 
-        Assert.Equal([TransferEnd.Aborted], member.Transfers);
-        Assert.Equal(RaftRole.Leader, member.Raft.Role);
-        Assert.False(member.Raft.HasLease);
+        Assert.Equal([TransferResult.Aborted], node.Transfers);
+        Assert.Equal(RaftRole.Leader, node.Raft.Role);
+        Assert.False(node.Raft.HasLease);
     }
 
     [Fact]
-    public void Reads_of_followers_that_wait_are_bounded_and_the_leaders_own_are_never_refused()
+    public void The_limit_on_pending_reads_rejects_follower_reads_but_not_local_reads()
     {
-        var member = Established(TestMember.Impatient with { MaxWaitingReads = 3 });
+        var node = CreateEstablishedLeader(TestNode.FastSettings with { MaxWaitingReads = 3 });
         for (var number = 1; number <= 4; number++)
         {
-            member.Receive(new ReadIndexRequest(2, 1, member.Raft.Term, number));
+            node.Receive(new ReadIndexRequest(2, 1, node.Raft.Term, number));
         }
 
-        member.Read(5);
+        node.Read(5);
 
-        Assert.Equal(4, Assert.Single(member.TakeSent<ReadIndexReply>()).Number);
-        Assert.Empty(member.Reads);
+        Assert.Equal(4, Assert.Single(node.TakeSent<ReadIndexReply>()).Number);
+        Assert.Empty(node.Reads);
     }
 
     [Fact]
-    public void A_follower_asks_its_leader_and_reads_when_it_is_as_far()
+    public void A_follower_gets_the_read_index_from_its_leader()
     {
-        var member = Following();
-        member.Read(7);
-        var request = Assert.Single(member.TakeSent<ReadIndexRequest>());
+        var node = CreateFollower();
+        node.Read(7);
+        var request = Assert.Single(node.TakeSent<ReadIndexRequest>());
         Assert.Equal(2UL, request.To);
-        member.Receive(new ReadIndexReply(2, 1, 2, request.Number, IsConfirmed: true, Index: 3));
+        node.Receive(new ReadIndexReply(2, 1, 2, request.Number, IsConfirmed: true, Index: 3));
 
-        Assert.Equal(new ReadOutcome(7, IsConfirmed: true, Index: 3), Assert.Single(member.Reads));
-        Assert.Equal(2, member.Raft.Commit);
+        Assert.Equal(new ReadOutcome(7, IsConfirmed: true, Index: 3), Assert.Single(node.Reads));
+        Assert.Equal(2, node.Raft.Commit);
     }
 
     [Fact]
-    public void A_followers_read_is_refused_when_no_answer_comes_or_the_leader_changes()
+    public void A_follower_read_fails_on_timeout_or_leader_change()
     {
-        var member = Following();
-        member.Read(7);
-        var request = Assert.Single(member.TakeSent<ReadIndexRequest>());
+        var node = CreateFollower();
+        node.Read(7);
+        var request = Assert.Single(node.TakeSent<ReadIndexRequest>());
         for (var i = 0; i < 7; i++)
         {
-            member.Wait(99);
-            member.Receive(new HeartbeatRequest(2, 1, 2, 0, 1));
+            node.Wait(99);
+            node.Receive(new HeartbeatRequest(2, 1, 2, 0, 1));
         }
 
-        Assert.False(Assert.Single(member.Reads).IsConfirmed);
-        member.Receive(new ReadIndexReply(2, 1, 2, request.Number, IsConfirmed: true, Index: 3));
-        member.Read(8);
-        member.Receive(new HeartbeatRequest(3, 1, 3, 0, 1));
+        Assert.False(Assert.Single(node.Reads).IsConfirmed);
+        node.Receive(new ReadIndexReply(2, 1, 2, request.Number, IsConfirmed: true, Index: 3));
+        node.Read(8);
+        node.Receive(new HeartbeatRequest(3, 1, 3, 0, 1));
 
-        Assert.Equal([7, 8], member.Reads.Select(read => read.Token));
-        Assert.All(member.Reads, read => Assert.False(read.IsConfirmed));
+        Assert.Equal([7, 8], node.Reads.Select(read => read.Token));
+        Assert.All(node.Reads, read => Assert.False(read.IsConfirmed));
     }
 
     /// <summary>If request numbers were reused after a restart, a late reply to an old request could supply a stale read index.</summary>
     [Fact]
-    public void Questions_of_two_runs_of_a_follower_have_different_numbers()
+    public void Read_index_request_numbers_differ_across_restarts()
     {
         var numbers = new HashSet<long>();
         for (var run = 0; run < 10; run++)
         {
-            var member = Following(run);
-            member.Read(7);
-            Assert.True(numbers.Add(Assert.Single(member.TakeSent<ReadIndexRequest>()).Number));
+            var node = CreateFollower(run);
+            node.Read(7);
+            Assert.True(numbers.Add(Assert.Single(node.TakeSent<ReadIndexRequest>()).Number));
         }
     }
 
     [Fact]
-    public void Without_a_leader_a_read_is_refused_at_once()
+    public void Without_a_leader_a_read_is_rejected_immediately()
     {
-        var member = new TestMember();
-        member.Read(7);
+        var node = new TestNode();
+        node.Read(7);
 
-        Assert.False(Assert.Single(member.Reads).IsConfirmed);
+        Assert.False(Assert.Single(node.Reads).IsConfirmed);
     }
 
     [Fact]
-    public void A_leader_answers_a_follower_only_with_what_is_committed()
+    public void A_leader_gives_a_follower_only_a_committed_read_index()
     {
-        var member = TestMember.Leading();
-        Assert.False(member.Ask<ReadIndexReply>(new ReadIndexRequest(3, 1, 2, 50)).IsConfirmed);
-        member.Acknowledge(2, 2);
-        member.Sent.Clear();
-        member.Receive(new ReadIndexRequest(3, 1, 2, 51));
-        Assert.Empty(member.TakeSent<ReadIndexReply>());
-        member.AnswerHeartbeats(2);
+        var node = TestNode.CreateLeader();
+        Assert.False(node.Exchange<ReadIndexReply>(new ReadIndexRequest(3, 1, 2, 50)).IsConfirmed);
+        node.Acknowledge(2, 2);
+        node.Sent.Clear();
+        node.Receive(new ReadIndexRequest(3, 1, 2, 51));
+        Assert.Empty(node.TakeSent<ReadIndexReply>());
+        node.ReplyToHeartbeats(2);
 
-        Assert.Equal(new ReadIndexReply(1, 3, 2, 51, IsConfirmed: true, Index: 2), Assert.Single(member.TakeSent<ReadIndexReply>()));
+        Assert.Equal(new ReadIndexReply(1, 3, 2, 51, IsConfirmed: true, Index: 2), Assert.Single(node.TakeSent<ReadIndexReply>()));
     }
 
-    private static TestMember Established(RaftSettings? settings = null)
+    private static TestNode CreateEstablishedLeader(RaftSettings? settings = null)
     {
-        var member = TestMember.Leading(settings: settings);
-        member.Acknowledge(2, 2);
-        member.AnswerHeartbeats(2);
-        member.Sent.Clear();
-        return member;
+        var node = TestNode.CreateLeader(settings: settings);
+        node.Acknowledge(2, 2);
+        node.ReplyToHeartbeats(2);
+        node.Sent.Clear();
+        return node;
     }
 
-    private static TestMember Following(int seed = 1)
+    private static TestNode CreateFollower(int seed = 1)
     {
-        var member = new TestMember(seed: seed);
-        member.Receive(new AppendRequest(2, 1, 2, new LogPosition(1, 1), 1, [TestMember.Entry(2, 2)]));
-        member.Sent.Clear();
-        return member;
+        var node = new TestNode(seed: seed);
+        node.Receive(new AppendRequest(2, 1, 2, new LogPosition(1, 1), 1, [TestNode.Entry(2, 2)]));
+        node.Sent.Clear();
+        return node;
     }
 }

@@ -7,137 +7,137 @@ namespace RaftNode.Tests.Raft.Core.Roles;
 public sealed class TransferTests
 {
     [Fact]
-    public void The_target_is_asked_to_campaign_once_it_has_everything_and_nothing_is_proposed_meanwhile()
+    public void A_transfer_blocks_proposals_and_sends_its_request_once_the_target_has_caught_up()
     {
-        var member = Established();
-        var position = member.Propose();
-        Assert.Equal(TransferRefusal.None, member.Raft.TransferTo(2, member.Now));
-        member.Take();
-        Assert.Empty(member.TakeSent<TransferRequest>());
-        Assert.Equal(ProposalRefusal.Transferring, member.Raft.Propose(default).Refusal);
-        Assert.Equal(TransferRefusal.InProgress, member.Raft.TransferTo(3, member.Now));
-        member.Acknowledge(2, position.Index);
+        var node = CreateEstablishedLeader();
+        var position = node.Propose();
+        Assert.Equal(TransferError.None, node.Raft.TransferTo(2, node.Now));
+        node.DrainEffects();
+        Assert.Empty(node.TakeSent<TransferRequest>());
+        Assert.Equal(ProposalError.Transferring, node.Raft.Propose(default).Error);
+        Assert.Equal(TransferError.InProgress, node.Raft.TransferTo(3, node.Now));
+        node.Acknowledge(2, position.Index);
 
-        Assert.Equal(2UL, Assert.Single(member.TakeSent<TransferRequest>()).To);
+        Assert.Equal(2UL, Assert.Single(node.TakeSent<TransferRequest>()).To);
     }
 
     [Theory]
     [InlineData(1)]
     [InlineData(9)]
     [InlineData(0)]
-    public void Only_another_voter_takes_over(ulong target)
+    public void The_transfer_target_must_be_another_voter(ulong target)
     {
-        var member = Established();
+        var node = CreateEstablishedLeader();
 
-        Assert.Equal(TransferRefusal.NoOtherVoter, member.Raft.TransferTo(target, member.Now));
-        Assert.True(member.Raft.Propose(default).IsAccepted);
+        Assert.Equal(TransferError.InvalidTarget, node.Raft.TransferTo(target, node.Now));
+        Assert.True(node.Raft.Propose(default).IsAccepted);
     }
 
     [Fact]
-    public void The_request_is_sent_again_while_it_may_be_lost()
+    public void The_transfer_request_is_retransmitted()
     {
-        var member = Established();
-        member.Raft.TransferTo(2, member.Now);
-        member.Take();
-        Assert.Single(member.TakeSent<TransferRequest>());
-        member.Wait(60);
-        Assert.Single(member.TakeSent<TransferRequest>());
+        var node = CreateEstablishedLeader();
+        node.Raft.TransferTo(2, node.Now);
+        node.DrainEffects();
+        Assert.Single(node.TakeSent<TransferRequest>());
+        node.Wait(60);
+        Assert.Single(node.TakeSent<TransferRequest>());
     }
 
     /// <summary>Scenario B18: the transfer target is down or lagging.</summary>
     [Fact]
-    public void B18_a_transfer_that_takes_longer_than_an_election_is_given_up()
+    public void B18_a_transfer_is_aborted_after_an_election_timeout()
     {
-        var member = Established();
-        member.Raft.TransferTo(2, member.Now);
+        var node = CreateEstablishedLeader();
+        node.Raft.TransferTo(2, node.Now);
         for (var i = 0; i < 11; i++)
         {
-            member.Wait(60);
-            member.AnswerHeartbeats(3);
+            node.Wait(60);
+            node.ReplyToHeartbeats(3);
         }
 
-        Assert.Equal([TransferEnd.Aborted], member.Transfers);
-        Assert.Equal(0UL, member.Raft.TransferTarget);
-        Assert.True(member.Raft.Propose(default).IsAccepted);
+        Assert.Equal([TransferResult.Aborted], node.Transfers);
+        Assert.Equal(0UL, node.Raft.TransferTarget);
+        Assert.True(node.Raft.Propose(default).IsAccepted);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_leader_hands_over_whose_own_disk_hangs_while_others_commit(bool doOthersWrite)
+    public void A_leader_with_a_stalled_disk_transfers_leadership_if_followers_can_commit(bool doOthersWrite)
     {
-        var member = Established();
-        member.HasFastDisk = false;
-        var position = member.Propose();
+        var node = CreateEstablishedLeader();
+        node.HasFastDisk = false;
+        var position = node.Propose();
         if (doOthersWrite)
         {
-            member.Acknowledge(2, position.Index);
-            member.Acknowledge(3, position.Index);
+            node.Acknowledge(2, position.Index);
+            node.Acknowledge(3, position.Index);
         }
 
         for (var i = 0; i < 11; i++)
         {
-            member.Wait(60);
-            member.AnswerHeartbeats(2);
-            member.AnswerHeartbeats(3);
+            node.Wait(60);
+            node.ReplyToHeartbeats(2);
+            node.ReplyToHeartbeats(3);
         }
 
-        Assert.Equal(doOthersWrite, member.TakeSent<TransferRequest>().Length > 0);
+        Assert.Equal(doOthersWrite, node.TakeSent<TransferRequest>().Length > 0);
     }
 
     /// <summary>Scenario F2: the leader is deposed during a leadership transfer and is then reelected.</summary>
     [Fact]
-    public void F2_a_transfer_ends_with_the_leadership()
+    public void F2_a_transfer_ends_when_the_leader_steps_down()
     {
-        var member = Established();
-        member.Raft.TransferTo(2, member.Now);
-        member.Receive(new HeartbeatReply(3, 1, member.Raft.Term + 1, 1));
-        Assert.Equal([TransferEnd.SteppedDown], member.Transfers);
-        member.Campaign();
-        member.Receive(new VoteReply(2, 1, member.Raft.Term, IsGranted: true));
+        var node = CreateEstablishedLeader();
+        node.Raft.TransferTo(2, node.Now);
+        node.Receive(new HeartbeatReply(3, 1, node.Raft.Term + 1, 1));
+        Assert.Equal([TransferResult.SteppedDown], node.Transfers);
+        node.Campaign();
+        node.Receive(new VoteReply(2, 1, node.Raft.Term, IsGranted: true));
 
-        Assert.Equal((RaftRole.Leader, 0UL), (member.Raft.Role, member.Raft.TransferTarget));
-        Assert.True(member.Raft.Propose(default).IsAccepted);
+        Assert.Equal((RaftRole.Leader, 0UL), (node.Raft.Role, node.Raft.TransferTarget));
+        Assert.True(node.Raft.Propose(default).IsAccepted);
     }
 
     /// <summary>Scenario F8: the target skips the pre-vote, because heartbeats that are still in flight would cancel it.</summary>
     [Fact]
-    public void F8_the_target_campaigns_without_asking_first()
+    public void F8_the_transfer_target_skips_the_pre_vote()
     {
-        var member = new TestMember();
-        member.Receive(new HeartbeatRequest(2, 1, 5, 0, 1));
-        member.Sent.Clear();
-        member.Receive(new TransferRequest(2, 1, 5));
-        Assert.All(member.TakeSent<VoteRequest>(), request => Assert.True(request is { Term: 6, IsTransfer: true }));
-        member.Receive(new HeartbeatRequest(2, 1, 5, 0, 2));
+        var node = new TestNode();
+        node.Receive(new HeartbeatRequest(2, 1, 5, 0, 1));
+        node.Sent.Clear();
+        node.Receive(new TransferRequest(2, 1, 5));
+        Assert.All(node.TakeSent<VoteRequest>(), request => Assert.True(request is { Term: 6, IsTransfer: true }));
+        node.Receive(new HeartbeatRequest(2, 1, 5, 0, 2));
 
-        Assert.Equal(RaftRole.Candidate, member.Raft.Role);
+        Assert.Equal(RaftRole.Candidate, node.Raft.Role);
     }
 
     [Fact]
     public void A_request_of_an_earlier_term_is_ignored()
     {
-        var member = new TestMember(recovered: TestMember.Log(3, term: 9));
-        member.Receive(new TransferRequest(2, 1, 5));
+        var node = new TestNode(recovered: TestNode.Log(3, term: 9));
+        node.Receive(new TransferRequest(2, 1, 5));
 
-        Assert.Equal((RaftRole.Follower, 9), (member.Raft.Role, member.Raft.Term));
+        Assert.Equal((RaftRole.Follower, 9), (node.Raft.Role, node.Raft.Term));
     }
 
     [Fact]
-    public void A_learner_does_not_campaign_though_it_is_asked()
+    public void A_learner_ignores_a_transfer_request()
     {
-        var member = new TestMember(recovered: RecoveredState.Empty);
-        member.Receive(new TransferRequest(2, 1, 5));
+        var node = new TestNode(recovered: RecoveredState.Empty);
+        node.Receive(new TransferRequest(2, 1, 5));
 
-        Assert.Equal(RaftRole.Follower, member.Raft.Role);
-        Assert.Equal(LogPosition.Origin, member.Raft.Last);
+        Assert.Equal(RaftRole.Follower, node.Raft.Role);
+        Assert.Equal(LogPosition.Origin, node.Raft.Last);
     }
 
-    private static TestMember Established()
+    private static TestNode CreateEstablishedLeader()
     {
-        var member = TestMember.Leading();
-        member.Acknowledge(2, 2);
-        member.Acknowledge(3, 2);
-        return member;
+        var node = TestNode.CreateLeader();
+        node.Acknowledge(2, 2);
+        node.Acknowledge(3, 2);
+        return node;
     }
 }

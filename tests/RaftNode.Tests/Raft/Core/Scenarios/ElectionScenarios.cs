@@ -11,17 +11,17 @@ namespace RaftNode.Tests.Raft.Core.Scenarios;
 /// </summary>
 public sealed class ElectionScenarios
 {
-    private const double LongestElection = 600;
+    private const double MaxElectionTimeout = 600;
 
     [Fact]
-    public void Fail_over_takes_about_an_election_timeout()
+    public void Failover_takes_about_one_election_timeout()
     {
         var group = new RaftGroup(voters: 3);
         for (var i = 0; i < 10; i++)
         {
             var leader = group.Elect();
             leader.Crash();
-            group.Elect(LongestElection * 1.5);
+            group.Elect(MaxElectionTimeout * 1.5);
             leader.Start();
             group.Settle();
         }
@@ -35,11 +35,11 @@ public sealed class ElectionScenarios
         group.Run(60_000);
 
         Assert.Equal(1, group.Leaders.Elections);
-        Assert.All(group.Members, member => Assert.Equal(leader.Id, member.Raft!.Leader));
+        Assert.All(group.Nodes, node => Assert.Equal(leader.Id, node.Raft!.Leader));
     }
 
     [Fact]
-    public void B2_a_member_that_was_isolated_comes_back_without_a_leader_change()
+    public void B2_an_isolated_node_rejoins_without_a_leader_change()
     {
         var group = new RaftGroup(voters: 3);
         var leader = group.Elect();
@@ -54,13 +54,13 @@ public sealed class ElectionScenarios
     }
 
     [Fact]
-    public void B2_a_removed_member_that_never_heard_of_it_changes_no_leader()
+    public void B2_a_node_unaware_of_its_removal_does_not_disrupt_the_leader()
     {
         var group = new RaftGroup(voters: 4);
         var leader = group.Elect();
         var removed = Other(group, leader);
         group.Isolate(removed.Id);
-        Assert.Equal(ChangeRefusal.None, leader.Change(new RemoveMember(removed.Id)));
+        Assert.Equal(MembershipError.None, leader.Change(new RemoveMember(removed.Id)));
         group.Write();
         group.Network.Heal();
         for (var i = 0; i < 20; i++)
@@ -75,7 +75,7 @@ public sealed class ElectionScenarios
     }
 
     [Fact]
-    public void B3_all_reach_only_one_member_which_becomes_the_stable_leader()
+    public void B3_the_only_node_that_all_others_can_reach_becomes_a_stable_leader()
     {
         var group = new RaftGroup(voters: 5);
         group.Elect();
@@ -98,7 +98,7 @@ public sealed class ElectionScenarios
     [InlineData(1, 2, 3)]
     [InlineData(2, 3, 1)]
     [InlineData(1, 3, 2)]
-    public void B3_two_members_that_cannot_see_each_other_but_a_third_keep_a_leader(ulong one, ulong other, ulong third)
+    public void B3_the_leader_is_stable_when_two_of_three_nodes_cannot_reach_each_other(ulong one, ulong other, ulong third)
     {
         var group = new RaftGroup(voters: 3);
         group.Elect();
@@ -114,22 +114,22 @@ public sealed class ElectionScenarios
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
-    public void B3_a_member_that_hears_nobody_and_one_that_nobody_hears_leave_a_stable_leader(ulong deaf)
+    public void B3_the_leader_is_stable_when_one_node_cannot_receive_and_another_cannot_send(ulong deaf)
     {
         var group = new RaftGroup(voters: 5);
         group.Elect();
         var mute = (deaf % 5) + 1;
-        foreach (var member in group.Members)
+        foreach (var node in group.Nodes)
         {
-            group.Network.CutOneWay(member.Id, deaf);
-            group.Network.CutOneWay(mute, member.Id);
+            group.Network.CutOneWay(node.Id, deaf);
+            group.Network.CutOneWay(mute, node.Id);
         }
 
         AssertStable(group);
     }
 
     [Fact]
-    public void F6_two_of_three_elect_again_after_their_leader_lost_its_majority()
+    public void F6_two_of_three_nodes_elect_a_leader_after_the_old_leader_lost_its_quorum()
     {
         var group = new RaftGroup(voters: 3);
         var leader = group.Elect();
@@ -138,23 +138,23 @@ public sealed class ElectionScenarios
         group.RunUntil(() => leader.Raft!.Role != RaftRole.Leader, 2000);
         group.Network.Heal();
 
-        group.Elect(2 * LongestElection);
+        group.Elect(2 * MaxElectionTimeout);
     }
 
     [Fact]
-    public void F7_questions_of_a_member_that_never_stops_delay_no_election()
+    public void F7_constant_pre_vote_requests_do_not_delay_an_election()
     {
         var group = new RaftGroup(voters: 3);
         for (var i = 0; i < 5; i++)
         {
             var leader = group.Elect();
-            var others = group.Members.Where(member => member != leader).ToArray();
+            var others = group.Nodes.Where(node => node != leader).ToArray();
             leader.Crash();
             var crashedAt = group.Agenda.Now;
             while (group.Leader?.Raft!.IsEstablishedLeader != true)
             {
-                Assert.True((group.Agenda.Now - crashedAt).TotalMilliseconds < 2 * LongestElection, $"{group}");
-                Array.ForEach(others, member => member.Receive(new PreVoteRequest(77, member.Id, 99, new LogPosition(99, 99))));
+                Assert.True((group.Agenda.Now - crashedAt).TotalMilliseconds < 2 * MaxElectionTimeout, $"{group}");
+                Array.ForEach(others, node => node.Receive(new PreVoteRequest(77, node.Id, 99, new LogPosition(99, 99))));
                 group.Run(5);
             }
 
@@ -164,7 +164,7 @@ public sealed class ElectionScenarios
     }
 
     [Fact]
-    public void B9_a_crash_between_vote_and_disk_gives_no_term_two_leaders()
+    public void B9_a_crash_right_after_voting_never_produces_two_leaders_in_a_term()
     {
         // Crash and restart each voter right after it sends its vote reply. The vote must already be on disk.
         for (var seed = 0; seed < 50; seed++)
@@ -172,9 +172,9 @@ public sealed class ElectionScenarios
             var group = new RaftGroup(voters: 3, seed);
             group.Elect();
             group.Write();
-            foreach (var member in group.Members)
+            foreach (var node in group.Nodes)
             {
-                member.SlowestWrite = TimeSpan.FromMilliseconds(50);
+                node.MaxWriteLatency = TimeSpan.FromMilliseconds(50);
             }
 
             var crashes = 0;
@@ -182,7 +182,7 @@ public sealed class ElectionScenarios
             {
                 if (message is VoteReply && crashes++ < 20)
                 {
-                    group.Agenda.In(TimeSpan.Zero, () =>
+                    group.Agenda.Schedule(TimeSpan.Zero, () =>
                     {
                         group[message.From].Crash();
                         group[message.From].Start();
@@ -193,9 +193,9 @@ public sealed class ElectionScenarios
             };
             group.Leader!.Crash();
             group.Run(5000);
-            foreach (var member in group.Members.Where(member => member.Raft is null))
+            foreach (var node in group.Nodes.Where(node => node.Raft is null))
             {
-                member.Start();
+                node.Start();
             }
 
             group.Write();
@@ -204,7 +204,7 @@ public sealed class ElectionScenarios
     }
 
     [Fact]
-    public void J5_a_leader_that_was_stopped_answers_no_read_when_it_goes_on()
+    public void J5_a_paused_leader_serves_no_stale_read_after_it_resumes()
     {
         foreach (var seconds in (int[])[1, 3, 30])
         {
@@ -215,23 +215,23 @@ public sealed class ElectionScenarios
             group.RunUntil(() => group.Leader is { } leader && leader != old && leader.Raft!.IsEstablishedLeader);
             group.Write();
             group.Run(seconds * 1000);
-            var answered = old.ReadsAnswered;
+            var answered = old.ReadsCompleted;
 
             // Simulate client reads that were queued in the old leader's sockets while it was paused.
             old.Resume();
             old.Read(mayUseLease: true);
             old.Read(mayUseLease: false);
             group.Settle();
-            Assert.True(old.ReadsAnswered >= answered, "The number of completed reads must not decrease.");
+            Assert.True(old.ReadsCompleted >= answered, "The number of completed reads must not decrease.");
         }
     }
 
-    private static SimulatedMember Other(RaftGroup group, SimulatedMember leader) => group.Members.First(member => member != leader);
+    private static SimulatedRaftNode Other(RaftGroup group, SimulatedRaftNode leader) => group.Nodes.First(node => node != leader);
 
     private static void AssertStable(RaftGroup group)
     {
-        group.Run(4 * LongestElection);
-        group.Elect(4 * LongestElection);
+        group.Run(4 * MaxElectionTimeout);
+        group.Elect(4 * MaxElectionTimeout);
         var (leader, elections) = (group.Leader, group.Leaders.Elections);
         group.Run(20_000);
         Assert.Equal((leader, elections), (group.Leader, group.Leaders.Elections));

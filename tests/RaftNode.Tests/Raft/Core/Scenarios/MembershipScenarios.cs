@@ -11,7 +11,7 @@ public sealed class MembershipScenarios
     [InlineData("add", "add")]
     [InlineData("remove", "remove")]
     [InlineData("remove", "add")]
-    public void B1_changes_of_two_leaders_never_make_two_majorities(string first, string second)
+    public void B1_membership_changes_by_two_leaders_never_create_disjoint_quorums(string first, string second)
     {
         for (var seed = 0; seed < 20; seed++)
         {
@@ -23,29 +23,29 @@ public sealed class MembershipScenarios
             one.Change(Change(first, 5));
             group.RunUntil(() => group.Leader is { } next && next != one);
             var two = group.Leader!;
-            Assert.Equal(ChangeRefusal.NotReady, two.Raft!.IsEstablishedLeader ? ChangeRefusal.NotReady : two.Change(Change(second, 6)));
+            Assert.Equal(MembershipError.NotReady, two.Raft!.IsEstablishedLeader ? MembershipError.NotReady : two.Change(Change(second, 6)));
             group.RunUntil(() => two.Raft.IsEstablishedLeader);
-            Assert.Equal(ChangeRefusal.None, two.Change(Change(second, 6)));
+            Assert.Equal(MembershipError.None, two.Change(Change(second, 6)));
             group.Run(2000);
             group.Network.Heal();
             group.Settle();
             group.Write();
         }
 
-        static MembersChange Change(string kind, ulong id) => kind == "add" ? new AddMember(RaftGroup.Member(id)) : new RemoveMember(id - 4);
+        static MembershipChange Change(string kind, ulong id) => kind == "add" ? new AddMember(RaftGroup.Member(id)) : new RemoveMember(id - 4);
     }
 
     /// <summary>Scenario J3: an isolated leader accepts a membership change while the majority elects a new leader.</summary>
     [Fact]
-    public void J3_what_an_isolated_leader_was_told_to_change_is_gone_after_it_comes_back()
+    public void J3_a_membership_change_on_an_isolated_leader_is_discarded_when_it_rejoins()
     {
         var group = new RaftGroup(voters: 3);
         group.Write();
         group.Settle();
         var old = group.Leader!;
         group.Isolate(old.Id);
-        var other = group.Members.First(member => member != old).Id;
-        Assert.Equal(ChangeRefusal.None, old.Change(new RemoveMember(other)));
+        var other = group.Nodes.First(node => node != old).Id;
+        Assert.Equal(MembershipError.None, old.Change(new RemoveMember(other)));
         Assert.Equal(2, old.Raft!.Members.VoterCount);
         group.Run(3000);
         group.Write();
@@ -53,29 +53,29 @@ public sealed class MembershipScenarios
         group.Settle();
 
         Assert.Equal(3, old.Raft.Members.VoterCount);
-        Assert.All(group.Members, member => Assert.Equal(group.Leader!.Raft!.Members, member.Raft!.Members));
+        Assert.All(group.Nodes, node => Assert.Equal(group.Leader!.Raft!.Members, node.Raft!.Members));
     }
 
     [Fact]
-    public void J11_a_member_is_replaced_by_another_id_and_all_are_restarted()
+    public void J11_a_node_is_replaced_with_a_new_ID_and_all_nodes_are_restarted()
     {
         var group = new RaftGroup(voters: 3);
         for (var id = 4UL; id < 10; id++)
         {
             group.Write();
             var leader = group.Elect();
-            var replaced = group.Members.First(member => member != leader && leader.Raft!.Members.Contains(member.Id));
+            var replaced = group.Nodes.First(node => node != leader && leader.Raft!.Members.Contains(node.Id));
             replaced.Crash();
-            Assert.Equal(ChangeRefusal.None, leader.Change(new RemoveMember(replaced.Id)));
+            Assert.Equal(MembershipError.None, leader.Change(new RemoveMember(replaced.Id)));
             group.RunUntil(() => leader.Raft!.AreMembersCommitted);
-            Assert.Equal(ChangeRefusal.IdTaken, leader.Change(new AddMember(RaftGroup.Member(replaced.Id))));
-            Assert.Equal(ChangeRefusal.None, leader.Change(new AddMember(RaftGroup.Member(id))));
+            Assert.Equal(MembershipError.IdTaken, leader.Change(new AddMember(RaftGroup.Member(replaced.Id))));
+            Assert.Equal(MembershipError.None, leader.Change(new AddMember(RaftGroup.Member(id))));
             group.Add(id);
             group.RunUntil(() => leader.Raft!.Members.IsVoter(id) && leader.Raft.AreMembersCommitted);
-            foreach (var member in group.Members)
+            foreach (var node in group.Nodes)
             {
-                member.Crash();
-                member.Start();
+                node.Crash();
+                node.Start();
             }
 
             group.Settle();
@@ -92,7 +92,7 @@ public sealed class MembershipScenarios
         for (var id = 2UL; id <= 5; id++)
         {
             group.Write();
-            Assert.Equal(ChangeRefusal.None, group.Leader!.Change(new AddMember(RaftGroup.Member(id))));
+            Assert.Equal(MembershipError.None, group.Leader!.Change(new AddMember(RaftGroup.Member(id))));
             group.Add(id);
             group.RunUntil(() => group.Leader?.Raft is { AreMembersCommitted: true } leader && leader.Members.IsVoter(id));
         }
@@ -101,7 +101,7 @@ public sealed class MembershipScenarios
         {
             // The leader removes itself each time.
             var leader = group.Elect();
-            Assert.Equal(ChangeRefusal.None, leader.Change(new RemoveMember(leader.Id)));
+            Assert.Equal(MembershipError.None, leader.Change(new RemoveMember(leader.Id)));
             group.RunUntil(() => group.Leader?.Raft is { IsEstablishedLeader: true } next && next.Id != leader.Id, 1500);
             Assert.Equal(left, group.Leader!.Raft!.Members.VoterCount);
         }

@@ -11,7 +11,7 @@ public sealed class ReplicationScenarios
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
-    public void B8_members_that_were_restarted_keep_what_was_committed_and_drop_what_parts_from_it(int voters)
+    public void B8_restarted_nodes_keep_committed_entries_and_discard_conflicting_ones(int voters)
     {
         var group = new RaftGroup(voters);
         for (var i = 0; i < 10; i++)
@@ -25,10 +25,10 @@ public sealed class ReplicationScenarios
             }
 
             group.Run(1000);
-            foreach (var member in group.Members)
+            foreach (var node in group.Nodes)
             {
-                member.Crash();
-                member.Start();
+                node.Crash();
+                node.Start();
             }
 
             group.Run(1000);
@@ -38,9 +38,9 @@ public sealed class ReplicationScenarios
     }
 
     [Fact]
-    public void J18_a_follower_with_a_divergent_tail_is_mended_in_few_messages()
+    public void J18_a_follower_with_a_divergent_tail_is_repaired_in_a_few_messages()
     {
-        var group = new RaftGroup(voters: 3, settings: TestMember.Impatient with { AppendBytes = 70 });
+        var group = new RaftGroup(voters: 3, settings: TestNode.FastSettings with { AppendBytes = 70 });
         group.Write();
         var old = group.Elect();
         group.Isolate(old.Id);
@@ -56,20 +56,20 @@ public sealed class ReplicationScenarios
         second.Crash();
         second.Start();
         group.RunUntil(() => group.Leader is { } leader && leader != old && leader.Raft!.IsEstablishedLeader);
-        var refusals = 0;
+        var rejections = 0;
         group.Network.Filter = message =>
         {
-            refusals += message is AppendReply { IsAccepted: false } ? 1 : 0;
+            rejections += message is AppendReply { IsAccepted: false } ? 1 : 0;
             return true;
         };
         group.Network.Heal();
         group.Settle();
 
-        Assert.InRange(refusals, 1, 5);
+        Assert.InRange(rejections, 1, 5);
     }
 
     [Fact]
-    public void J2_many_fail_overs_lose_nothing()
+    public void J2_repeated_failovers_lose_no_writes()
     {
         var group = new RaftGroup(voters: 3);
         var written = new List<long>();
@@ -90,7 +90,7 @@ public sealed class ReplicationScenarios
                     leader.Resume();
                     break;
                 default:
-                    Assert.Equal(TransferRefusal.None, leader.TransferTo(group.Members.First(member => member != leader).Id));
+                    Assert.Equal(TransferError.None, leader.TransferTo(group.Nodes.First(node => node != leader).Id));
                     group.RunUntil(() => group.Leader is { } next && next != leader);
                     break;
             }
@@ -99,15 +99,15 @@ public sealed class ReplicationScenarios
         }
 
         Assert.Equal(10, written.Distinct().Count());
-        Assert.All(group.Members, member => Assert.True(member.State.Index >= written[^1]));
+        Assert.All(group.Nodes, node => Assert.True(node.State.Index >= written[^1]));
     }
 
     [Fact]
-    public void B17_a_slow_member_does_not_slow_down_the_commit()
+    public void B17_a_slow_follower_does_not_delay_commits()
     {
         var group = new RaftGroup(voters: 3);
         var leader = group.Elect();
-        group.Members.First(member => member != leader).SlowestWrite = TimeSpan.FromSeconds(1);
+        group.Nodes.First(node => node != leader).MaxWriteLatency = TimeSpan.FromSeconds(1);
         var before = group.Agenda.Now;
         for (var i = 0; i < 100; i++)
         {
@@ -119,7 +119,7 @@ public sealed class ReplicationScenarios
     }
 
     [Fact]
-    public void F9_what_a_client_waits_for_is_told_before_it_is_compacted()
+    public void F9_committed_entries_are_delivered_before_they_are_compacted()
     {
         var group = new RaftGroup(voters: 3);
         var leader = group.Elect();
@@ -139,11 +139,11 @@ public sealed class ReplicationScenarios
     }
 
     [Fact]
-    public void B21_memory_is_bounded_while_a_member_is_dead_and_it_catches_up_from_the_disk()
+    public void B21_a_node_that_was_down_catches_up_from_disk_when_the_entry_cache_is_small()
     {
-        var group = new RaftGroup(voters: 3, settings: TestMember.Impatient with { CachedBytes = 2000, AppendBytes = 500 });
+        var group = new RaftGroup(voters: 3, settings: TestNode.FastSettings with { CachedBytes = 2000, AppendBytes = 500 });
         var leader = group.Elect();
-        var dead = group.Members.First(member => member != leader);
+        var dead = group.Nodes.First(node => node != leader);
         dead.Crash();
         for (var i = 0; i < 200; i++)
         {
@@ -156,7 +156,7 @@ public sealed class ReplicationScenarios
     }
 
     [Fact]
-    public void A_member_that_lost_acknowledged_entries_to_damage_gets_them_again()
+    public void A_node_that_lost_acknowledged_entries_to_corruption_receives_them_again()
     {
         var group = new RaftGroup(voters: 3);
         for (var i = 0; i < 20; i++)
@@ -166,7 +166,7 @@ public sealed class ReplicationScenarios
 
         group.Settle();
         var leader = group.Leader!;
-        var damaged = group.Members.First(member => member != leader);
+        var damaged = group.Nodes.First(node => node != leader);
         damaged.Crash();
         damaged.Damage(index: 5);
         damaged.Start();
@@ -178,7 +178,7 @@ public sealed class ReplicationScenarios
     }
 
     [Fact]
-    public void K1_a_damaged_member_never_leads_with_a_hole()
+    public void K1_a_node_that_lost_entries_to_corruption_is_never_elected()
     {
         var group = new RaftGroup(voters: 3);
         for (var i = 0; i < 20; i++)
@@ -188,7 +188,7 @@ public sealed class ReplicationScenarios
 
         group.Settle();
         var leader = group.Leader!;
-        var others = group.Members.Where(member => member != leader).ToArray();
+        var others = group.Nodes.Where(node => node != leader).ToArray();
         others[1].Crash();
         group.Write();
         others[0].Crash();

@@ -7,15 +7,15 @@ namespace RaftNode.Tests.Raft.Core.Scenarios;
 
 public sealed class SnapshotScenarios
 {
-    private static readonly RaftSettings SmallParts = new() { SnapshotPartBytes = 8 };
+    private static readonly RaftSettings SmallChunks = new() { SnapshotChunkBytes = 8 };
 
     [Fact]
-    public void B6_lost_doubled_and_overtaken_parts_end_in_an_installed_snapshot()
+    public void B6_a_snapshot_is_installed_despite_lost_duplicated_and_reordered_chunks()
     {
         for (var seed = 0; seed < 20; seed++)
         {
-            var (group, lagging) = Lagging(seed);
-            group.Network.Faults = new NetworkFaults { LossPercent = 20, DoublePercent = 20, SlowPercent = 20 };
+            var (group, lagging) = CreateWithLaggingNode(seed);
+            group.Network.Faults = new NetworkFaults { LossPercent = 20, DuplicatePercent = 20, SlowPercent = 20 };
             lagging.Start();
             group.RunUntil(() => lagging.SnapshotsInstalled > 0, 60_000);
             group.Network.Faults = NetworkFaults.None;
@@ -24,11 +24,11 @@ public sealed class SnapshotScenarios
     }
 
     [Fact]
-    public void B6_a_crash_in_the_middle_of_a_snapshot_begins_it_anew()
+    public void B6_a_crash_during_a_snapshot_transfer_restarts_the_transfer()
     {
-        var (group, lagging) = Lagging();
+        var (group, lagging) = CreateWithLaggingNode();
         lagging.Start();
-        group.RunUntil(() => lagging.SnapshotPartsReceived == 4);
+        group.RunUntil(() => lagging.SnapshotChunksReceived == 4);
         lagging.Crash();
         lagging.Start();
         group.Settle();
@@ -37,9 +37,9 @@ public sealed class SnapshotScenarios
     }
 
     [Fact]
-    public void B6_a_crash_while_a_snapshot_is_loaded_begins_it_anew()
+    public void B6_a_crash_while_loading_a_snapshot_restarts_the_transfer()
     {
-        var (group, lagging) = Lagging();
+        var (group, lagging) = CreateWithLaggingNode();
         lagging.LoadsForever = true;
         lagging.Start();
         group.RunUntil(() => lagging.Raft!.IsLoading);
@@ -52,42 +52,42 @@ public sealed class SnapshotScenarios
     }
 
     [Fact]
-    public void B6_another_leader_in_the_middle_of_a_snapshot_sends_its_own()
+    public void B6_a_leader_elected_during_a_snapshot_transfer_sends_its_own_snapshot()
     {
-        var (group, lagging) = Lagging(voters: 5);
-        foreach (var member in group.Members.Where(member => member.IsUp))
+        var (group, lagging) = CreateWithLaggingNode(voters: 5);
+        foreach (var node in group.Nodes.Where(node => node.IsUp))
         {
-            member.TakeSnapshot(kept: 0);
+            node.TakeSnapshot(kept: 0);
         }
 
         lagging.Start();
-        group.RunUntil(() => lagging.SnapshotPartsReceived == 4);
+        group.RunUntil(() => lagging.SnapshotChunksReceived == 4);
         group.Leader!.Crash();
         group.RunUntil(() => lagging.SnapshotsInstalled == 1);
         group.Settle();
     }
 
     [Fact]
-    public void B6_a_snapshot_that_cannot_be_loaded_is_tried_again_until_it_can()
+    public void B6_a_snapshot_that_fails_to_load_is_retried_until_it_succeeds()
     {
-        var (group, lagging) = Lagging();
+        var (group, lagging) = CreateWithLaggingNode();
         lagging.FailsToLoad = true;
         lagging.Start();
         group.Run(2000);
-        Assert.InRange(lagging.SnapshotPartsReceived, 16, 400);
+        Assert.InRange(lagging.SnapshotChunksReceived, 16, 400);
         lagging.FailsToLoad = false;
         group.Settle();
     }
 
     [Fact]
-    public void E8_another_snapshot_while_one_is_being_sent_and_two_in_a_short_time()
+    public void E8_a_follower_catches_up_while_the_leader_keeps_taking_new_snapshots()
     {
-        var (group, lagging) = Lagging();
+        var (group, lagging) = CreateWithLaggingNode();
         lagging.Start();
         for (var i = 0; i < 5; i++)
         {
-            var parts = lagging.SnapshotPartsReceived;
-            group.RunUntil(() => lagging.SnapshotPartsReceived > parts || lagging.SnapshotsInstalled > 0);
+            var chunks = lagging.SnapshotChunksReceived;
+            group.RunUntil(() => lagging.SnapshotChunksReceived > chunks || lagging.SnapshotsInstalled > 0);
             group.Write();
             group.Leader!.TakeSnapshot(kept: 0);
         }
@@ -102,7 +102,7 @@ public sealed class SnapshotScenarios
     [Fact]
     public void F1_a_follower_with_a_divergent_tail_converges_with_one_snapshot()
     {
-        var group = new RaftGroup(voters: 3, settings: SmallParts);
+        var group = new RaftGroup(voters: 3, settings: SmallChunks);
         group.Write();
         var old = group.Elect();
         group.Isolate(old.Id);
@@ -127,15 +127,15 @@ public sealed class SnapshotScenarios
     }
 
     [Fact]
-    public void F3_members_come_with_the_snapshot_to_who_missed_their_changes()
+    public void F3_a_node_that_missed_membership_changes_gets_them_from_the_snapshot()
     {
-        var (group, lagging) = Lagging(voters: 4);
+        var (group, lagging) = CreateWithLaggingNode(voters: 4);
         var leader = group.Leader!;
-        var removed = group.Members.First(member => member != leader && member != lagging);
-        Assert.Equal(ChangeRefusal.None, leader.Change(new AddMember(RaftGroup.Member(9))));
+        var removed = group.Nodes.First(node => node != leader && node != lagging);
+        Assert.Equal(MembershipError.None, leader.Change(new AddMember(RaftGroup.Member(9))));
         group.Add(9);
         group.RunUntil(() => leader.Raft!.Members.IsVoter(9) && leader.Raft.AreMembersCommitted);
-        Assert.Equal(ChangeRefusal.None, leader.Change(new RemoveMember(removed.Id)));
+        Assert.Equal(MembershipError.None, leader.Change(new RemoveMember(removed.Id)));
         group.RunUntil(() => leader.Raft!.AreMembersCommitted);
         leader.TakeSnapshot(kept: 0);
         lagging.Start();
@@ -152,9 +152,9 @@ public sealed class SnapshotScenarios
     }
 
     [Fact]
-    public void B21_a_member_that_was_down_for_long_catches_up_under_load()
+    public void B21_a_node_that_was_down_for_a_long_time_catches_up_under_load()
     {
-        var (group, lagging) = Lagging();
+        var (group, lagging) = CreateWithLaggingNode();
         lagging.Start();
         var started = group.Agenda.Now;
         while (lagging.State.Index < group.Logs.Committed - 5)
@@ -166,11 +166,11 @@ public sealed class SnapshotScenarios
     }
 
     /// <summary>Creates a Raft group with one node that is down and is missing entries that the leader has already compacted.</summary>
-    private static (RaftGroup Group, SimulatedMember Lagging) Lagging(int seed = 1, int voters = 3)
+    private static (RaftGroup Group, SimulatedRaftNode Lagging) CreateWithLaggingNode(int seed = 1, int voters = 3)
     {
-        var group = new RaftGroup(voters, seed, SmallParts);
+        var group = new RaftGroup(voters, seed, SmallChunks);
         group.Write();
-        var lagging = group.Members.First(member => member != group.Leader);
+        var lagging = group.Nodes.First(node => node != group.Leader);
         lagging.Crash();
         for (var i = 0; i < 20; i++)
         {

@@ -14,26 +14,26 @@ public sealed class TransferScenarios
             group.Write();
             var leader = group.Elect();
             leader.Propose(group.NextPayload());
-            var target = group.Members.First(member => member != leader);
-            Assert.Equal(TransferRefusal.None, leader.TransferTo(target.Id));
+            var target = group.Nodes.First(node => node != leader);
+            Assert.Equal(TransferError.None, leader.TransferTo(target.Id));
             group.RunUntil(() => target.Raft!.IsEstablishedLeader, 100);
-            Assert.Equal([TransferEnd.SteppedDown], leader.Transfers);
+            Assert.Equal([TransferResult.SteppedDown], leader.Transfers);
             leader.Transfers.Clear();
         }
     }
 
     [Fact]
-    public void B18_a_target_that_is_dead_or_dies_leaves_the_leader_as_it_was()
+    public void B18_a_transfer_to_a_dead_target_is_aborted_without_a_leader_change()
     {
         var group = new RaftGroup(voters: 3);
         var leader = group.Elect();
-        var target = group.Members.First(member => member != leader);
+        var target = group.Nodes.First(node => node != leader);
         target.Crash();
-        Assert.Equal(TransferRefusal.None, leader.TransferTo(target.Id));
-        Assert.Equal(ProposalRefusal.Transferring, leader.Propose([]).Refusal);
+        Assert.Equal(TransferError.None, leader.TransferTo(target.Id));
+        Assert.Equal(ProposalError.Transferring, leader.Propose([]).Error);
         group.RunUntil(() => leader.Transfers.Count > 0, 700);
 
-        Assert.Equal([TransferEnd.Aborted], leader.Transfers);
+        Assert.Equal([TransferResult.Aborted], leader.Transfers);
         group.Write();
         Assert.Equal(1, group.Leaders.Elections);
     }
@@ -41,9 +41,9 @@ public sealed class TransferScenarios
     [Fact]
     public void B18_a_target_that_is_behind_catches_up_first()
     {
-        var group = new RaftGroup(voters: 3, settings: TestMember.Impatient with { AppendBytes = 1000 });
+        var group = new RaftGroup(voters: 3, settings: TestNode.FastSettings with { AppendBytes = 1000 });
         var leader = group.Elect();
-        var target = group.Members.First(member => member != leader);
+        var target = group.Nodes.First(node => node != leader);
         target.Crash();
         for (var i = 0; i < 100; i++)
         {
@@ -58,12 +58,12 @@ public sealed class TransferScenarios
 
     /// <summary>Scenario F2: the leader loses its quorum during a leadership transfer and is later reelected.</summary>
     [Fact]
-    public void F2_writes_go_on_after_a_transfer_that_a_lost_majority_ended()
+    public void F2_writes_resume_after_quorum_loss_interrupts_a_transfer()
     {
         var group = new RaftGroup(voters: 3);
         var leader = group.Elect();
         group.Isolate(leader.Id);
-        leader.TransferTo(group.Members.First(member => member != leader).Id);
+        leader.TransferTo(group.Nodes.First(node => node != leader).Id);
         group.Run(1500);
         group.Network.Heal();
         group.Settle();
@@ -83,11 +83,11 @@ public sealed class TransferScenarios
     /// heartbeats.
     /// </summary>
     [Fact]
-    public void B5_a_late_transfer_makes_no_lease_read_stale()
+    public void B5_a_delayed_transfer_request_causes_no_stale_lease_read()
     {
         var group = new RaftGroup(voters: 3);
         var leader = group.Elect();
-        var target = group.Members.First(member => member != leader);
+        var target = group.Nodes.First(node => node != leader);
         RaftNode.Raft.Core.Messages.RaftMessage? late = null;
         group.Network.Filter = message =>
         {
@@ -98,7 +98,7 @@ public sealed class TransferScenarios
         group.RunUntil(() => leader.Transfers.Count > 0);
         group.Run(500);
         group.Network.CutOneWay(target.Id, leader.Id);
-        group.Network.CutOneWay(group.Members.Single(member => member != leader && member != target).Id, leader.Id);
+        group.Network.CutOneWay(group.Nodes.Single(node => node != leader && node != target).Id, leader.Id);
         target.Receive(late!);
         group.RunUntil(() => target.Raft!.IsEstablishedLeader, 200);
         group.Network.Heal();

@@ -8,7 +8,7 @@ namespace RaftNode.Tests.Raft.Core.Simulation;
 /// <summary>Runs a random workload against a simulated Raft group and injects faults. The group's seed determines every action.</summary>
 internal sealed class Nemesis
 {
-    private const int MostMembers = 6;
+    private const int MaxNodes = 6;
 
     private readonly RaftGroup _group;
     private readonly (int Weight, Action Action)[] _actions;
@@ -18,30 +18,30 @@ internal sealed class Nemesis
     public Nemesis(RaftGroup group)
     {
         _group = group;
-        _lastId = (ulong)group.Members.Count;
+        _lastId = (ulong)group.Nodes.Count;
         _actions =
         [
             (60, Propose),
             (40, Read),
-            (4, () => With(member => member.Raft is not null, member => member.Crash())),
-            (2, () => With(member => member == _group.Leader, member => member.Crash())),
-            (14, () => With(member => member.Raft is null, member => member.Start())),
-            (3, () => With(member => member.IsUp, member => member.Pause())),
-            (2, () => With(member => member == _group.Leader, member => member.Pause())),
-            (10, () => With(member => member.IsPaused, member => member.Resume())),
-            (2, () => _group.Isolate(Some().Id)),
-            (2, () => With(member => member == _group.Leader, member => _group.Isolate(member.Id))),
-            (2, () => _group.Split([.. _group.Members.Where(_ => Chance(50)).Select(member => member.Id)])),
-            (3, () => _group.Network.CutOneWay(Some().Id, Some().Id)),
+            (4, () => WithRandomNode(node => node.Raft is not null, node => node.Crash())),
+            (2, () => WithRandomNode(node => node == _group.Leader, node => node.Crash())),
+            (14, () => WithRandomNode(node => node.Raft is null, node => node.Start())),
+            (3, () => WithRandomNode(node => node.IsUp, node => node.Pause())),
+            (2, () => WithRandomNode(node => node == _group.Leader, node => node.Pause())),
+            (10, () => WithRandomNode(node => node.IsPaused, node => node.Resume())),
+            (2, () => _group.Isolate(RandomNode().Id)),
+            (2, () => WithRandomNode(node => node == _group.Leader, node => _group.Isolate(node.Id))),
+            (2, () => _group.Split([.. _group.Nodes.Where(_ => Chance(50)).Select(node => node.Id)])),
+            (3, () => _group.Network.CutOneWay(RandomNode().Id, RandomNode().Id)),
             (12, () => _group.Network.Heal()),
             (4, ChangeMembers),
-            (4, () => _group.Leader?.TransferTo(Some().Id)),
-            (8, () => With(member => member.IsUp, member => member.TakeSnapshot(kept: Random.Next(8)))),
-            (2, () => Some().DeleteOldSnapshots()),
-            (2, () => With(member => member.IsUp, member => member.Unreachable(Some().Id))),
+            (4, () => _group.Leader?.TransferTo(RandomNode().Id)),
+            (8, () => WithRandomNode(node => node.IsUp, node => node.TakeSnapshot(kept: Random.Next(8)))),
+            (2, () => RandomNode().DeleteOldSnapshots()),
+            (2, () => WithRandomNode(node => node.IsUp, node => node.ReportUnreachable(RandomNode().Id))),
             (2, () => _group.Network.Faults = RandomFaults()),
             (4, ChangeDisk),
-            (1, PowerCut),
+            (1, CutPower),
         ];
         _sumOfWeights = _actions.Sum(action => action.Weight);
     }
@@ -52,14 +52,14 @@ internal sealed class Nemesis
     public static RaftSettings RandomSettings(int seed)
     {
         var random = new Random(seed);
-        return TestMember.Impatient with
+        return TestNode.FastSettings with
         {
             AppendBytes = random.Next(1, 1000),
             WindowBytes = random.Next(1, 4000),
             WindowMessages = random.Next(1, 6),
             UncommittedBytes = random.Next(500, 5000),
             CachedBytes = random.Next(0, 2000),
-            SnapshotPartBytes = random.Next(1, 80),
+            SnapshotChunkBytes = random.Next(1, 80),
             MaxReadRounds = random.Next(1, 5),
             MaxWaitingReads = random.Next(5, 100),
         };
@@ -68,12 +68,12 @@ internal sealed class Nemesis
     /// <summary>Performs the given number of random actions, advancing the simulation after each one.</summary>
     public void Act(int times)
     {
-        foreach (var member in _group.Members)
+        foreach (var node in _group.Nodes)
         {
-            Begin(member);
+            InitializeNode(node);
         }
 
-        _group.Network.Filter = Watch;
+        _group.Network.Filter = MaybeCrashSender;
         for (var i = 0; i < times; i++)
         {
             var number = Random.Next(_sumOfWeights);
@@ -91,42 +91,42 @@ internal sealed class Nemesis
     }
 
     /// <summary>Clears all injected faults, and restarts or resumes every stopped node.</summary>
-    public void Rest()
+    public void ClearFaults()
     {
         _group.Network.Heal();
         _group.Network.Faults = NetworkFaults.None;
         _group.Network.Filter = _ => true;
-        foreach (var member in _group.Members)
+        foreach (var node in _group.Nodes)
         {
-            Begin(member);
-            member.IsDiskStuck = false;
-            member.FailsToLoad = false;
-            if (member.IsPaused)
+            InitializeNode(node);
+            node.IsDiskStuck = false;
+            node.FailsToLoad = false;
+            if (node.IsPaused)
             {
-                member.Resume();
+                node.Resume();
             }
 
-            if (member.Raft is null)
+            if (node.Raft is null)
             {
-                member.Start();
+                node.Start();
             }
         }
     }
 
-    private void Begin(SimulatedMember member)
+    private void InitializeNode(SimulatedRaftNode node)
     {
         // Keep clock drift within the lease margin: the fastest and slowest clocks differ by less than 20%.
-        member.ClockRate = member.ClockRate == 1 ? 0.95 + (Random.NextDouble() * 0.1) : member.ClockRate;
-        member.SlowestWrite = TimeSpan.FromMilliseconds(2);
+        node.ClockRate = node.ClockRate == 1 ? 0.95 + (Random.NextDouble() * 0.1) : node.ClockRate;
+        node.MaxWriteLatency = TimeSpan.FromMilliseconds(2);
     }
 
     /// <summary>Occasionally crashes a node right after it sends a vote or append reply, and restarts it shortly afterward.</summary>
-    private bool Watch(RaftMessage message)
+    private bool MaybeCrashSender(RaftMessage message)
     {
         if ((message is VoteReply && Chance(10)) || (message is AppendReply && Random.Next(1000) < 3))
         {
-            _group.Agenda.In(TimeSpan.Zero, () => _group[message.From].Crash());
-            _group.Agenda.In(TimeSpan.FromMilliseconds(Random.Next(1, 50)), () =>
+            _group.Agenda.Schedule(TimeSpan.Zero, () => _group[message.From].Crash());
+            _group.Agenda.Schedule(TimeSpan.FromMilliseconds(Random.Next(1, 50)), () =>
             {
                 if (_group[message.From].Raft is null)
                 {
@@ -138,46 +138,46 @@ internal sealed class Nemesis
         return true;
     }
 
-    private void PowerCut()
+    private void CutPower()
     {
-        foreach (var member in _group.Members)
+        foreach (var node in _group.Nodes)
         {
-            member.Crash();
+            node.Crash();
         }
 
-        foreach (var member in _group.Members.Where(_ => Chance(70)))
+        foreach (var node in _group.Nodes.Where(_ => Chance(70)))
         {
-            member.Start();
+            node.Start();
         }
     }
 
     private bool Chance(int percent) => Random.Next(100) < percent;
 
-    private SimulatedMember Some() => _group.Members.ElementAt(Random.Next(_group.Members.Count));
+    private SimulatedRaftNode RandomNode() => _group.Nodes.ElementAt(Random.Next(_group.Nodes.Count));
 
     /// <summary>Runs the action on a random node that matches the predicate, if there is one.</summary>
-    private void With(Func<SimulatedMember, bool> which, Action<SimulatedMember> action)
+    private void WithRandomNode(Func<SimulatedRaftNode, bool> predicate, Action<SimulatedRaftNode> action)
     {
-        var members = _group.Members.Where(which).ToArray();
-        if (members.Length > 0)
+        var nodes = _group.Nodes.Where(predicate).ToArray();
+        if (nodes.Length > 0)
         {
-            action(members[Random.Next(members.Length)]);
+            action(nodes[Random.Next(nodes.Length)]);
         }
     }
 
     /// <summary>Proposes entries on the leader, or sometimes on another node, which may be a deposed leader.</summary>
-    private void Propose() => With(member => member.IsUp && (Chance(20) || member == _group.Leader), member =>
+    private void Propose() => WithRandomNode(node => node.IsUp && (Chance(20) || node == _group.Leader), node =>
     {
         for (var count = Random.Next(1, 4); count > 0; count--)
         {
-            member.Propose(_group.NextPayload(Random.Next(60)));
+            node.Propose(_group.NextPayload(Random.Next(60)));
         }
     });
 
     private void Read()
     {
-        var isAnybody = Chance(40);
-        With(member => member.IsUp && (isAnybody || member.Raft!.Role == RaftRole.Leader), member => member.Read(mayUseLease: Chance(50)));
+        var isAnyNode = Chance(40);
+        WithRandomNode(node => node.IsUp && (isAnyNode || node.Raft!.Role == RaftRole.Leader), node => node.Read(mayUseLease: Chance(50)));
     }
 
     private void ChangeMembers()
@@ -187,32 +187,32 @@ internal sealed class Nemesis
             return;
         }
 
-        if (Chance(50) && _group.Members.Count < MostMembers)
+        if (Chance(50) && _group.Nodes.Count < MaxNodes)
         {
             var added = RaftGroup.Member(++_lastId);
-            if (leader.Change(new AddMember(added)) == ChangeRefusal.None)
+            if (leader.Change(new AddMember(added)) == MembershipError.None)
             {
                 _group.Add(added.Id);
             }
         }
         else if (leader.Raft!.Members.VoterCount > 2)
         {
-            leader.Change(new RemoveMember(Some().Id));
+            leader.Change(new RemoveMember(RandomNode().Id));
         }
     }
 
     private void ChangeDisk()
     {
-        var member = Some();
-        member.SlowestWrite = TimeSpan.FromMilliseconds(Chance(40) ? 2 : Random.Next(5, 300));
-        member.FailsToLoad = Chance(20);
+        var node = RandomNode();
+        node.MaxWriteLatency = TimeSpan.FromMilliseconds(Chance(40) ? 2 : Random.Next(5, 300));
+        node.FailsToLoad = Chance(20);
     }
 
     private NetworkFaults RandomFaults() => new()
     {
         MaximumDelay = TimeSpan.FromMilliseconds(Random.Next(1, 30)),
         LossPercent = Chance(50) ? Random.Next(20) : 0,
-        DoublePercent = Chance(50) ? Random.Next(20) : 0,
+        DuplicatePercent = Chance(50) ? Random.Next(20) : 0,
         SlowPercent = Chance(50) ? Random.Next(20) : 0,
     };
 }

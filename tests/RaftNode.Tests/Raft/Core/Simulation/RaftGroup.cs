@@ -15,25 +15,25 @@ internal sealed class RaftGroup
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(10);
 
-    private readonly SortedDictionary<ulong, SimulatedMember> _members = [];
+    private readonly SortedDictionary<ulong, SimulatedRaftNode> _nodes = [];
     private long _proposed;
 
     public RaftGroup(int voters, int seed = 1, RaftSettings? settings = null)
     {
         Seed = seed;
         Random = new Random(seed);
-        Settings = settings ?? TestMember.Impatient;
+        Settings = settings ?? TestNode.FastSettings;
         Network = new SimulatedNetwork(Agenda, Random, message =>
         {
-            if (_members.TryGetValue(message.To, out var receiver))
+            if (_nodes.TryGetValue(message.To, out var receiver))
             {
                 receiver.Receive(message);
             }
         });
-        var founding = RecoveredState.Founding(MemberSet.Of(Enumerable.Range(1, voters).Select(id => Member((ulong)id, MemberRole.Voter))));
+        var bootstrap = RecoveredState.Bootstrap(MemberSet.Create(Enumerable.Range(1, voters).Select(id => Member((ulong)id, MemberRole.Voter))));
         foreach (var id in Enumerable.Range(1, voters))
         {
-            Add((ulong)id, founding);
+            Add((ulong)id, bootstrap);
         }
     }
 
@@ -43,28 +43,28 @@ internal sealed class RaftGroup
 
     public RaftSettings Settings { get; }
 
-    public Agenda Agenda { get; } = new();
+    public EventScheduler Agenda { get; } = new();
 
     public SimulatedNetwork Network { get; }
 
-    public OneLeader Leaders { get; } = new();
+    public ElectionSafety Leaders { get; } = new();
 
     public LogMatching Logs { get; } = new();
 
-    public EqualStates States { get; } = new();
+    public StateChecker States { get; } = new();
 
-    public IReadOnlyCollection<SimulatedMember> Members => _members.Values;
+    public IReadOnlyCollection<SimulatedRaftNode> Nodes => _nodes.Values;
 
-    public SimulatedMember this[ulong id] => _members[id];
+    public SimulatedRaftNode this[ulong id] => _nodes[id];
 
     /// <summary>Gets the running leader with the highest term, or null if there is none.</summary>
-    public SimulatedMember? Leader => Members.Where(member => member.IsUp && member.Raft!.Role == RaftRole.Leader).MaxBy(member => member.Raft!.Term);
+    public SimulatedRaftNode? Leader => Nodes.Where(node => node.IsUp && node.Raft!.Role == RaftRole.Leader).MaxBy(node => node.Raft!.Term);
 
     public static Member Member(ulong id, MemberRole role = MemberRole.Learner) =>
         new(id, new HostAndPort($"node{id}", 7000), new HostAndPort($"node{id}", 6000), role);
 
     /// <summary>Starts a new node with an empty log and no membership.</summary>
-    public SimulatedMember Add(ulong id) => Add(id, RecoveredState.Empty);
+    public SimulatedRaftNode Add(ulong id) => Add(id, RecoveredState.Empty);
 
     public void Run(double milliseconds)
     {
@@ -76,20 +76,20 @@ internal sealed class RaftGroup
 
     /// <summary>Runs the simulation until the condition is true.</summary>
     /// <exception cref="ViolationException">The condition is still false after the timeout.</exception>
-    public void RunUntil(Func<bool> holds, double milliseconds = 5000, [CallerArgumentExpression(nameof(holds))] string what = "")
+    public void RunUntil(Func<bool> condition, double milliseconds = 5000, [CallerArgumentExpression(nameof(condition))] string description = "")
     {
         var until = Agenda.Now + TimeSpan.FromMilliseconds(milliseconds);
-        while (!holds())
+        while (!condition())
         {
             if (!Agenda.Step(until))
             {
-                throw new ViolationException("I7", $"seed {Seed}: timed out after {milliseconds} ms waiting for: {what}\n{this}");
+                throw new ViolationException("I7", $"seed {Seed}: timed out after {milliseconds} ms waiting for: {description}\n{this}");
             }
         }
     }
 
     /// <summary>Runs the simulation until a leader has committed an entry in its term and accepts proposals.</summary>
-    public SimulatedMember Elect(double milliseconds = 5000)
+    public SimulatedRaftNode Elect(double milliseconds = 5000)
     {
         RunUntil(() => Leader?.Raft is { IsEstablishedLeader: true, TransferTarget: 0 }, milliseconds, "a leader");
         return Leader!;
@@ -103,22 +103,22 @@ internal sealed class RaftGroup
     {
         var leader = Elect();
         var proposal = leader.Propose(NextPayload(length));
-        Assert.True(proposal.IsAccepted, $"{proposal.Refusal}");
-        RunUntil(() => leader.Raft?.Commit >= proposal.Position.Index, what: $"{proposal.Position} committed");
+        Assert.True(proposal.IsAccepted, $"{proposal.Error}");
+        RunUntil(() => leader.Raft?.Commit >= proposal.Position.Index, description: $"{proposal.Position} committed");
         return proposal.Position.Index;
     }
 
     /// <summary>Runs the simulation until every running node in the group has applied all of the leader's entries.</summary>
     public void Settle(double milliseconds = 10_000) => RunUntil(
         () => Leader?.Raft is { IsEstablishedLeader: true } leader && leader.Commit == leader.Last.Index
-            && Members.Where(member => member.IsUp && leader.Members.Contains(member.Id)).All(member => member.State.Index == leader.Commit),
+            && Nodes.Where(node => node.IsUp && leader.Members.Contains(node.Id)).All(node => node.State.Index == leader.Commit),
         milliseconds,
         "all nodes to catch up");
 
     /// <summary>Disconnects a node from all other nodes.</summary>
     public void Isolate(ulong id)
     {
-        foreach (var other in _members.Keys.Where(other => other != id))
+        foreach (var other in _nodes.Keys.Where(other => other != id))
         {
             Network.Cut(id, other);
         }
@@ -129,38 +129,38 @@ internal sealed class RaftGroup
     {
         foreach (var id in side)
         {
-            foreach (var other in _members.Keys.Except(side))
+            foreach (var other in _nodes.Keys.Except(side))
             {
                 Network.Cut(id, other);
             }
         }
     }
 
-    public override string ToString() => string.Join('\n', Members.Select(Describe));
+    public override string ToString() => string.Join('\n', Nodes.Select(Describe));
 
-    private static string Describe(SimulatedMember member) => member.Raft is { } raft
-        ? $"{member.Id}: {raft.Role} of {raft.Leader} in {raft.Term}, log {raft.LogStart} to {raft.Last}, on disk {raft.PersistedIndex}, "
-            + $"commit {raft.Commit}, applied {member.State.Index}, members {raft.Members}"
-            + (member.IsPaused ? ", paused" : "") + (raft.IsLoading ? ", loading" : "") + (raft.IsRepairing ? ", repairing" : "")
-        : $"{member.Id}: down";
+    private static string Describe(SimulatedRaftNode node) => node.Raft is { } raft
+        ? $"{node.Id}: {raft.Role} of {raft.Leader} in {raft.Term}, log {raft.LogStart} to {raft.Last}, on disk {raft.PersistedIndex}, "
+            + $"commit {raft.Commit}, applied {node.State.Index}, members {raft.Members}"
+            + (node.IsPaused ? ", paused" : "") + (raft.IsLoading ? ", loading" : "") + (raft.IsRepairing ? ", repairing" : "")
+        : $"{node.Id}: down";
 
-    private SimulatedMember Add(ulong id, RecoveredState first)
+    private SimulatedRaftNode Add(ulong id, RecoveredState first)
     {
-        var member = new SimulatedMember(id, this, first);
+        var node = new SimulatedRaftNode(id, this, first);
         foreach (var entry in first.Entries)
         {
-            Logs.Appends(default, entry);
+            Logs.OnAppend(default, entry);
         }
 
-        _members.Add(id, member);
-        member.Start();
-        Tick(member);
-        return member;
+        _nodes.Add(id, node);
+        node.Start();
+        Tick(node);
+        return node;
     }
 
-    private void Tick(SimulatedMember member)
+    private void Tick(SimulatedRaftNode node)
     {
-        member.Tick();
-        Agenda.In(TickInterval, () => Tick(member));
+        node.Tick();
+        Agenda.Schedule(TickInterval, () => Tick(node));
     }
 }

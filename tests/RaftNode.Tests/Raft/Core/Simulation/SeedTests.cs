@@ -6,18 +6,18 @@ namespace RaftNode.Tests.Raft.Core.Simulation;
 /// </summary>
 public sealed class SeedTests
 {
-    private const int SeedsATest = 100;
+    private const int SeedsPerTest = 100;
 
-    public static TheoryData<int> Batches => [.. Enumerable.Range(0, 12).Select(batch => batch * SeedsATest)];
+    public static TheoryData<int> Batches => [.. Enumerable.Range(0, 12).Select(batch => batch * SeedsPerTest)];
 
     [Theory]
     [MemberData(nameof(Batches))]
     [Trait("Duration", "Long")]
-    public void Whatever_happens_nothing_committed_is_lost_and_the_group_recovers(int firstSeed)
+    public void Under_random_faults_no_committed_entry_is_lost_and_the_group_recovers(int firstSeed)
     {
-        for (var seed = firstSeed; seed < firstSeed + SeedsATest; seed++)
+        for (var seed = firstSeed; seed < firstSeed + SeedsPerTest; seed++)
         {
-            Live(seed);
+            Simulate(seed);
         }
     }
 
@@ -25,41 +25,41 @@ public sealed class SeedTests
     /// Guards against changes that would stop the simulation from exercising elections, reads, snapshots and leadership transfers.
     /// </summary>
     [Fact]
-    public void Lives_are_eventful()
+    public void Simulation_runs_exercise_elections_reads_snapshots_and_transfers()
     {
-        var groups = Enumerable.Range(0, 50).Select(Live).ToArray();
-        double Average(Func<SimulatedMember, double> figure) => groups.Average(group => group.Members.Sum(figure));
+        var groups = Enumerable.Range(0, 50).Select(Simulate).ToArray();
+        double Average(Func<SimulatedRaftNode, double> metric) => groups.Average(group => group.Nodes.Sum(metric));
 
         Assert.InRange(groups.Average(group => group.Leaders.Elections), 5, 20);
         Assert.InRange(groups.Average(group => group.Logs.Committed), 50, 200);
-        Assert.InRange(Average(member => member.ReadsAnswered), 15, 100);
-        Assert.InRange(Average(member => member.SnapshotsInstalled), 0.5, 10);
-        Assert.InRange(Average(member => member.Transfers.Count), 0.5, 10);
-        Assert.InRange(groups.Average(group => group.Members.Count), 3.2, 6);
+        Assert.InRange(Average(node => node.ReadsCompleted), 15, 100);
+        Assert.InRange(Average(node => node.SnapshotsInstalled), 0.5, 10);
+        Assert.InRange(Average(node => node.Transfers.Count), 0.5, 10);
+        Assert.InRange(groups.Average(group => group.Nodes.Count), 3.2, 6);
     }
 
     [Fact]
-    public void A_seed_gives_the_same_life_again()
+    public void The_same_seed_reproduces_the_same_run()
     {
-        Assert.Equal(Live(7).Members.Select(member => member.State), Live(7).Members.Select(member => member.State));
+        Assert.Equal(Simulate(7).Nodes.Select(node => node.State), Simulate(7).Nodes.Select(node => node.State));
     }
 
-    private static RaftGroup Live(int seed)
+    private static RaftGroup Simulate(int seed)
     {
         var group = new RaftGroup(voters: 1 + (seed % 5), seed, Nemesis.RandomSettings(seed));
         try
         {
             var nemesis = new Nemesis(group);
             nemesis.Act(times: 500);
-            nemesis.Rest();
+            nemesis.ClearFaults();
             group.Settle();
             group.Write();
             group.Settle();
             return group;
         }
-        catch (Exception problem)
+        catch (Exception exception)
         {
-            throw new InvalidOperationException($"seed {seed}: {problem.Message}\n{group}", problem);
+            throw new InvalidOperationException($"seed {seed}: {exception.Message}\n{group}", exception);
         }
     }
 }

@@ -16,10 +16,10 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
     private List<LogEntry> _entries = [.. first.Entries];
 
     /// <summary>Gets the latest snapshot, which is replaced atomically.</summary>
-    public (SnapshotContent Content, byte[] Data) Snapshot { get; private set; } = (first.Snapshot, []);
+    public (SnapshotMetadata Content, byte[] Data) Snapshot { get; private set; } = (first.Snapshot, []);
 
     /// <summary>Gets the number of writes that are not yet persisted.</summary>
-    public int Waiting => _posted.Count;
+    public int PendingWrites => _posted.Count;
 
     public void Post(RaftEffects effects)
     {
@@ -63,10 +63,10 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
     {
         var last = _entries[^1].Position;
         _entries.RemoveAll(entry => entry.Index >= index);
-        _hardState = _hardState with { MustReach = last };
+        _hardState = _hardState with { RepairTarget = last };
     }
 
-    public void Save(SnapshotContent content, byte[] data)
+    public void Save(SnapshotMetadata content, byte[] data)
     {
         Snapshot = (content, data);
         _snapshots[content.Position] = data;

@@ -10,7 +10,7 @@ namespace RaftNode.Tests.Raft.Host.Entries;
 /// Tests the tracing spans of log entries. These tests run in isolation because the listener would also receive spans from other in-process
 /// servers.
 /// </summary>
-[Collection(AloneCollection.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class EntrySpansTests : IDisposable
 {
     private readonly ManualTime _time = new();
@@ -27,20 +27,20 @@ public sealed class EntrySpansTests : IDisposable
     [Fact]
     public void An_entry_has_a_span_in_the_trace_of_each_of_its_requests()
     {
-        var span = Assert.Single(EntrySpans.Begin("append", EntryOf(Trace), _time));
+        var span = Assert.Single(EntrySpans.Begin("append", CreateEntry(Trace), _time));
 
         Assert.Equal(Trace.TraceId, span.TraceId);
         Assert.Equal(Trace.SpanId, span.ParentSpanId);
         Assert.Equal(5L, span.GetTagItem("raftnode.raft.index"));
         Assert.Null(Activity.Current);
-        Assert.Empty(EntrySpans.Begin("append", EntryOf(null), _time));
+        Assert.Empty(EntrySpans.Begin("append", CreateEntry(null), _time));
     }
 
     /// <summary>A span for a late entry would stretch the trace over the whole time that the node was offline.</summary>
     [Fact]
-    public void An_entry_that_comes_late_has_none()
+    public void An_entry_that_arrives_late_has_no_span()
     {
-        var entry = EntryOf(Trace);
+        var entry = CreateEntry(Trace);
         _time.Advance(TimeSpan.FromSeconds(11));
 
         Assert.Empty(EntrySpans.Begin("append", entry, _time));
@@ -48,9 +48,9 @@ public sealed class EntrySpansTests : IDisposable
 
     /// <summary>Entries come from other nodes, so their timestamps can't be assumed to be valid.</summary>
     [Fact]
-    public void An_entry_whose_time_is_none_does_no_harm()
+    public void An_entry_with_an_invalid_timestamp_does_not_throw()
     {
-        var entry = EntryOf(Trace);
+        var entry = CreateEntry(Trace);
         var payload = entry.Payload.ToArray();
         payload.AsSpan(1, sizeof(long)).Fill(0x7F);
 
@@ -59,7 +59,7 @@ public sealed class EntrySpansTests : IDisposable
 
     private static ActivityContext Trace { get; } = new(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded, isRemote: true);
 
-    private LogEntry EntryOf(ActivityContext? trace)
+    private LogEntry CreateEntry(ActivityContext? trace)
     {
         var effects = new Effects { Trace = trace };
         effects.Begin(0).WriteArrayHeader(1);

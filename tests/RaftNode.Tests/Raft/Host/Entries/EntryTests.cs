@@ -12,12 +12,12 @@ public sealed class EntryTests
     private const long Time = 1_700_000_000_123;
 
     [Fact]
-    public void Requests_come_back_in_order_each_with_its_database_and_the_time()
+    public void Requests_round_trip_in_order_with_their_database_and_timestamp()
     {
         var writer = new EntryWriter();
         Assert.True(writer.IsEmpty);
-        writer.Add(Of((0, "SET a 1"), (0, "DEL b"), (3, "INCR c")), Time);
-        writer.Add(Of((3, "INCR d"), (0, "SET e 2")), Time);
+        writer.Add(CreateEffects((0, "SET a 1"), (0, "DEL b"), (3, "INCR c")), Time);
+        writer.Add(CreateEffects((3, "INCR d"), (0, "SET e 2")), Time);
         Assert.False(writer.IsEmpty);
 
         var payload = Assert.Single(writer.Seal(Time));
@@ -29,12 +29,12 @@ public sealed class EntryTests
     }
 
     [Fact]
-    public void What_belongs_together_stays_in_one_entry_and_a_full_entry_is_followed_by_another()
+    public void Atomic_effects_stay_in_one_entry_and_a_full_entry_starts_a_new_one()
     {
         var writer = new EntryWriter();
         var value = new string('x', 40_000);
-        writer.Add(Of((0, $"SET a {value}"), (0, $"SET b {value}"), (0, $"SET c {value}")), Time);
-        writer.Add(Of((0, "SET d 1")), Time);
+        writer.Add(CreateEffects((0, $"SET a {value}"), (0, $"SET b {value}"), (0, $"SET c {value}")), Time);
+        writer.Add(CreateEffects((0, "SET d 1")), Time);
 
         var payloads = writer.Seal(Time).ToArray();
 
@@ -44,13 +44,13 @@ public sealed class EntryTests
     }
 
     [Fact]
-    public void A_payload_that_was_sealed_is_not_touched_by_the_next()
+    public void A_sealed_payload_is_not_modified_by_later_writes()
     {
         var writer = new EntryWriter();
-        writer.Add(Of((0, "SET a 1")), Time);
+        writer.Add(CreateEffects((0, "SET a 1")), Time);
         var first = writer.Seal(Time)[0];
         writer.Clear();
-        writer.Add(Of((0, "SET b 2")), Time + 1);
+        writer.Add(CreateEffects((0, "SET b 2")), Time + 1);
         var second = writer.Seal(Time + 1)[0];
 
         Assert.Equal(["0 SET a 1"], Read(first, out _));
@@ -58,10 +58,10 @@ public sealed class EntryTests
     }
 
     [Fact]
-    public void A_payload_of_another_version_or_one_that_is_cut_anywhere_is_an_error()
+    public void A_truncated_payload_or_an_unknown_version_is_an_error()
     {
         var writer = new EntryWriter();
-        writer.Add(Of((0, "SET a 1")), Time);
+        writer.Add(CreateEffects((0, "SET a 1")), Time);
         var whole = writer.Seal(Time)[0].ToArray();
         var traced = EntryTraces.Insert(whole, [Trace]);
 
@@ -79,58 +79,58 @@ public sealed class EntryTests
             if (length != traced.Length - whole.Length + EntryWriter.HeaderBytes)
             {
                 Assert.Throws<EntryException>(() => Read(traced.AsMemory(0, length), out _));
-                Assert.Equal(length >= traced.Length - whole.Length + EntryWriter.HeaderBytes, EntryTraces.AreIn(traced.AsSpan(0, length)));
+                Assert.Equal(length >= traced.Length - whole.Length + EntryWriter.HeaderBytes, EntryTraces.HasTraces(traced.AsSpan(0, length)));
             }
         }
     }
 
     /// <summary>The entry format must not change, because it is stored in the log and read by nodes that run other versions.</summary>
     [Fact]
-    public void An_entry_has_its_bytes_for_good()
+    public void The_entry_format_is_stable()
     {
         var writer = new EntryWriter();
-        writer.Add(Of((3, "DEL b")), Time);
-        writer.Add(Of((3, "DEL c")), Time);
+        writer.Add(CreateEffects((3, "DEL b")), Time);
+        writer.Add(CreateEffects((3, "DEL c")), Time);
 
-        Assert.Equal("01" + "7B68E5CF8B010000" + DelOfTwo, Convert.ToHexString(writer.Seal(Time)[0].Span));
+        Assert.Equal("01" + "7B68E5CF8B010000" + TwoDelsHex, Convert.ToHexString(writer.Seal(Time)[0].Span));
     }
 
     /// <summary>
     /// Traced entries use format version 2, so a server that supports only version 1 reports an error instead of misreading them.
     /// </summary>
     [Fact]
-    public void An_entry_with_traces_has_a_version_and_bytes_of_its_own_for_good()
+    public void The_traced_entry_format_has_its_own_version_and_is_stable()
     {
         var writer = new EntryWriter();
-        writer.Add(Of((3, "DEL b")), Time);
-        writer.Add(InTrace(Of((3, "DEL c")), Trace), Time);
+        writer.Add(CreateEffects((3, "DEL b")), Time);
+        writer.Add(InTrace(CreateEffects((3, "DEL c")), Trace), Time);
 
         Assert.Equal(
-            "02" + "7B68E5CF8B010000" + "18000000" + "0AF7651916CD43DD8448EB211C80319C" + "B7AD6B7169203331" + DelOfTwo,
+            "02" + "7B68E5CF8B010000" + "18000000" + "0AF7651916CD43DD8448EB211C80319C" + "B7AD6B7169203331" + TwoDelsHex,
             Convert.ToHexString(writer.Seal(Time)[0].Span));
     }
 
     [Fact]
-    public void An_entry_names_the_traces_of_its_requests_and_nobody_executes_them()
+    public void An_entry_stores_trace_contexts_separately_from_its_requests()
     {
         var other = new ActivityContext(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded, isRemote: true);
         var writer = new EntryWriter();
-        writer.Add(InTrace(Of((0, "SET a 1")), Trace), Time);
-        writer.Add(Of((0, "SET b 1")), Time);
-        writer.Add(InTrace(Of((0, "SET c 1")), other), Time);
+        writer.Add(InTrace(CreateEffects((0, "SET a 1")), Trace), Time);
+        writer.Add(CreateEffects((0, "SET b 1")), Time);
+        writer.Add(InTrace(CreateEffects((0, "SET c 1")), other), Time);
         var traced = writer.Seal(Time)[0];
         writer.Clear();
-        writer.Add(Of((0, "SET d 1")), Time);
+        writer.Add(CreateEffects((0, "SET d 1")), Time);
         var plain = writer.Seal(Time)[0];
 
-        Assert.True(EntryTraces.AreIn(traced.Span));
+        Assert.True(EntryTraces.HasTraces(traced.Span));
         Assert.Equal([Trace, other], EntryTraces.Read(traced.Span));
         Assert.Equal(["0 SET a 1", "0 SET b 1", "0 SET c 1"], Read(traced, out _));
-        Assert.False(EntryTraces.AreIn(plain.Span));
+        Assert.False(EntryTraces.HasTraces(plain.Span));
     }
 
     /// <summary>Gets the hex encoding of two DEL requests for database 3.</summary>
-    private static string DelOfTwo { get; } =
+    private static string TwoDelsHex { get; } =
         "03000000" + "28000000" + Convert.ToHexString("*2\r\n$3\r\nDEL\r\n$1\r\nb\r\n*2\r\n$3\r\nDEL\r\n$1\r\nc\r\n"u8);
 
     private static ActivityContext Trace { get; } = new(
@@ -142,7 +142,7 @@ public sealed class EntryTests
         return effects;
     }
 
-    private static Effects Of(params (int Database, string Request)[] requests)
+    private static Effects CreateEffects(params (int Database, string Request)[] requests)
     {
         var effects = new Effects();
         foreach (var (database, request) in requests)

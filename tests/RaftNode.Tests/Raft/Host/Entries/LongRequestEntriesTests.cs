@@ -14,7 +14,7 @@ public sealed class LongRequestEntriesTests
     private const long Time = 1_700_000_000_123;
 
     [Fact]
-    public void Members_read_the_same_requests_whether_or_not_their_strings_were_sent_ahead()
+    public void Nodes_read_the_same_requests_whether_or_not_the_arguments_were_sent_in_chunks()
     {
         var named = 0;
         for (var seed = 0; seed < 2000; seed++)
@@ -31,24 +31,24 @@ public sealed class LongRequestEntriesTests
                 Assert.Empty(Read(reader, chunk));
             }
 
-            var entry = Entry(requests, new SentStrings(requests));
+            var entry = Entry(requests, new ChunkedArguments(requests));
             named += entry.Length < Entry(requests, sentAhead: null).Length ? 1 : 0;
             Assert.Equal(expected, Read(reader, entry));
             Assert.Equal(expected, Read(reader, entry));
 
             ReadOnlyMemory<byte> Entry(RespRequest[] executed, ISentAhead? sentAhead) =>
-                PayloadOf(isOnce ? [executed[0].From(1), .. executed[1..]] : executed, sentAhead, new Random(changes));
+                CreatePayload(isOnce ? [executed[0].From(1), .. executed[1..]] : executed, sentAhead, new Random(changes));
         }
 
         Assert.InRange(named, 1000, 2000);
     }
 
     [Fact]
-    public void A_chunk_that_is_missing_and_a_name_of_what_was_not_sent_are_errors()
+    public void A_missing_chunk_or_a_reference_to_unsent_data_is_an_error()
     {
-        RespRequest[] requests = [RequestOf("SET", "key", new string('x', 100))];
+        RespRequest[] requests = [CreateRequest("SET", "key", new string('x', 100))];
         var chunks = Chunks(requests, 50).ToArray();
-        var entry = PayloadOf(requests, new SentStrings(requests), new Random(0));
+        var entry = CreatePayload(requests, new ChunkedArguments(requests), new Random(0));
 
         var reader = new EntryReader();
         Assert.Throws<EntryException>(() => Read(reader, entry));
@@ -57,7 +57,7 @@ public sealed class LongRequestEntriesTests
         Assert.Throws<EntryException>(() => Read(reader, chunks[2]));
         Array.ForEach(chunks, chunk => Read(reader, chunk));
         Assert.Equal(["SET key " + new string('x', 100)], Read(reader, entry));
-        Read(reader, EntryChunk.End(Time));
+        Read(reader, EntryChunk.CreateEnd(Time));
         Assert.Throws<EntryException>(() => Read(reader, entry));
     }
 
@@ -65,10 +65,10 @@ public sealed class LongRequestEntriesTests
     /// The members that SPOP removes aren't in any request. Searching all remaining requests for each member would take minutes.
     /// </summary>
     [Fact]
-    public void What_was_not_sent_is_not_looked_for_for_long()
+    public void Searching_for_arguments_that_were_not_sent_is_fast()
     {
         const int Count = 100_000;
-        var sent = new SentStrings([.. Enumerable.Repeat(RequestOf("SPOP", "key"), Count)]);
+        var sent = new ChunkedArguments([.. Enumerable.Repeat(CreateRequest("SPOP", "key"), Count)]);
         var member = new byte[36];
         var start = Stopwatch.GetTimestamp();
 
@@ -82,47 +82,47 @@ public sealed class LongRequestEntriesTests
 
     /// <summary>A snapshot from the leader may arrive while a follower is still copying a long string from the log.</summary>
     [Fact]
-    public void An_entry_that_was_left_in_the_middle_leaves_nothing_in_the_next_request()
+    public void A_partially_read_entry_does_not_affect_the_next_request()
     {
-        RespRequest[] left = [RequestOf("SET", "key", new string('x', 100))];
-        RespRequest[] next = [RequestOf("SET", "other", new string('y', 100))];
+        RespRequest[] left = [CreateRequest("SET", "key", new string('x', 100))];
+        RespRequest[] next = [CreateRequest("SET", "other", new string('y', 100))];
         for (var seed = 0; seed < 20; seed++)
         {
             var reader = new EntryReader();
             Array.ForEach([.. Chunks(left, 50)], chunk => Read(reader, chunk));
-            reader.Begin(PayloadOf(left, new SentStrings(left), new Random(seed)));
+            reader.Begin(CreatePayload(left, new ChunkedArguments(left), new Random(seed)));
             Assert.True(reader.TryRead(out _));
 
             Array.ForEach([.. Chunks(next, 1000)], chunk => Read(reader, chunk));
 
-            Assert.Equal(["SET other " + new string('y', 100)], Read(reader, PayloadOf(next, new SentStrings(next), new Random(0))));
+            Assert.Equal(["SET other " + new string('y', 100)], Read(reader, CreatePayload(next, new ChunkedArguments(next), new Random(0))));
         }
     }
 
     /// <summary>The chunk format must not change, because it is stored in the log and read by nodes that run other versions.</summary>
     [Fact]
-    public void A_chunk_and_an_entry_that_names_it_have_their_bytes_for_good()
+    public void The_formats_of_a_chunk_and_of_the_entry_that_references_it_are_stable()
     {
-        RespRequest[] requests = [RequestOf("SET", "key", "01234567")];
+        RespRequest[] requests = [CreateRequest("SET", "key", "01234567")];
 
         Assert.Equal(
             "03" + "7B68E5CF8B010000" + "20000000" + "00000000" + Convert.ToHexString("$3\r\nSET\r\n$3\r\nkey\r\n$8\r\n01234567\r\n"u8),
             Convert.ToHexString(Assert.Single(Chunks(requests, 100)).Span));
         Assert.Equal(
             "01" + "7B68E5CF8B010000" + "00000000" + "FFFFFFFF" + "00000000" + "20000000" + "04000000" + "00000000" + Convert.ToHexString("*3\r\n"u8),
-            Convert.ToHexString(PayloadOf(requests, new SentStrings(requests), new Random(0)).Span));
-        Assert.Equal("03" + "7B68E5CF8B010000" + "00000000" + "00000000", Convert.ToHexString(EntryChunk.End(Time).Span));
+            Convert.ToHexString(CreatePayload(requests, new ChunkedArguments(requests), new Random(0)).Span));
+        Assert.Equal("03" + "7B68E5CF8B010000" + "00000000" + "00000000", Convert.ToHexString(EntryChunk.CreateEnd(Time).Span));
     }
 
     /// <summary>
     /// Builds an entry payload the way command propagation does. Some requests are also propagated as a different command with the same
     /// arguments.
     /// </summary>
-    private static ReadOnlyMemory<byte> PayloadOf(RespRequest[] requests, ISentAhead? sentAhead, Random random)
+    private static ReadOnlyMemory<byte> CreatePayload(RespRequest[] requests, ISentAhead? sentAhead, Random random)
     {
         var follower = new Follower();
         var propagation = new Propagation();
-        propagation.Follow(follower);
+        propagation.Subscribe(follower);
         if (sentAhead is not null)
         {
             propagation.SentAhead = sentAhead;
@@ -152,7 +152,7 @@ public sealed class LongRequestEntriesTests
 
     private static IEnumerable<ReadOnlyMemory<byte>> Chunks(RespRequest[] requests, int length)
     {
-        var total = (int)requests.Sum(request => RequestStream.LengthOf(request, 0, request.Count));
+        var total = (int)requests.Sum(request => RequestStream.GetLength(request, 0, request.Count));
         var stream = new RequestStream();
         for (var sent = 0; sent < total;)
         {
@@ -174,10 +174,10 @@ public sealed class LongRequestEntriesTests
         return requests;
     }
 
-    private static RespRequest Request(Random random) => RequestOf(
+    private static RespRequest Request(Random random) => CreateRequest(
         [$"C{random.Next(100)}", .. Enumerable.Range(0, random.Next(6)).Select(_ => new string((char)('a' + random.Next(26)), random.Next(4) == 0 ? random.Next(2000) : random.Next(20)))]);
 
-    private static RespRequest RequestOf(params string[] words)
+    private static RespRequest CreateRequest(params string[] words)
     {
         var writer = new RespWriter();
         writer.WriteArrayHeader(words.Length);
@@ -196,10 +196,10 @@ public sealed class LongRequestEntriesTests
         return request;
     }
 
-    private sealed class Follower : IEffectFollower
+    private sealed class Follower : IEffectConsumer
     {
         public EntryWriter Writer { get; } = new();
 
-        public void Take(Effects effects) => Writer.Add(effects, Time);
+        public void Consume(Effects effects) => Writer.Add(effects, Time);
     }
 }

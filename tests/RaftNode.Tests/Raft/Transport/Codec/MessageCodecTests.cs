@@ -11,30 +11,30 @@ namespace RaftNode.Tests.Raft.Transport.Codec;
 
 public sealed class MessageCodecTests
 {
-    public static TheoryData<string> Kinds { get; } = [.. SomeMessages.OfEachKind.Select(message => message.GetType().Name)];
+    public static TheoryData<string> Kinds { get; } = [.. SampleMessages.OfEachKind.Select(message => message.GetType().Name)];
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void Each_message_comes_out_as_it_went_in(string kind)
+    public void Every_message_round_trips(string kind)
     {
-        var message = SomeMessages.OfEachKind.Single(message => message.GetType().Name == kind);
+        var message = SampleMessages.OfEachKind.Single(message => message.GetType().Name == kind);
 
-        Assert.Equal(message, MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(message))));
+        Assert.Equal(message, MessageCodec.Decode(SampleMessages.ToBytes(MessageCodec.Encode(message))));
     }
 
     [Fact]
-    public void There_is_a_form_for_every_message_that_there_is()
+    public void Every_message_type_has_a_sample_and_a_wire_kind()
     {
         var messages = typeof(RaftMessage).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(RaftMessage)));
 
-        Assert.Equal(messages.Select(type => type.Name).Order(), SomeMessages.OfEachKind.Select(message => message.GetType().Name).Order());
-        Assert.Equal(SomeMessages.OfEachKind.Count, Enum.GetValues<MessageKind>().Length);
+        Assert.Equal(messages.Select(type => type.Name).Order(), SampleMessages.OfEachKind.Select(message => message.GetType().Name).Order());
+        Assert.Equal(SampleMessages.OfEachKind.Count, Enum.GetValues<MessageKind>().Length);
     }
 
     [Fact]
-    public void The_bytes_of_messages_never_change()
+    public void The_message_format_is_stable()
     {
-        var bytes = SomeMessages.OfEachKind.Select(message => Convert.ToHexString(SomeMessages.BytesOf(MessageCodec.Encode(message))));
+        var bytes = SampleMessages.OfEachKind.Select(message => Convert.ToHexString(SampleMessages.ToBytes(MessageCodec.Encode(message))));
 
         const string Head = "010000000000000002000000000000000300000000000000";
         Assert.Equal(
@@ -61,16 +61,16 @@ public sealed class MessageCodecTests
     }
 
     [Fact]
-    public void Payloads_are_not_copied_on_the_way_out_nor_on_the_way_in()
+    public void Encoding_and_decoding_do_not_copy_payloads()
     {
-        var request = SomeMessages.Append(1, 2, payloadBytes: 1_000_000);
+        var request = SampleMessages.Append(1, 2, payloadBytes: 1_000_000);
 
         var outgoing = MessageCodec.Encode(request);
         Assert.True(MemoryMarshal.TryGetArray(request.Entries[0].Payload, out var original));
         original[^1] = 7;
 
         // The payload was modified after encoding, so the change is visible only if the encoder didn't copy it.
-        var arrived = SomeMessages.BytesOf(outgoing);
+        var arrived = SampleMessages.ToBytes(outgoing);
         Assert.Equal(7, arrived[^1]);
         var decoded = (AppendRequest)MessageCodec.Decode(arrived);
         Assert.True(MemoryMarshal.TryGetArray(decoded.Entries[0].Payload, out var received));
@@ -78,20 +78,20 @@ public sealed class MessageCodecTests
     }
 
     [Fact]
-    public void Elections_go_before_all_and_entries_and_snapshots_after_all()
+    public void Election_messages_have_the_highest_priority_and_bulk_data_the_lowest()
     {
-        var precedences = SomeMessages.OfEachKind.ToLookup(message => MessageCodec.Encode(message).Precedence, message => message.GetType().Name);
+        var priorities = SampleMessages.OfEachKind.ToLookup(message => MessageCodec.Encode(message).MessagePriority, message => message.GetType().Name);
 
-        Assert.Equal(["PreVoteRequest", "PreVoteReply", "VoteRequest", "VoteReply", "TransferRequest"], precedences[Precedence.Vote]);
-        Assert.Equal(["AppendRequest", "SnapshotRequest"], precedences[Precedence.Bulk]);
-        Assert.Equal(6, precedences[Precedence.Urgent].Count());
+        Assert.Equal(["PreVoteRequest", "PreVoteReply", "VoteRequest", "VoteReply", "TransferRequest"], priorities[MessagePriority.Vote]);
+        Assert.Equal(["AppendRequest", "SnapshotRequest"], priorities[MessagePriority.Bulk]);
+        Assert.Equal(6, priorities[MessagePriority.Urgent].Count());
     }
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void F10_a_message_that_is_cut_off_or_too_long_is_refused(string kind)
+    public void F10_a_truncated_or_overlong_message_is_rejected(string kind)
     {
-        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(SomeMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
+        var bytes = SampleMessages.ToBytes(MessageCodec.Encode(SampleMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
         for (var length = 0; length < bytes.Length; length++)
         {
             // Snapshot data extends to the end of the message, so truncating it just produces a valid, shorter chunk.
@@ -109,9 +109,9 @@ public sealed class MessageCodecTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void J21_F10_flipped_and_random_bytes_lead_to_a_message_or_to_the_one_exception(string kind)
+    public void J21_F10_corrupt_input_either_decodes_or_throws_PeerProtocolException(string kind)
     {
-        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(SomeMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
+        var bytes = SampleMessages.ToBytes(MessageCodec.Encode(SampleMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
         for (var bit = 0; bit < bytes.Length * 8; bit++)
         {
             var flipped = bytes.ToArray();
@@ -134,9 +134,9 @@ public sealed class MessageCodecTests
     }
 
     [Fact]
-    public void F10_counts_that_cannot_be_are_refused_before_memory_is_taken_for_them()
+    public void F10_an_impossible_entry_count_is_rejected_before_allocation()
     {
-        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(SomeMessages.OfEachKind.OfType<AppendRequest>().Single()));
+        var bytes = SampleMessages.ToBytes(MessageCodec.Encode(SampleMessages.OfEachKind.OfType<AppendRequest>().Single()));
         bytes.AsSpan(49, sizeof(int)).Fill(0x7F);
         var start = GC.GetAllocatedBytesForCurrentThread();
 
@@ -146,27 +146,27 @@ public sealed class MessageCodecTests
     }
 
     [Fact]
-    public void Indexes_at_the_end_of_all_numbers_do_not_begin_anew()
+    public void A_log_index_that_overflows_is_rejected()
     {
         var request = new AppendRequest(1, 2, 3, new LogPosition(1, long.MaxValue), 0, [new LogEntry(new LogPosition(1, long.MinValue), EntryKind.Data, default)]);
 
-        Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(request))));
+        Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SampleMessages.ToBytes(MessageCodec.Encode(request))));
     }
 
     /// <summary>A membership entry takes effect as soon as it is appended to the log, so it must be validated during decoding.</summary>
     [Fact]
-    public void F10_an_entry_whose_members_cannot_be_read_is_refused()
+    public void F10_an_entry_with_a_corrupt_membership_is_rejected()
     {
-        var members = new LogEntry(new LogPosition(1, 1), EntryKind.Members, MemberSetCodec.Encode(SomeMessages.Members(1, 2)));
+        var members = new LogEntry(new LogPosition(1, 1), EntryKind.Members, MemberSetCodec.Encode(SampleMessages.Members(1, 2)));
         var request = new AppendRequest(1, 2, 3, LogPosition.Origin, 0, [members]);
-        Assert.Equal(request, MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(request))));
+        Assert.Equal(request, MessageCodec.Decode(SampleMessages.ToBytes(MessageCodec.Encode(request))));
 
         var damaged = request with { Entries = [members with { Payload = members.Payload[..^1] }] };
-        Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(damaged))));
+        Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SampleMessages.ToBytes(MessageCodec.Encode(damaged))));
     }
 
     [Fact]
-    public void Entries_that_do_not_follow_each_other_are_not_sent()
+    public void Encoding_rejects_non_consecutive_entries()
     {
         var entry = new LogEntry(new LogPosition(1, 5), EntryKind.Data, default);
 

@@ -13,13 +13,13 @@ namespace RaftNode.Tests.Raft.Transport.Connections;
 
 public sealed class ConnectionProtocolTests
 {
-    private readonly HandshakePair _pair = new HandshakePair().Talk();
+    private readonly HandshakePair _pair = new HandshakePair().Exchange();
     private readonly SendQueue _queue = new(new SendLimits());
 
     [Fact]
     public void Messages_arrive_as_they_were_sent_and_in_their_order()
     {
-        var sent = Enumerable.Range(1, 40).Select(index => SomeMessages.Append(1, 2, payloadBytes: index * 7000, index)).ToList();
+        var sent = Enumerable.Range(1, 40).Select(index => SampleMessages.Append(1, 2, payloadBytes: index * 7000, index)).ToList();
         sent.ForEach(Send);
 
         Pass();
@@ -29,9 +29,9 @@ public sealed class ConnectionProtocolTests
     }
 
     [Fact]
-    public void J20_votes_and_heartbeats_wait_for_no_more_than_two_parts_of_what_is_long()
+    public void J20_votes_and_heartbeats_wait_for_at_most_two_chunks_of_a_large_message()
     {
-        Send(SomeMessages.Append(1, 2, payloadBytes: 10_000_000));
+        Send(SampleMessages.Append(1, 2, payloadBytes: 10_000_000));
         _pair.Dialer.Protocol.Fill(_queue);
         var before = _pair.Dialer.Protocol.Unsent.Length;
         Assert.InRange(before, 1, SendBuffer.MaxBytes);
@@ -53,12 +53,12 @@ public sealed class ConnectionProtocolTests
     }
 
     [Fact]
-    public void What_was_begun_is_finished_when_the_rest_goes_another_way()
+    public void A_partly_sent_message_is_finished_after_the_queue_moves_to_another_connection()
     {
-        Send(SomeMessages.Append(1, 2, payloadBytes: 1_000_000));
-        Send(SomeMessages.Append(1, 2, payloadBytes: 10, index: 2));
+        Send(SampleMessages.Append(1, 2, payloadBytes: 1_000_000));
+        Send(SampleMessages.Append(1, 2, payloadBytes: 10, index: 2));
         _pair.Dialer.Protocol.Fill(_queue);
-        Assert.True(_pair.Dialer.Protocol.IsWithinMessage);
+        Assert.True(_pair.Dialer.Protocol.HasPartialMessage);
 
         while (_pair.Dialer.Protocol.UnsentBytes > 0)
         {
@@ -71,7 +71,7 @@ public sealed class ConnectionProtocolTests
     }
 
     [Fact]
-    public void Nothing_is_sent_before_both_have_proved_who_they_are()
+    public void No_message_is_sent_before_both_ends_are_authenticated()
     {
         var pair = new HandshakePair();
         Send(new HeartbeatRequest(1, 2, 5, 0, 1));
@@ -84,21 +84,21 @@ public sealed class ConnectionProtocolTests
     }
 
     [Fact]
-    public void Whoever_is_refused_later_is_told_why_and_is_not_listened_to_any_more()
+    public void A_peer_rejected_after_the_handshake_gets_the_reason_and_its_input_is_ignored()
     {
-        _pair.Dialer.Protocol.Refuse(new Refusal(RefusalReason.Removed, "it was removed"));
+        _pair.Dialer.Protocol.Reject(new PeerRejection(RejectionReason.Removed, "it was removed"));
         Send(new HeartbeatRequest(1, 2, 5, 0, 1));
         Pass();
 
-        Assert.True(_pair.Acceptor.Protocol.IsRefusedByPeer);
-        Assert.Equal("it was removed", _pair.Acceptor.Protocol.Refusal!.Text);
+        Assert.True(_pair.Acceptor.Protocol.IsRejectedByPeer);
+        Assert.Equal("it was removed", _pair.Acceptor.Protocol.Rejection!.Text);
         Assert.False(_pair.Acceptor.Protocol.IsEstablished);
         _pair.Dialer.Feed("anything at all"u8);
         Assert.Empty(_pair.Acceptor.Messages);
     }
 
     [Fact]
-    public void A_ping_says_nothing()
+    public void A_ping_delivers_no_message()
     {
         _pair.Dialer.Protocol.Ping();
         Pass();
@@ -108,17 +108,17 @@ public sealed class ConnectionProtocolTests
     }
 
     [Fact]
-    public void A_second_handshake_is_refused() => Assert.Throws<PeerProtocolException>(
+    public void A_second_handshake_is_rejected() => Assert.Throws<PeerProtocolException>(
         () => _pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, 1, 2, 3)));
 
     [Fact]
-    public void J21_F10_no_damage_to_a_stream_of_messages_brings_one_that_was_not_sent()
+    public void J21_F10_stream_corruption_never_produces_a_message_that_was_not_sent()
     {
-        var sent = SomeMessages.OfEachKind.Concat([SomeMessages.Append(1, 2, 100_000)]).ToList();
+        var sent = SampleMessages.OfEachKind.Concat([SampleMessages.Append(1, 2, 100_000)]).ToList();
         for (var seed = 0; seed < 300; seed++)
         {
             var random = new Random(seed);
-            var pair = new HandshakePair().Talk();
+            var pair = new HandshakePair().Exchange();
             foreach (var message in sent)
             {
                 _queue.Add(MessageCodec.Encode(message), isConnected: true);
@@ -135,9 +135,9 @@ public sealed class ConnectionProtocolTests
             Damage(stream, random);
             try
             {
-                foreach (var piece in stream.Chunk(random.Next(1, 70_000)))
+                foreach (var chunk in stream.Chunk(random.Next(1, 70_000)))
                 {
-                    pair.Acceptor.Feed(piece);
+                    pair.Acceptor.Feed(chunk);
                 }
             }
             catch (PeerProtocolException)

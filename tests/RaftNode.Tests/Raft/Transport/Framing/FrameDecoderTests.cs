@@ -15,7 +15,7 @@ public sealed class FrameDecoderTests
     [InlineData(11)]
     [InlineData(13)]
     [InlineData(100_000)]
-    public void A_stream_comes_to_the_same_however_it_is_divided(int pieceBytes)
+    public void A_stream_decodes_the_same_however_it_is_split(int chunkBytes)
     {
         var random = new Random(1);
         var small = FrameStreams.Random(random, 50);
@@ -30,9 +30,9 @@ public sealed class FrameDecoderTests
             .. FrameStreams.Frame(FrameKind.Part, large.AsSpan(FrameHeader.MaxPayloadBytes)),
         ];
 
-        foreach (var piece in stream.Chunk(pieceBytes))
+        foreach (var chunk in stream.Chunk(chunkBytes))
         {
-            _decoder.Feed(piece);
+            _decoder.Feed(chunk);
         }
 
         Assert.Equal([small, small, large], _decoder.Messages);
@@ -40,7 +40,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void The_numbers_and_the_form_of_frames_never_change()
+    public void Frame_kinds_and_the_frame_format_are_stable()
     {
         Assert.Equal(
             ["Hello=1", "Challenge=2", "Proof=3", "Welcome=4", "Refusal=5", "Ping=6", "Message=7", "PartsBegin=8", "Part=9"],
@@ -49,7 +49,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void F10_no_flipped_bit_goes_unnoticed()
+    public void F10_every_flipped_bit_is_detected()
     {
         var stream = FrameStreams.Frame(FrameKind.Message, "a message that is told twice"u8);
         for (var bit = 0; bit < stream.Length * 8; bit++)
@@ -64,7 +64,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void F10_a_wrong_length_is_noticed_at_once_and_not_when_so_many_bytes_have_come()
+    public void F10_a_corrupt_length_is_detected_from_the_header_alone()
     {
         var stream = FrameStreams.Frame(FrameKind.Message, "abc"u8);
         stream[1] = 0x80;
@@ -73,7 +73,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void F10_a_message_that_is_longer_than_any_is_refused_when_it_is_announced()
+    public void F10_an_oversized_message_is_rejected_when_its_length_is_announced()
     {
         _decoder.Feed(FrameStreams.Announcement(MaxMessageBytes));
         Assert.Throws<PeerProtocolException>(() => new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(MaxMessageBytes + 1)));
@@ -82,7 +82,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void F10_memory_follows_what_has_arrived_and_not_what_was_announced()
+    public void F10_allocation_depends_on_the_received_bytes_and_not_the_announced_length()
     {
         var decoder = new RecordedFrames(int.MaxValue);
         var part = FrameStreams.Frame(FrameKind.Part, new byte[1000]);
@@ -95,43 +95,43 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void Memory_for_a_message_never_exceeds_what_was_announced_and_is_twice_what_has_arrived_at_most()
+    public void The_message_buffer_never_exceeds_the_announced_length_or_twice_the_received_bytes()
     {
         const int Length = 1_000_000;
-        var bytes = new GrowingBytes(Length);
-        while (bytes.Missing > 0)
+        var bytes = new GrowingBuffer(Length);
+        while (bytes.Remaining > 0)
         {
-            bytes.Add(new byte[Math.Min(bytes.Missing, 50_000)]);
+            bytes.Add(new byte[Math.Min(bytes.Remaining, 50_000)]);
             Assert.InRange(bytes.Capacity, bytes.Count, Math.Min(Length, Math.Max(FrameHeader.MaxPayloadBytes, bytes.Count * 2)));
         }
 
-        Assert.Equal(Length, bytes.Whole.Length);
+        Assert.Equal(Length, bytes.Memory.Length);
     }
 
     [Fact]
-    public void F10_frames_that_may_not_come_are_refused()
+    public void F10_invalid_frames_are_rejected()
     {
-        Refuses(FrameStreams.Frame(FrameKind.Part, 1));
-        Refuses(FrameStreams.Frame(FrameKind.Message));
-        Refuses(FrameStreams.Frame((FrameKind)0));
-        Refuses(FrameStreams.Frame((FrameKind)10));
-        Refuses(FrameStreams.Frame(FrameKind.PartsBegin, 1, 2, 3));
-        Refuses([.. FrameStreams.Announcement(10), .. FrameStreams.Announcement(10)]);
-        Refuses([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part, 1, 2, 3)]);
-        Refuses([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part)]);
-        Refuses([.. FrameStreams.Announcement(1), .. FrameStreams.Frame(FrameKind.Part, 1), .. FrameStreams.Frame(FrameKind.Part, 1)]);
-        Refuses(FrameStreams.Frame(FrameKind.Ping, new byte[FrameDecoder.MaxControlBytes + 1]));
+        AssertRejected(FrameStreams.Frame(FrameKind.Part, 1));
+        AssertRejected(FrameStreams.Frame(FrameKind.Message));
+        AssertRejected(FrameStreams.Frame((FrameKind)0));
+        AssertRejected(FrameStreams.Frame((FrameKind)10));
+        AssertRejected(FrameStreams.Frame(FrameKind.PartsBegin, 1, 2, 3));
+        AssertRejected([.. FrameStreams.Announcement(10), .. FrameStreams.Announcement(10)]);
+        AssertRejected([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part, 1, 2, 3)]);
+        AssertRejected([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part)]);
+        AssertRejected([.. FrameStreams.Announcement(1), .. FrameStreams.Frame(FrameKind.Part, 1), .. FrameStreams.Frame(FrameKind.Part, 1)]);
+        AssertRejected(FrameStreams.Frame(FrameKind.Ping, new byte[FrameDecoder.MaxControlBytes + 1]));
     }
 
     [Fact]
-    public void F10_before_somebody_has_proved_who_it_is_no_message_is_taken()
+    public void F10_messages_are_rejected_before_authentication()
     {
-        Refuses(FrameStreams.Frame(FrameKind.Message, 1), allowsMessages: false);
-        Refuses(FrameStreams.Announcement(10), allowsMessages: false);
+        AssertRejected(FrameStreams.Frame(FrameKind.Message, 1), allowsMessages: false);
+        AssertRejected(FrameStreams.Announcement(10), allowsMessages: false);
     }
 
     [Fact]
-    public void F10_random_bytes_and_streams_with_random_bytes_in_them_lead_to_the_one_exception()
+    public void F10_random_input_throws_only_PeerProtocolException()
     {
         for (var seed = 0; seed < 3000; seed++)
         {
@@ -152,9 +152,9 @@ public sealed class FrameDecoderTests
         var decoder = new RecordedFrames(MaxMessageBytes);
         try
         {
-            foreach (var piece in stream.Chunk(random.Next(1, 200)))
+            foreach (var chunk in stream.Chunk(random.Next(1, 200)))
             {
-                decoder.Feed(piece);
+                decoder.Feed(chunk);
             }
         }
         catch (PeerProtocolException)
@@ -163,7 +163,7 @@ public sealed class FrameDecoderTests
         }
     }
 
-    private static void Refuses(byte[] stream, bool allowsMessages = true)
+    private static void AssertRejected(byte[] stream, bool allowsMessages = true)
     {
         var decoder = new RecordedFrames(MaxMessageBytes, allowsMessages);
         Assert.Throws<PeerProtocolException>(() => decoder.Feed(stream));

@@ -13,10 +13,10 @@ internal sealed class HandshakePair
 
     private static readonly byte[] Nonce = new byte[Hello.NonceBytes];
 
-    public HandshakePair(TransportSettings? dialer = null, ulong target = 2, Func<PeerIdentity, Refusal?>? admit = null)
+    public HandshakePair(TransportSettings? dialer = null, ulong target = 2, Func<PeerIdentity, PeerRejection?>? admit = null)
     {
-        Dialer = ProtocolEnd.Of(dialer ?? Self(1), target, Nonce);
-        Acceptor = new ProtocolEnd(new Handshake(Self(2), target: null, Nonce, (peer, _) => admit?.Invoke(peer)));
+        Dialer = ProtocolEnd.Create(dialer ?? CreateSettings(1), target, Nonce);
+        Acceptor = new ProtocolEnd(new Handshake(CreateSettings(2), target: null, Nonce, (peer, _) => admit?.Invoke(peer)));
         Dialer.Protocol.Begin();
         Acceptor.Protocol.Begin();
     }
@@ -25,13 +25,13 @@ internal sealed class HandshakePair
 
     public ProtocolEnd Acceptor { get; }
 
-    public static TransportSettings Self(ulong id, string cluster = Cluster, string secret = "a secret") =>
+    public static TransportSettings CreateSettings(ulong id, string cluster = Cluster, string secret = "a secret") =>
         new() { Cluster = cluster, Id = id, Instance = new Guid((int)id, 0, 0, new byte[8]), Secret = Encoding.UTF8.GetBytes(secret) };
 
     /// <summary>Exchanges data between the two ends until neither has anything left to send.</summary>
-    public HandshakePair Talk(int pieceBytes = int.MaxValue)
+    public HandshakePair Exchange(int chunkBytes = int.MaxValue)
     {
-        while (Dialer.Pass(Acceptor, pieceBytes) | Acceptor.Pass(Dialer, pieceBytes))
+        while (Dialer.Pass(Acceptor, chunkBytes) | Acceptor.Pass(Dialer, chunkBytes))
         {
         }
 
@@ -49,7 +49,7 @@ internal sealed class ProtocolEnd(Handshake handshake)
     public int EstablishedCount { get; private set; }
 
     /// <summary>Creates a connection end that accepts any peer that knows the shared secret.</summary>
-    public static ProtocolEnd Of(TransportSettings self, ulong? target, byte[] nonce) =>
+    public static ProtocolEnd Create(TransportSettings self, ulong? target, byte[] nonce) =>
         new(new Handshake(self, target, nonce, (_, _) => null));
 
     public void Feed(ReadOnlySpan<byte> bytes)

@@ -15,57 +15,57 @@ public sealed class HandshakeTests
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(int.MaxValue)]
-    public void Two_members_with_the_same_secret_come_together(int pieceBytes)
+    public void Two_nodes_with_the_same_secret_complete_the_handshake(int chunkBytes)
     {
-        var pair = new HandshakePair().Talk(pieceBytes);
+        var pair = new HandshakePair().Exchange(chunkBytes);
 
         Assert.True(pair.Dialer.Protocol.IsEstablished);
         Assert.True(pair.Acceptor.Protocol.IsEstablished);
         Assert.Equal(1, pair.Dialer.EstablishedCount);
         Assert.Equal(1, pair.Acceptor.EstablishedCount);
-        Assert.Equal(HandshakePair.Self(2).Identity, pair.Dialer.Protocol.Peer);
-        Assert.Equal(HandshakePair.Self(1).Identity, pair.Acceptor.Protocol.Peer);
+        Assert.Equal(HandshakePair.CreateSettings(2).Identity, pair.Dialer.Protocol.Peer);
+        Assert.Equal(HandshakePair.CreateSettings(1).Identity, pair.Acceptor.Protocol.Peer);
     }
 
     [Fact]
-    public void F10_whoever_does_not_know_the_secret_is_refused_and_told_so() =>
-        AreRefused(new HandshakePair(dialer: HandshakePair.Self(1, secret: "another")), RefusalReason.Secret, byAcceptor: true);
+    public void F10_a_dialer_with_the_wrong_secret_is_rejected_with_a_reason() =>
+        AssertRejected(new HandshakePair(dialer: HandshakePair.CreateSettings(1, secret: "another")), RejectionReason.Secret, byAcceptor: true);
 
     [Fact]
-    public void F10_a_member_of_another_cluster_is_refused_and_told_so() =>
-        AreRefused(new HandshakePair(dialer: HandshakePair.Self(1, cluster: "another cluster")), RefusalReason.Cluster, byAcceptor: true);
+    public void F10_a_dialer_from_another_cluster_is_rejected_with_a_reason() =>
+        AssertRejected(new HandshakePair(dialer: HandshakePair.CreateSettings(1, cluster: "another cluster")), RejectionReason.Cluster, byAcceptor: true);
 
     [Fact]
-    public void J11_whoever_looks_for_another_member_than_listens_there_is_refused_and_told_so() =>
-        AreRefused(new HandshakePair(target: 3), RefusalReason.Target, byAcceptor: true);
+    public void J11_a_dialer_that_expects_a_different_node_is_rejected_with_a_reason() =>
+        AssertRejected(new HandshakePair(target: 3), RejectionReason.Target, byAcceptor: true);
 
     [Fact]
-    public void B19_both_ends_are_not_the_same_member() =>
-        AreRefused(new HandshakePair(dialer: HandshakePair.Self(2)), RefusalReason.Duplicate, byAcceptor: true);
+    public void B19_a_dialer_with_the_same_node_ID_is_rejected() =>
+        AssertRejected(new HandshakePair(dialer: HandshakePair.CreateSettings(2)), RejectionReason.Duplicate, byAcceptor: true);
 
     [Fact]
-    public void Whoever_may_not_stay_is_refused_and_told_so() =>
-        AreRefused(new HandshakePair(admit: _ => new Refusal(RefusalReason.Removed, "it was removed")), RefusalReason.Removed, byAcceptor: true);
+    public void A_dialer_that_fails_the_admission_check_is_rejected_with_a_reason() =>
+        AssertRejected(new HandshakePair(admit: _ => new PeerRejection(RejectionReason.Removed, "it was removed")), RejectionReason.Removed, byAcceptor: true);
 
     [Fact]
-    public void Who_may_not_stay_is_asked_only_of_those_who_have_proved_to_know_the_secret()
+    public void The_admission_check_runs_only_after_authentication()
     {
-        var asked = new List<PeerIdentity>();
-        new HandshakePair(dialer: HandshakePair.Self(1, secret: "another"), admit: Ask).Talk();
-        Assert.Empty(asked);
+        var checkedPeers = new List<PeerIdentity>();
+        new HandshakePair(dialer: HandshakePair.CreateSettings(1, secret: "another"), admit: Admit).Exchange();
+        Assert.Empty(checkedPeers);
 
-        new HandshakePair(admit: Ask).Talk();
-        Assert.Equal([HandshakePair.Self(1).Identity], asked);
+        new HandshakePair(admit: Admit).Exchange();
+        Assert.Equal([HandshakePair.CreateSettings(1).Identity], checkedPeers);
 
-        Refusal? Ask(PeerIdentity peer)
+        PeerRejection? Admit(PeerIdentity peer)
         {
-            asked.Add(peer);
+            checkedPeers.Add(peer);
             return null;
         }
     }
 
     [Fact]
-    public void F10_whoever_listens_and_does_not_know_the_secret_is_refused_too()
+    public void F10_an_acceptor_with_the_wrong_secret_is_rejected()
     {
         // Simulate an acceptor that accepts any proof but can't produce a valid proof of its own.
         var pair = new HandshakePair();
@@ -77,14 +77,14 @@ public sealed class HandshakeTests
         pair.Dialer.Feed(FrameStreams.Frame(FrameKind.Welcome, new byte[HMACSHA256.HashSizeInBytes]));
 
         Assert.False(pair.Dialer.Protocol.IsEstablished);
-        Assert.Equal(RefusalReason.Secret, pair.Dialer.Protocol.Refusal!.Reason);
-        Assert.False(pair.Dialer.Protocol.IsRefusedByPeer);
+        Assert.Equal(RejectionReason.Secret, pair.Dialer.Protocol.Rejection!.Reason);
+        Assert.False(pair.Dialer.Protocol.IsRejectedByPeer);
         pair.Dialer.Pass(pair.Acceptor, int.MaxValue);
-        Assert.True(pair.Acceptor.Protocol.IsRefusedByPeer);
+        Assert.True(pair.Acceptor.Protocol.IsRejectedByPeer);
     }
 
     [Fact]
-    public void F10_a_proof_sent_back_to_whom_it_came_from_is_none()
+    public void F10_a_reflected_proof_is_rejected()
     {
         var pair = new HandshakePair();
         pair.Dialer.Pass(pair.Acceptor, int.MaxValue);
@@ -97,54 +97,54 @@ public sealed class HandshakeTests
     }
 
     [Fact]
-    public void F10_what_was_said_on_an_earlier_connection_proves_nothing_on_another()
+    public void F10_a_replayed_handshake_is_rejected()
     {
         var earlier = new HandshakePair();
-        var said = earlier.Dialer.Take(int.MaxValue);
-        earlier.Acceptor.Feed(said);
+        var recorded = earlier.Dialer.Take(int.MaxValue);
+        earlier.Acceptor.Feed(recorded);
         earlier.Acceptor.Pass(earlier.Dialer, int.MaxValue);
-        said = [.. said, .. earlier.Dialer.Take(int.MaxValue)];
+        recorded = [.. recorded, .. earlier.Dialer.Take(int.MaxValue)];
         var nonce = new byte[Hello.NonceBytes];
         nonce[0] = 1;
-        var later = ProtocolEnd.Of(HandshakePair.Self(2), target: null, nonce);
+        var later = ProtocolEnd.Create(HandshakePair.CreateSettings(2), target: null, nonce);
 
-        later.Feed(said);
+        later.Feed(recorded);
 
         Assert.False(later.Protocol.IsEstablished);
-        Assert.Equal(RefusalReason.Secret, later.Protocol.Refusal!.Reason);
+        Assert.Equal(RejectionReason.Secret, later.Protocol.Rejection!.Reason);
     }
 
     [Fact]
-    public void A_version_that_is_not_spoken_is_refused()
+    public void An_unsupported_protocol_version_is_rejected()
     {
-        var hello = new Hello(ProtocolVersions.Newest + 1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
+        var hello = new Hello(ProtocolVersions.Newest + 1, 9, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var pair = new HandshakePair();
 
         pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
 
-        Assert.Equal(RefusalReason.Version, pair.Acceptor.Protocol.Refusal!.Reason);
+        Assert.Equal(RejectionReason.Version, pair.Acceptor.Protocol.Rejection!.Reason);
     }
 
     [Fact]
-    public void B20_a_newer_member_that_still_speaks_this_version_is_welcome()
+    public void B20_a_newer_node_that_still_supports_this_version_is_accepted()
     {
-        var hello = new Hello(1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
+        var hello = new Hello(1, 9, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var pair = new HandshakePair();
 
         pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
 
-        Assert.Null(pair.Acceptor.Protocol.Refusal);
+        Assert.Null(pair.Acceptor.Protocol.Rejection);
         Assert.Equal((byte)FrameKind.Challenge, pair.Acceptor.Take(int.MaxValue)[4]);
     }
 
     [Fact]
-    public void B20_both_ends_speak_the_newest_version_that_both_know()
+    public void B20_both_ends_negotiate_the_newest_common_version()
     {
-        var pair = new HandshakePair().Talk();
+        var pair = new HandshakePair().Exchange();
         Assert.Equal(ProtocolVersions.Newest, pair.Dialer.Protocol.Version);
         Assert.Equal(ProtocolVersions.Newest, pair.Acceptor.Protocol.Version);
 
-        var old = new Hello(1, 1, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
+        var old = new Hello(1, 1, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var acceptor = new HandshakePair().Acceptor;
         acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, old.Encode()));
         Assert.Equal(1, Challenge.Decode(acceptor.Take(int.MaxValue).AsMemory(FrameHeader.Bytes)).Version);
@@ -152,13 +152,13 @@ public sealed class HandshakeTests
 
         var dialer = new HandshakePair().Dialer;
         dialer.Take(int.MaxValue);
-        dialer.Feed(FrameStreams.Frame(FrameKind.Challenge, new Challenge(1, HandshakePair.Self(2).Identity, new byte[Hello.NonceBytes]).Encode()));
+        dialer.Feed(FrameStreams.Frame(FrameKind.Challenge, new Challenge(1, HandshakePair.CreateSettings(2).Identity, new byte[Hello.NonceBytes]).Encode()));
         Assert.Equal(1, dialer.Protocol.Version);
-        Assert.Null(dialer.Protocol.Refusal);
+        Assert.Null(dialer.Protocol.Rejection);
     }
 
     [Fact]
-    public void F10_any_flipped_bit_of_a_handshake_keeps_the_two_from_each_other_and_has_no_other_effect()
+    public void F10_a_flipped_bit_fails_the_handshake_with_PeerProtocolException()
     {
         var clean = new HandshakePair();
         var sent = 0;
@@ -186,7 +186,7 @@ public sealed class HandshakeTests
     }
 
     [Fact]
-    public void F10_frames_out_of_turn_and_of_any_content_lead_to_the_one_exception_or_a_refusal()
+    public void F10_random_frames_never_complete_the_handshake_and_throw_only_PeerProtocolException()
     {
         for (var seed = 0; seed < 3000; seed++)
         {
@@ -210,7 +210,7 @@ public sealed class HandshakeTests
     }
 
     [Fact]
-    public void F10_whoever_is_no_member_is_answered_nothing()
+    public void F10_a_client_that_is_not_a_Raft_node_gets_no_reply()
     {
         var pair = new HandshakePair();
 
@@ -219,29 +219,29 @@ public sealed class HandshakeTests
     }
 
     [Fact]
-    public void A_refusal_cannot_break_the_lines_of_a_log()
+    public void A_rejection_message_cannot_inject_log_lines()
     {
-        var refusal = Refusal.Decode(new Refusal(RefusalReason.Secret, "no\n{\"level\":\"fake\"}").Encode());
+        var rejection = PeerRejection.Decode(new PeerRejection(RejectionReason.Secret, "no\n{\"level\":\"fake\"}").Encode());
 
-        Assert.Equal("no?{\"level\":\"fake\"}", refusal.Text);
-        Assert.Throws<PeerProtocolException>(() => Refusal.Decode([1]));
+        Assert.Equal("no?{\"level\":\"fake\"}", rejection.Text);
+        Assert.Throws<PeerProtocolException>(() => PeerRejection.Decode([1]));
     }
 
     [Fact]
-    public void The_numbers_of_refusals_never_change() => Assert.Equal(
+    public void Rejection_reason_codes_are_stable() => Assert.Equal(
         ["Version=1", "Cluster=2", "Target=3", "Secret=4", "Stranger=5", "Removed=6", "Duplicate=7", "ClearText=10"],
-        Enum.GetValues<RefusalReason>().Select(reason => $"{reason}={(ushort)reason}"));
+        Enum.GetValues<RejectionReason>().Select(reason => $"{reason}={(ushort)reason}"));
 
-    private static void AreRefused(HandshakePair pair, RefusalReason reason, bool byAcceptor)
+    private static void AssertRejected(HandshakePair pair, RejectionReason reason, bool byAcceptor)
     {
-        pair.Talk();
+        pair.Exchange();
 
         Assert.False(pair.Dialer.Protocol.IsEstablished);
         Assert.False(pair.Acceptor.Protocol.IsEstablished);
-        Assert.Equal(reason, pair.Dialer.Protocol.Refusal!.Reason);
-        Assert.Equal(pair.Acceptor.Protocol.Refusal, pair.Dialer.Protocol.Refusal);
-        Assert.Equal(byAcceptor, pair.Dialer.Protocol.IsRefusedByPeer);
-        Assert.Equal(!byAcceptor, pair.Acceptor.Protocol.IsRefusedByPeer);
+        Assert.Equal(reason, pair.Dialer.Protocol.Rejection!.Reason);
+        Assert.Equal(pair.Acceptor.Protocol.Rejection, pair.Dialer.Protocol.Rejection);
+        Assert.Equal(byAcceptor, pair.Dialer.Protocol.IsRejectedByPeer);
+        Assert.Equal(!byAcceptor, pair.Acceptor.Protocol.IsRejectedByPeer);
     }
 
     private static bool Exchange(HandshakePair pair, int flippedBit, ref int position)

@@ -22,48 +22,48 @@ public sealed class WireFormatTests
     [Fact]
     public void A_released_dialer_gets_the_same_bytes_as_from_its_own_release()
     {
-        var acceptor = ProtocolEnd.Of(HandshakePair.Self(2), target: null, Convert.FromHexString(AcceptorNonce));
+        var acceptor = ProtocolEnd.Create(HandshakePair.CreateSettings(2), target: null, Convert.FromHexString(AcceptorNonce));
 
-        acceptor.Feed(FrameOf(FrameKind.Hello, HelloBytes));
-        Sends(acceptor, FrameKind.Challenge, ChallengeBytes);
-        acceptor.Feed(FrameOf(FrameKind.Proof, "AAA6C81B77BB319566A72CCD95C2CC253AD7849F32D0BEE7E962BE6B2FD61208"));
-        Sends(acceptor, FrameKind.Welcome, "18C4AD94616EECB42FFF0926CBA07C7526443B6D31BB23BC6CE4D8C8507D39FE");
+        acceptor.Feed(CreateFrame(FrameKind.Hello, HelloBytes));
+        AssertSends(acceptor, FrameKind.Challenge, ChallengeBytes);
+        acceptor.Feed(CreateFrame(FrameKind.Proof, "AAA6C81B77BB319566A72CCD95C2CC253AD7849F32D0BEE7E962BE6B2FD61208"));
+        AssertSends(acceptor, FrameKind.Welcome, "18C4AD94616EECB42FFF0926CBA07C7526443B6D31BB23BC6CE4D8C8507D39FE");
         Assert.True(acceptor.Protocol.IsEstablished);
     }
 
     [Fact]
-    public void The_greeting_differs_from_a_released_one_only_in_the_newest_version()
+    public void The_hello_frame_differs_from_the_released_one_only_in_the_maximum_version()
     {
-        var dialer = ProtocolEnd.Of(HandshakePair.Self(1), target: 2, Convert.FromHexString(DialerNonce));
+        var dialer = ProtocolEnd.Create(HandshakePair.CreateSettings(1), target: 2, Convert.FromHexString(DialerNonce));
         dialer.Protocol.Begin();
 
-        Sends(dialer, FrameKind.Hello, HelloBytes.Replace("01000300", "01000400", StringComparison.Ordinal));
-        dialer.Feed(FrameOf(FrameKind.Challenge, ChallengeBytes));
+        AssertSends(dialer, FrameKind.Hello, HelloBytes.Replace("01000300", "01000400", StringComparison.Ordinal));
+        dialer.Feed(CreateFrame(FrameKind.Challenge, ChallengeBytes));
         Assert.Equal(ProtocolVersions.Users, dialer.Protocol.Version);
     }
 
     [Fact]
-    public void The_bytes_of_keep_alives_and_refusals_never_change()
+    public void The_ping_and_rejection_frame_formats_are_stable()
     {
-        var pair = new HandshakePair().Talk();
+        var pair = new HandshakePair().Exchange();
 
         pair.Dialer.Protocol.Ping();
-        Passes(pair.Dialer, pair.Acceptor, FrameKind.Ping, "");
-        pair.Dialer.Protocol.Announce(new ClientPorts(Clear: 6379, Tls: 50_000));
-        Passes(pair.Dialer, pair.Acceptor, FrameKind.Ping, "EB18" + "50C3");
+        AssertAndDeliver(pair.Dialer, pair.Acceptor, FrameKind.Ping, "");
+        pair.Dialer.Protocol.Announce(new ClientPorts(Plaintext: 6379, Tls: 50_000));
+        AssertAndDeliver(pair.Dialer, pair.Acceptor, FrameKind.Ping, "EB18" + "50C3");
         Assert.Equal(new ClientPorts(6379, 50_000), pair.Acceptor.Protocol.PeerPorts);
 
-        pair.Dialer.Protocol.Refuse(new Refusal(RefusalReason.Removed, "né"));
-        Passes(pair.Dialer, pair.Acceptor, FrameKind.Refusal, "0600" + "6EC3A9");
-        Assert.Equal(new Refusal(RefusalReason.Removed, "né"), pair.Acceptor.Protocol.Refusal);
+        pair.Dialer.Protocol.Reject(new PeerRejection(RejectionReason.Removed, "né"));
+        AssertAndDeliver(pair.Dialer, pair.Acceptor, FrameKind.Refusal, "0600" + "6EC3A9");
+        Assert.Equal(new PeerRejection(RejectionReason.Removed, "né"), pair.Acceptor.Protocol.Rejection);
     }
 
     [Fact]
-    public void The_frames_of_a_long_message_never_change()
+    public void The_framing_of_a_large_message_is_stable()
     {
-        var message = SomeMessages.Append(1, 2, payloadBytes: 70_000);
-        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(message));
-        var (dialer, queue, sent) = (new HandshakePair().Talk().Dialer, new SendQueue(new SendLimits()), new List<byte>());
+        var message = SampleMessages.Append(1, 2, payloadBytes: 70_000);
+        var bytes = SampleMessages.ToBytes(MessageCodec.Encode(message));
+        var (dialer, queue, sent) = (new HandshakePair().Exchange().Dialer, new SendQueue(new SendLimits()), new List<byte>());
         queue.Add(MessageCodec.Encode(message), isConnected: true);
 
         do
@@ -71,7 +71,7 @@ public sealed class WireFormatTests
             dialer.Protocol.Fill(queue);
             sent.AddRange(dialer.Take(int.MaxValue));
         }
-        while (dialer.Protocol.IsWithinMessage);
+        while (dialer.Protocol.HasPartialMessage);
 
         byte[] expected =
         [
@@ -83,34 +83,34 @@ public sealed class WireFormatTests
     }
 
     [Fact]
-    public void A_malformed_greeting_is_told_in_its_own_words()
+    public void Each_malformed_handshake_frame_has_a_specific_error_message()
     {
-        const string NoMember = "The connecting client is not a Raft node.";
+        const string NotRaftNode = "The connecting client is not a Raft node.";
         var hello = Convert.FromHexString(HelloBytes);
         var withoutCluster = hello[..^HandshakePair.Cluster.Length];
         var challenge = Convert.FromHexString(ChallengeBytes);
 
-        Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, withoutCluster));
-        Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, [.. withoutCluster, .. new byte[65]]));
-        Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, [0, .. hello[1..]]));
-        Assert.Equal("The connecting node sent the invalid node ID 0.", ProblemOf(FrameKind.Hello, [.. hello[..12], 0, .. hello[13..]]));
-        Assert.Equal("The remote server is not a Raft node.", ProblemOf(FrameKind.Challenge, challenge[..^1]));
-        Assert.Equal("The remote server is not a Raft node.", ProblemOf(FrameKind.Challenge, [.. challenge, 0]));
-        Assert.Equal("The rejection frame is truncated.", ProblemOf(FrameKind.Refusal, [1]));
+        Assert.Equal(NotRaftNode, GetError(FrameKind.Hello, withoutCluster));
+        Assert.Equal(NotRaftNode, GetError(FrameKind.Hello, [.. withoutCluster, .. new byte[65]]));
+        Assert.Equal(NotRaftNode, GetError(FrameKind.Hello, [0, .. hello[1..]]));
+        Assert.Equal("The connecting node sent the invalid node ID 0.", GetError(FrameKind.Hello, [.. hello[..12], 0, .. hello[13..]]));
+        Assert.Equal("The remote server is not a Raft node.", GetError(FrameKind.Challenge, challenge[..^1]));
+        Assert.Equal("The remote server is not a Raft node.", GetError(FrameKind.Challenge, [.. challenge, 0]));
+        Assert.Equal("The rejection frame is truncated.", GetError(FrameKind.Refusal, [1]));
     }
 
-    private static void Passes(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload) => to.Feed(Sends(from, kind, payload));
+    private static void AssertAndDeliver(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload) => to.Feed(AssertSends(from, kind, payload));
 
-    private static byte[] Sends(ProtocolEnd from, FrameKind kind, string payload)
+    private static byte[] AssertSends(ProtocolEnd from, FrameKind kind, string payload)
     {
         var sent = from.Take(int.MaxValue);
-        Assert.Equal(Convert.ToHexString(FrameOf(kind, payload)), Convert.ToHexString(sent));
+        Assert.Equal(Convert.ToHexString(CreateFrame(kind, payload)), Convert.ToHexString(sent));
         return sent;
     }
 
-    private static byte[] FrameOf(FrameKind kind, string payload) => FrameStreams.Frame(kind, Convert.FromHexString(payload));
+    private static byte[] CreateFrame(FrameKind kind, string payload) => FrameStreams.Frame(kind, Convert.FromHexString(payload));
 
-    private static string ProblemOf(FrameKind kind, byte[] payload)
+    private static string GetError(FrameKind kind, byte[] payload)
     {
         var pair = new HandshakePair();
         var end = kind == FrameKind.Hello ? pair.Acceptor : pair.Dialer;

@@ -13,18 +13,18 @@ public sealed class SendQueueTests
     private readonly SendQueue _queue = new(Limits);
 
     [Fact]
-    public void Votes_go_first_and_then_what_is_urgent()
+    public void Votes_are_sent_before_other_urgent_messages()
     {
         _queue.Add(Heartbeat(1), isConnected: true);
         _queue.Add(Vote(7), isConnected: true);
 
-        Assert.Equal(MessageKind.VoteRequest, KindOf(_queue.TakeUrgent()));
-        Assert.Equal(MessageKind.HeartbeatRequest, KindOf(_queue.TakeUrgent()));
+        Assert.Equal(MessageKind.VoteRequest, GetKind(_queue.TakeUrgent()));
+        Assert.Equal(MessageKind.HeartbeatRequest, GetKind(_queue.TakeUrgent()));
         Assert.Null(_queue.TakeUrgent());
     }
 
     [Fact]
-    public void A_vote_is_lost_only_for_a_later_one()
+    public void A_vote_is_dropped_only_when_a_newer_vote_replaces_it()
     {
         for (var term = 1; term <= 5000; term++)
         {
@@ -36,7 +36,7 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void The_oldest_heartbeats_are_lost_when_there_are_too_many()
+    public void The_oldest_heartbeats_are_dropped_when_the_queue_is_full()
     {
         for (var round = 1; round <= 5; round++)
         {
@@ -48,7 +48,7 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void Without_a_connection_only_the_latest_heartbeats_wait()
+    public void While_disconnected_only_the_latest_heartbeats_are_queued()
     {
         for (var round = 1; round <= 5; round++)
         {
@@ -61,7 +61,7 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void B21_when_there_are_too_many_entries_those_that_wait_are_lost_and_that_is_told()
+    public void B21_queued_entries_are_dropped_on_overflow_and_the_loss_is_reported()
     {
         Assert.True(_queue.Add(Append(4000), isConnected: true));
         Assert.True(_queue.Add(Append(4000), isConnected: true));
@@ -73,7 +73,7 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void One_message_that_is_longer_than_the_limit_may_wait_alone()
+    public void A_single_message_larger_than_the_limit_can_be_queued()
     {
         Assert.True(_queue.Add(Append(100_000), isConnected: true));
 
@@ -81,7 +81,7 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void J16_without_a_connection_the_latest_entries_wait_for_one()
+    public void J16_while_disconnected_only_the_latest_append_is_queued()
     {
         Assert.True(_queue.Add(Append(100, index: 1), isConnected: false));
         Assert.False(_queue.Add(Append(100, index: 2), isConnected: false));
@@ -91,7 +91,7 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void B21_without_a_connection_long_messages_do_not_wait()
+    public void B21_while_disconnected_large_messages_are_not_queued()
     {
         Assert.False(_queue.Add(Append(6000), isConnected: false));
 
@@ -100,18 +100,18 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void A_message_is_taken_in_pieces_of_any_length()
+    public void A_message_can_be_read_in_chunks_of_any_size()
     {
-        var message = SomeMessages.OfEachKind.OfType<AppendRequest>().Single();
-        for (var pieceBytes = 1; pieceBytes < MessageCodec.Encode(message).Length; pieceBytes++)
+        var message = SampleMessages.OfEachKind.OfType<AppendRequest>().Single();
+        for (var chunkBytes = 1; chunkBytes < MessageCodec.Encode(message).Length; chunkBytes++)
         {
             var outgoing = MessageCodec.Encode(message);
             var bytes = new List<byte>();
             while (outgoing.Length > 0)
             {
-                var piece = new byte[Math.Min(pieceBytes, outgoing.Length)];
-                outgoing.Take(piece);
-                bytes.AddRange(piece);
+                var chunk = new byte[Math.Min(chunkBytes, outgoing.Length)];
+                outgoing.Take(chunk);
+                bytes.AddRange(chunk);
             }
 
             Assert.Equal(message, MessageCodec.Decode(bytes.ToArray()));
@@ -122,9 +122,9 @@ public sealed class SendQueueTests
 
     private static OutgoingMessage Heartbeat(long round) => MessageCodec.Encode(new HeartbeatRequest(1, 2, 1, 0, round));
 
-    private static OutgoingMessage Append(int bytes, long index = 1) => MessageCodec.Encode(SomeMessages.Append(1, 2, bytes, index));
+    private static OutgoingMessage Append(int bytes, long index = 1) => MessageCodec.Encode(SampleMessages.Append(1, 2, bytes, index));
 
-    private static MessageKind? KindOf(OutgoingMessage? message) => (MessageKind?)message?.Kind;
+    private static MessageKind? GetKind(OutgoingMessage? message) => (MessageKind?)message?.Kind;
 
-    private static RaftMessage Decoded(OutgoingMessage message) => MessageCodec.Decode(SomeMessages.BytesOf(message));
+    private static RaftMessage Decoded(OutgoingMessage message) => MessageCodec.Decode(SampleMessages.ToBytes(message));
 }

@@ -11,7 +11,7 @@ public sealed class SegmentFormatTests
     private const string First = "log-00000000000000000001";
 
     [Fact]
-    public void The_bytes_of_version_1_never_change()
+    public void The_version_1_format_is_stable()
     {
         var disk = new FaultyDisk();
         using (var log = LogWrites.Open(disk))
@@ -56,30 +56,30 @@ public sealed class SegmentFormatTests
     }
 
     [Fact]
-    public void The_kinds_of_entries_have_the_numbers_that_are_on_disks() =>
+    public void Entry_kinds_keep_their_on_disk_values() =>
         Assert.Equal([(EntryKind)1, (EntryKind)2, (EntryKind)3], new[] { EntryKind.Data, EntryKind.TermStart, EntryKind.Members });
 
     [Fact]
-    public void A_segment_of_a_later_version_is_refused_and_not_taken_for_damage()
+    public void A_segment_with_a_newer_version_is_rejected_and_not_treated_as_corrupt()
     {
-        var disk = Written();
+        var disk = CreateDisk();
         var bytes = disk.Read(First);
         Assert.True(SegmentHeader.TryRead(bytes, out var header));
         (header with { Version = 2 }).Write(bytes);
         disk.Overwrite(First, bytes);
 
-        var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk));
+        var error = Assert.Throws<LogException>(() => LogWrites.Open(disk));
 
         Assert.Equal(
             $"The file {First} uses log format version 2, but this server supports only version 1. "
             + "Run the server version that wrote the file.",
-            problem.Message);
+            error.Message);
     }
 
     [Fact]
-    public void An_identity_of_a_later_version_is_refused()
+    public void An_identity_file_with_a_newer_version_is_rejected()
     {
-        var disk = Written();
+        var disk = CreateDisk();
         var text = $"raftnode-log 2\ncluster {LogWrites.Identity.ClusterId:x32}\nmember 7\n";
         disk.Overwrite("identity", System.Text.Encoding.ASCII.GetBytes($"{text}checksum {Crc32C.Append(0, System.Text.Encoding.ASCII.GetBytes(text)):x8}\n"));
 
@@ -87,9 +87,9 @@ public sealed class SegmentFormatTests
     }
 
     [Fact]
-    public void A_segment_of_another_member_is_refused()
+    public void A_segment_of_another_node_is_rejected()
     {
-        var disk = Written();
+        var disk = CreateDisk();
         var other = new FaultyDisk();
         using (var log = LogWrites.Open(other, identity: LogWrites.Identity with { MemberId = 8 }))
         {
@@ -98,27 +98,27 @@ public sealed class SegmentFormatTests
 
         disk.Overwrite(First, other.Read(First));
 
-        var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk));
-        Assert.StartsWith($"The file {First} belongs to node 8 of cluster 0123", problem.Message, StringComparison.Ordinal);
+        var error = Assert.Throws<LogException>(() => LogWrites.Open(disk));
+        Assert.StartsWith($"The file {First} belongs to node 8 of cluster 0123", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_segment_under_the_name_of_another_one_is_not_taken()
+    public void A_renamed_segment_is_treated_as_corrupt()
     {
-        var disk = Written();
+        var disk = CreateDisk();
         disk.Rename(First, "log-00000000000000000002");
 
         using var log = LogWrites.Open(disk);
 
         Assert.NotNull(log.Damage);
         Assert.Empty(log.State.Entries);
-        Assert.Equal(new LogPosition(1, 1), log.State.HardState.MustReach);
+        Assert.Equal(new LogPosition(1, 1), log.State.HardState.RepairTarget);
     }
 
     private static void AssertBytes(string expected, ReadOnlySpan<byte> bytes) =>
         Assert.Equal(expected.Replace("\n", "", StringComparison.Ordinal), Convert.ToHexString(bytes));
 
-    private static FaultyDisk Written()
+    private static FaultyDisk CreateDisk()
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk);

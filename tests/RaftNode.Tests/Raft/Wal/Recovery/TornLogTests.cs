@@ -14,7 +14,7 @@ public sealed class TornLogTests
     private static readonly LogLimits SmallSegments = new() { SegmentBytes = 300 };
 
     [Fact]
-    public void A_log_whose_last_batch_ends_anywhere_is_the_one_before()
+    public void A_torn_last_batch_is_discarded()
     {
         var disk = new FaultyDisk();
         byte[] term;
@@ -44,7 +44,7 @@ public sealed class TornLogTests
     }
 
     [Fact]
-    public void A_batch_that_is_there_twice_is_taken_once()
+    public void A_duplicated_batch_is_recovered_once()
     {
         var disk = new FaultyDisk();
         long before;
@@ -68,9 +68,9 @@ public sealed class TornLogTests
     }
 
     [Fact]
-    public void A_log_whose_acknowledged_end_is_missing_from_anywhere_on_says_so()
+    public void Truncation_of_acknowledged_data_is_reported_at_any_offset()
     {
-        var disk = Written();
+        var disk = CreateDisk();
         foreach (var name in Segments(disk))
         {
             // A segment may end with zeros. Losing those isn't data loss.
@@ -80,38 +80,38 @@ public sealed class TornLogTests
                 var torn = disk.Copy();
                 torn.Overwrite(name, whole[..length]);
 
-                AssertTold(torn, $"{name} truncated at {length}");
+                AssertReported(torn, $"{name} truncated at {length}");
             }
         }
     }
 
     [Fact]
-    public void Any_byte_that_changed_anywhere_is_told_or_without_effect()
+    public void Any_corrupted_byte_is_either_reported_or_harmless()
     {
-        var disk = Written();
-        var told = 0;
+        var disk = CreateDisk();
+        var reported = 0;
         foreach (var name in disk.List())
         {
             foreach (var offset in disk.Offsets(name))
             {
-                var decayed = disk.Copy();
-                decayed.Flip(name, offset, offset % 8);
-                told += AssertToldOrWithoutEffect(decayed, $"{name} at {offset}") ? 1 : 0;
+                var corrupted = disk.Copy();
+                corrupted.Flip(name, offset, offset % 8);
+                reported += AssertReportedOrHarmless(corrupted, $"{name} at {offset}") ? 1 : 0;
             }
         }
 
-        Assert.True(told > Segments(disk).Sum(name => disk.Read(name).Length) * 0.9, $"Only {told} corruptions were reported.");
+        Assert.True(reported > Segments(disk).Sum(name => disk.Read(name).Length) * 0.9, $"Only {reported} corruptions were reported.");
     }
 
     [Fact]
-    public void Any_file_that_is_missing_is_told()
+    public void Any_missing_file_is_reported()
     {
-        var disk = Written();
+        var disk = CreateDisk();
         foreach (var name in Segments(disk))
         {
             var copy = disk.Copy();
             copy.Lose(name);
-            AssertTold(copy, $"without {name}");
+            AssertReported(copy, $"without {name}");
         }
 
         foreach (var name in new[] { "term", "identity" })
@@ -123,22 +123,22 @@ public sealed class TornLogTests
     }
 
     [Fact]
-    public void Damage_is_remembered_until_the_log_is_as_far_again()
+    public void Data_loss_is_reported_until_the_log_reaches_the_repair_target()
     {
-        var disk = Written();
+        var disk = CreateDisk();
         disk.Flip(Segments(disk)[1], 200, 0);
-        LogPosition mustReach;
+        LogPosition repairTarget;
         using (var log = LogWrites.Open(disk, limits: SmallSegments))
         {
-            mustReach = log.State.HardState.MustReach;
-            Assert.Equal(new LogPosition(2, 12), mustReach);
+            repairTarget = log.State.HardState.RepairTarget;
+            Assert.Equal(new LogPosition(2, 12), repairTarget);
             Assert.NotNull(log.Damage);
             Assert.InRange(log.State.Entries.Count, 1, 11);
         }
 
         using (var log = LogWrites.Open(disk, limits: SmallSegments))
         {
-            Assert.Equal(mustReach, log.State.HardState.MustReach);
+            Assert.Equal(repairTarget, log.State.HardState.RepairTarget);
             Assert.NotNull(log.Damage);
             var last = log.State.Entries.Count;
             log.Write(LogWrites.Append(LogWrites.Entries(2, last + 1, 12 - last)));
@@ -146,25 +146,25 @@ public sealed class TornLogTests
 
         using (var log = LogWrites.Open(disk, limits: SmallSegments))
         {
-            Assert.Equal(LogPosition.Origin, log.State.HardState.MustReach);
+            Assert.Equal(LogPosition.Origin, log.State.HardState.RepairTarget);
             Assert.Null(log.Damage);
             Assert.Equal(12, log.State.Entries.Count);
         }
     }
 
     [Fact]
-    public void Damage_is_told_again_when_the_power_goes_at_any_step_of_its_repair()
+    public void Data_loss_is_still_reported_after_a_power_loss_during_recovery()
     {
         for (var step = 0; ; step++)
         {
-            var disk = Written();
+            var disk = CreateDisk();
             disk.Flip(Segments(disk)[1], 200, 0);
             disk.ChangesLeft = step;
-            var isWhole = TryOpen(disk);
+            var isOpened = TryOpen(disk);
             disk.CutPower(new Random(step), 0.5);
             using var log = LogWrites.Open(disk, limits: SmallSegments);
-            Assert.Equal(new LogPosition(2, 12), log.State.HardState.MustReach);
-            if (isWhole)
+            Assert.Equal(new LogPosition(2, 12), log.State.HardState.RepairTarget);
+            if (isOpened)
             {
                 Assert.True(step > 5);
                 return;
@@ -173,7 +173,7 @@ public sealed class TornLogTests
     }
 
     [Fact]
-    public void What_a_sync_failed_to_bring_to_the_disk_is_brought_there_by_the_next_start()
+    public void Data_from_a_failed_fsync_is_persisted_on_the_next_start()
     {
         // Scenario B11: after a failed fsync, the OS marks the pages as clean but still serves them from the page cache.
         var disk = new FaultyDisk();
@@ -211,7 +211,7 @@ public sealed class TornLogTests
     }
 
     /// <summary>Creates a disk with a multi-segment log in which every write was acknowledged.</summary>
-    private static FaultyDisk Written()
+    private static FaultyDisk CreateDisk()
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk, limits: SmallSegments);
@@ -220,15 +220,15 @@ public sealed class TornLogTests
         log.Write(new LogWrite { Number = 0, TruncateFrom = 4, HardState = new HardState(2, 9, LogPosition.Origin), Entries = LogWrites.Entries(2, 4, 3) });
         log.Write(LogWrites.Append(LogWrites.Entries(2, 7, 4)));
         log.Write(LogWrites.Append(LogWrites.Entries(2, 11, 2)));
-        disk.SettleAll();
+        disk.FlushAll();
         return disk;
     }
 
     private static string[] Segments(FaultyDisk disk) => [.. disk.List().Where(name => name.StartsWith("log-", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
 
-    private static void AssertTold(FaultyDisk disk, string what) => Assert.True(AssertToldOrWithoutEffect(disk, what), what);
+    private static void AssertReported(FaultyDisk disk, string description) => Assert.True(AssertReportedOrHarmless(disk, description), description);
 
-    private static bool AssertToldOrWithoutEffect(FaultyDisk disk, string what)
+    private static bool AssertReportedOrHarmless(FaultyDisk disk, string description)
     {
         LogEntry[] all = [.. LogWrites.Entries(1, 1, 3), .. LogWrites.Entries(2, 4, 3), .. LogWrites.Entries(2, 7, 4), .. LogWrites.Entries(2, 11, 2)];
         LogEntry[] cut = LogWrites.Entries(1, 1, 5);
@@ -236,9 +236,9 @@ public sealed class TornLogTests
         {
             using var log = LogWrites.Open(disk, limits: SmallSegments);
             var found = log.State.Entries;
-            Assert.True(found.SequenceEqual(all.Take(found.Count)) || found.SequenceEqual(cut), what);
+            Assert.True(found.SequenceEqual(all.Take(found.Count)) || found.SequenceEqual(cut), description);
             Assert.Equal((2, 9ul), (log.State.HardState.Term, log.State.HardState.Vote));
-            Assert.True(found.Count == all.Length || log.State.HardState.MustReach == new LogPosition(2, 12), what);
+            Assert.True(found.Count == all.Length || log.State.HardState.RepairTarget == new LogPosition(2, 12), description);
             Assert.Equal(found.Count != all.Length, log.Damage is not null);
             return log.Damage is not null;
         }

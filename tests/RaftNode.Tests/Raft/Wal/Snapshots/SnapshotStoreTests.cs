@@ -12,23 +12,23 @@ namespace RaftNode.Tests.Raft.Wal.Snapshots;
 /// <summary>Tests that a complete snapshot is always available and that a partial one is never used (scenarios J13, J22 and K1).</summary>
 public sealed class SnapshotStoreTests
 {
-    private static readonly MemberSet Members = MemberSet.Of(
+    private static readonly MemberSet Members = MemberSet.Create(
         [new Member(1, new HostAndPort("one", 1), new HostAndPort("one", 2), MemberRole.Voter)], [3]);
 
     private static readonly LogLimits SmallSegments = new() { SegmentBytes = 500 };
 
     [Fact]
-    public void A_snapshot_is_what_was_written_with_its_members()
+    public void A_snapshot_round_trips_with_its_membership()
     {
         using var folder = new TemporaryDirectory();
         var data = new byte[5_000_000];
         new Random(1).NextBytes(data);
-        using var disk = new FolderDisk(folder.Path);
+        using var disk = new DirectoryDisk(folder.Path);
         Write(Open(disk), 10, data);
 
         var store = Open(disk);
 
-        Assert.Equal(new StoredSnapshot(new SnapshotContent(new LogPosition(2, 10), Members), data.Length), store.Latest);
+        Assert.Equal(new StoredSnapshot(new SnapshotMetadata(new LogPosition(2, 10), Members), data.Length), store.Latest);
         Assert.Null(store.Damage);
         Assert.Equal(data, Read(store, 10));
         using var part = store.OpenRead(new LogPosition(2, 10))!;
@@ -40,10 +40,10 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
-    public void The_latest_two_are_kept_and_one_that_is_read_can_be_read_to_its_end()
+    public void The_latest_two_snapshots_are_kept_and_an_open_snapshot_stays_readable()
     {
         using var folder = new TemporaryDirectory();
-        using var disk = new FolderDisk(folder.Path);
+        using var disk = new DirectoryDisk(folder.Path);
         var store = Open(disk);
         Write(store, 1, [1, 1]);
         using var read = store.OpenRead(new LogPosition(2, 1))!;
@@ -59,7 +59,7 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
-    public void A_snapshot_that_is_given_up_leaves_nothing_behind()
+    public void An_aborted_snapshot_leaves_no_files()
     {
         var disk = new FaultyDisk();
         var store = Open(disk);
@@ -70,11 +70,11 @@ public sealed class SnapshotStoreTests
 
         Assert.Empty(disk.List());
         Assert.Null(store.Latest);
-        Assert.Same(SnapshotContent.None, store.Content);
+        Assert.Same(SnapshotMetadata.None, store.Content);
     }
 
     [Fact]
-    public void One_can_be_received_while_another_is_taken()
+    public void A_snapshot_can_be_received_while_another_is_being_taken()
     {
         var disk = new FaultyDisk();
         var store = Open(disk);
@@ -90,7 +90,7 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
-    public void The_power_can_go_at_any_step_and_the_old_snapshot_is_there_or_the_new_one()
+    public void A_power_loss_at_any_step_leaves_either_the_old_or_the_new_snapshot()
     {
         for (var seed = 0; seed < 1000; seed++)
         {
@@ -112,7 +112,7 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
-    public void One_that_is_cut_or_decays_at_any_byte_gives_way_to_the_one_before()
+    public void A_truncated_or_corrupt_snapshot_falls_back_to_the_previous_one()
     {
         var disk = new FaultyDisk();
         var store = Open(disk);
@@ -126,14 +126,14 @@ public sealed class SnapshotStoreTests
             cut.Overwrite(name, whole[..i]);
             AssertFallsBack(cut);
 
-            var decayed = disk.Copy();
-            decayed.Flip(name, i, i % 8);
-            AssertFallsBack(decayed);
+            var corrupted = disk.Copy();
+            corrupted.Flip(name, i, i % 8);
+            AssertFallsBack(corrupted);
         }
     }
 
     [Fact]
-    public void A_log_beside_an_older_snapshot_goes_on_from_there_or_says_what_is_missing()
+    public void After_falling_back_to_an_older_snapshot_the_log_continues_or_reports_the_gap()
     {
         // The snapshot at index 40 is corrupt. The entries after the snapshot at index 20 exist only if the log wasn't compacted past it.
         foreach (var compacted in new[] { 20, 40 })
@@ -159,12 +159,12 @@ public sealed class SnapshotStoreTests
             using var found = LogWrites.Open(disk, store.Content.Position, SmallSegments);
             Assert.Equal(compacted == 20 ? 30 : 0, found.State.Entries.Count);
             Assert.Equal(compacted == 40, found.Damage is not null);
-            Assert.Equal(compacted == 40 ? new LogPosition(2, 50) : LogPosition.Origin, found.State.HardState.MustReach);
+            Assert.Equal(compacted == 40 ? new LogPosition(2, 50) : LogPosition.Origin, found.State.HardState.RepairTarget);
         }
     }
 
     [Fact]
-    public void The_power_can_go_at_any_step_of_a_snapshot_and_the_compaction_and_reset_that_follow()
+    public void A_power_loss_during_a_snapshot_compaction_or_reset_loses_no_entries()
     {
         // Covers scenario J13 in docs/reference/scenarios.md.
         for (var seed = 0; seed < 1000; seed++)
@@ -197,7 +197,7 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
-    public void The_snapshot_of_another_member_is_refused()
+    public void The_snapshot_of_another_node_is_rejected()
     {
         var disk = new FaultyDisk();
         Write(Open(disk), 1, [1]);
@@ -216,7 +216,7 @@ public sealed class SnapshotStoreTests
 
     private static SnapshotStore Open(IDisk disk) => SnapshotStore.Open(disk, LogWrites.Identity);
 
-    private static SnapshotContent Content(long index) => new(new LogPosition(2, index), Members);
+    private static SnapshotMetadata Content(long index) => new(new LogPosition(2, index), Members);
 
     private static void Write(SnapshotStore store, long index, byte[] data)
     {

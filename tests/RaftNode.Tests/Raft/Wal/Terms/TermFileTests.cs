@@ -10,14 +10,14 @@ namespace RaftNode.Tests.Raft.Wal.Terms;
 public sealed class TermFileTests
 {
     [Fact]
-    public void The_latest_state_that_was_synced_is_there_whenever_the_power_goes()
+    public void The_last_synced_state_survives_a_power_loss_at_any_point()
     {
         for (var seed = 0; seed < 1000; seed++)
         {
             var random = new Random(seed);
-            var disk = Created();
+            var disk = CreateDisk();
             var known = default(HardState);
-            for (var life = 0; life < 6; life++)
+            for (var run = 0; run < 6; run++)
             {
                 disk.ChangesLeft = random.Next(20);
                 disk.SyncsLeft = random.Next(4) == 0 ? random.Next(5) : null;
@@ -31,7 +31,7 @@ public sealed class TermFileTests
                         tried = new HardState(known.Term + 1, (ulong)random.Next(5), new LogPosition(known.Term, random.Next(9)));
                         file.Write(tried);
                         known = tried;
-                        file.Note(new DurableMark(known.Term, known.MustReach));
+                        file.WriteMarker(new SyncMarker(known.Term, known.RepairTarget));
                     }
                 }
                 catch (DiskException)
@@ -52,30 +52,30 @@ public sealed class TermFileTests
     }
 
     [Fact]
-    public void No_byte_that_decays_takes_a_vote_back()
+    public void No_single_corrupt_byte_reverts_a_vote()
     {
-        var disk = Created();
+        var disk = CreateDisk();
         var state = new HardState(7, 3, new LogPosition(6, 99));
         using (var file = TermFile.Open(disk, LogWrites.Identity))
         {
             file.Write(new HardState(6, 1, LogPosition.Origin));
             file.Write(state);
-            file.Note(new DurableMark(5, new LogPosition(6, 10)));
+            file.WriteMarker(new SyncMarker(5, new LogPosition(6, 10)));
         }
 
         foreach (var offset in disk.Offsets(TermFile.Name))
         {
-            var decayed = disk.Copy();
-            decayed.Flip(TermFile.Name, offset, offset % 8);
-            using var file = TermFile.Open(decayed, LogWrites.Identity);
+            var corrupted = disk.Copy();
+            corrupted.Flip(TermFile.Name, offset, offset % 8);
+            using var file = TermFile.Open(corrupted, LogWrites.Identity);
             Assert.Equal(state, file.HardState);
         }
     }
 
     [Fact]
-    public void A_file_that_has_only_an_older_state_is_refused()
+    public void A_file_with_only_an_outdated_state_is_rejected()
     {
-        var disk = Created();
+        var disk = CreateDisk();
         byte[] before;
         using (var file = TermFile.Open(disk, LogWrites.Identity))
         {
@@ -86,27 +86,27 @@ public sealed class TermFileTests
         // Revert both hard state pages. The sync marker pages still show that a newer state was written.
         disk.Overwrite(TermFile.Name, [.. before[..8192], .. disk.Read(TermFile.Name)[8192..]]);
 
-        var problem = Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity));
+        var error = Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity));
         Assert.Equal(
             "The file 'term' is corrupt and contains only an outdated state, so this node's term and vote are unknown. "
             + "Remove the node from the Raft group, delete its directory, and join as a new node.",
-            problem.Message);
+            error.Message);
     }
 
     [Fact]
-    public void The_file_of_another_member_is_not_read()
+    public void The_term_file_of_another_node_is_rejected()
     {
-        var disk = Created();
+        var disk = CreateDisk();
 
         Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity with { MemberId = 8 }));
         Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity with { ClusterId = 8 }));
     }
 
     [Fact]
-    public void A_file_of_a_later_version_is_refused()
+    public void A_term_file_with_a_newer_version_is_rejected()
     {
         // Covers scenario B20 in docs/reference/scenarios.md.
-        var disk = Created();
+        var disk = CreateDisk();
         var bytes = disk.Read(TermFile.Name);
         new TermPage(2, 1, 0, 0, 0, 0).Write(bytes, LogWrites.Identity.Seed(0));
         disk.Overwrite(TermFile.Name, bytes);
@@ -121,11 +121,11 @@ public sealed class TermFileTests
         return file.HardState;
     }
 
-    private static FaultyDisk Created()
+    private static FaultyDisk CreateDisk()
     {
         var disk = new FaultyDisk();
         TermFile.Create(disk, LogWrites.Identity);
-        disk.SyncFolder();
+        disk.SyncDirectory();
         return disk;
     }
 }

@@ -8,10 +8,10 @@ namespace RaftNode.Tests.Raft.Wal.Writing;
 public sealed class PreallocatedSpaceTests
 {
     private const string First = "log-00000000000000000001";
-    private static readonly LogLimits Limits = new() { SegmentBytes = 100_000, PreparedBytes = 1000 };
+    private static readonly LogLimits Limits = new() { SegmentBytes = 100_000, PreallocatedBytes = 1000 };
 
     [Fact]
-    public void Batches_are_written_over_zeros_and_more_are_written_with_the_one_that_goes_beyond_them()
+    public void Batches_overwrite_preallocated_zeros_and_the_file_grows_when_they_run_out()
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk, limits: Limits);
@@ -30,7 +30,7 @@ public sealed class PreallocatedSpaceTests
     }
 
     [Fact]
-    public void Nothing_is_prepared_after_a_long_batch_nor_beyond_a_full_segment()
+    public void No_space_is_preallocated_after_a_large_batch_or_beyond_the_segment_size()
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk, limits: Limits);
@@ -46,33 +46,33 @@ public sealed class PreallocatedSpaceTests
     }
 
     [Fact]
-    public void A_full_disk_takes_every_batch_that_it_has_room_for()
+    public void Preallocation_does_not_reduce_the_batches_that_fit_on_a_nearly_full_disk()
     {
         for (var room = 0; room < 3000; room += 7)
         {
-            var (_, plain) = WriteUntilFull(LogWrites.Unprepared, room);
-            var (disk, prepared) = WriteUntilFull(Limits, room);
+            var (_, plain) = WriteUntilFull(LogWrites.NoPreallocation, room);
+            var (disk, preallocated) = WriteUntilFull(Limits, room);
 
-            Assert.True(prepared >= plain, $"Only {prepared} of {plain} batches fit in {room} bytes.");
+            Assert.True(preallocated >= plain, $"Only {preallocated} of {plain} batches fit in {room} bytes.");
             disk.Kill();
             using var log = LogWrites.Open(disk, limits: Limits);
             Assert.Null(log.Damage);
-            Assert.True(log.State.Entries.Count >= prepared);
+            Assert.True(log.State.Entries.Count >= preallocated);
         }
     }
 
     [Fact]
-    public void What_did_not_fit_is_given_back_and_tried_again_with_the_next_segment()
+    public void A_failed_preallocation_is_released_and_retried_with_the_next_segment()
     {
         var disk = new FaultyDisk();
         var limits = Limits with { SegmentBytes = 500 };
         using var log = LogWrites.Open(disk, limits: limits);
-        disk.Room = 300;
+        disk.FreeBytes = 300;
         log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 1)));
         Assert.Equal(log.Log.Statistics().Bytes, disk.Read(First).Length);
-        Assert.Equal(300 - log.Log.Statistics().Bytes, disk.Room);
+        Assert.Equal(300 - log.Log.Statistics().Bytes, disk.FreeBytes);
 
-        disk.Room = null;
+        disk.FreeBytes = null;
         log.Write(LogWrites.Append(LogWrites.Entries(1, 2, 1, payloadBytes: 300)));
         Assert.Equal(log.Log.Statistics().Bytes, disk.Read(First).Length);
         log.Write(LogWrites.Append(LogWrites.Entries(1, 3, 1)));
@@ -83,16 +83,16 @@ public sealed class PreallocatedSpaceTests
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk, limits: limits);
-        disk.Room = room;
+        disk.FreeBytes = room;
         for (var i = 1; ; i++)
         {
             try
             {
                 log.Write(LogWrites.Append(LogWrites.Entry(1, i, "x")));
             }
-            catch (DiskException problem)
+            catch (DiskException exception)
             {
-                Assert.True(problem.IsFull);
+                Assert.True(exception.IsFull);
                 return (disk, i - 1);
             }
         }

@@ -12,20 +12,20 @@ public sealed class SpareSegmentTests
     private static readonly LogLimits Limits = new() { SegmentBytes = 500 };
 
     [Fact]
-    public void A_segment_that_was_compacted_is_the_next_one_that_is_begun()
+    public void A_compacted_segment_is_reused_as_the_next_segment()
     {
         var disk = new FaultyDisk();
         using (var log = LogWrites.Open(disk, limits: Limits))
         {
             Write(log, 1, 3);
-            var third = disk.Read(SegmentName.Of(2));
+            var third = disk.Read(SegmentName.Format(2));
             log.Log.Compact(18);
-            Assert.Equal(["identity", SegmentName.Of(3), SegmentName.Spare, "term"], disk.List().Order(StringComparer.Ordinal));
+            Assert.Equal(["identity", SegmentName.Format(3), SegmentName.Spare, "term"], disk.List().Order(StringComparer.Ordinal));
             Assert.Equal(third, disk.Read(SegmentName.Spare));
 
             Write(log, 4, 1);
-            Assert.Equal(["identity", SegmentName.Of(3), SegmentName.Of(4), "term"], disk.List().Order(StringComparer.Ordinal));
-            Assert.Equal(third.Length, disk.Read(SegmentName.Of(4)).Length);
+            Assert.Equal(["identity", SegmentName.Format(3), SegmentName.Format(4), "term"], disk.List().Order(StringComparer.Ordinal));
+            Assert.Equal(third.Length, disk.Read(SegmentName.Format(4)).Length);
             log.Write(LogWrites.Append(LogWrites.Entry(1, 25, "behind")));
             var entries = new List<LogEntry>();
             Assert.True(log.Reader.TryRead(13, 99, long.MaxValue, entries));
@@ -41,10 +41,10 @@ public sealed class SpareSegmentTests
     }
 
     [Fact]
-    public void What_a_segment_had_before_counts_in_no_statistic()
+    public void Old_data_in_a_reused_segment_is_not_counted_in_the_statistics()
     {
         var disk = new FaultyDisk();
-        using var log = LogWrites.Open(disk, limits: Limits with { SegmentBytes = 2000, PreparedBytes = 400 });
+        using var log = LogWrites.Open(disk, limits: Limits with { SegmentBytes = 2000, PreallocatedBytes = 400 });
         Write(log, 1, 4);
         log.Log.Compact(18);
         log.Write(LogWrites.Append(LogWrites.Entry(1, 25)));
@@ -55,12 +55,12 @@ public sealed class SpareSegmentTests
     }
 
     [Fact]
-    public void Who_has_a_segment_open_that_became_another_one_reads_nothing_wrong_from_it()
+    public void A_reader_with_a_reused_segment_open_returns_no_wrong_entries()
     {
         var disk = new FaultyDisk();
         using var log = LogWrites.Open(disk, limits: Limits);
         Write(log, 1, 3);
-        var reader = new LogReader(disk, LogWrites.Identity, log.Log.Places);
+        var reader = new LogReader(disk, LogWrites.Identity, log.Log.Index);
         Assert.True(reader.TryRead(8, 8, long.MaxValue, []));
 
         log.Log.Compact(18);
@@ -85,7 +85,7 @@ public sealed class SpareSegmentTests
     }
 
     [Fact]
-    public void The_power_can_go_at_any_step_between_its_removal_and_its_next_use_and_again_in_the_next_life()
+    public void Segment_reuse_survives_a_power_loss_at_any_step_and_another_after_restart()
     {
         for (var step = 0; step < 30; step++)
         {

@@ -12,7 +12,7 @@ public sealed class CertificateUserTests
     [InlineData("off", "app", "default", false)]
     [InlineData("CN", "retired", "default", true)]
     [InlineData("URI", "stranger", "default", true)]
-    public async Task A_certificate_signs_in_the_enabled_user_that_it_names(string field, string name, string user, bool isLogged)
+    public async Task A_client_certificate_authenticates_the_enabled_user_it_names(string field, string name, string user, bool isLogged)
     {
         using var certificates = new Certificates();
         var (port, (file, key)) = (FreePorts.Next(), certificates.Issue(name, $"spiffe://shop/{name}"));

@@ -19,7 +19,7 @@ public sealed class ConfiguredUsersTests : IDisposable
     [InlineData("requirepass other", $"user default on {HashOfSecret} ~* &* +@all")]
     [InlineData("user default on >other ~* &* +@all", "user default on >secret ~* &* alldbs +@all")]
     [InlineData("requirepass other", "user default on >secret nopass ~* &* +@all")]
-    public void One_password_counts_for_the_default_user(string first, string second)
+    public void The_default_user_accepts_only_the_effective_password(string first, string second)
     {
         using var server = new InProcessServer(first, second);
         using var client = server.Connect();
@@ -51,7 +51,7 @@ public sealed class ConfiguredUsersTests : IDisposable
     [InlineData("NOPERM", "user default on nopass ~* resetchannels +@all")]
     [InlineData("NOPERM", "user default on nopass ~* +@all", "acl-pubsub-default resetchannels")]
     [InlineData("NOPERM", "user default on nopass ~* +@all", "user app")]
-    public void A_lone_line_without_restrictions_gives_all_rights(string reply, params string[] lines)
+    public void A_single_unrestricted_default_user_line_grants_all_permissions(string reply, params string[] lines)
     {
         using var server = new InProcessServer(lines);
         using var client = server.Connect();
@@ -77,7 +77,7 @@ public sealed class ConfiguredUsersTests : IDisposable
     [InlineData("utf-8", "\n")]
     [InlineData("utf-8", "\r")]
     [InlineData("utf-16", "\r\n")]
-    public void A_file_from_any_editor_is_read_and_saved(string encoding, string end)
+    public void An_ACL_file_is_loaded_and_saved_regardless_of_encoding(string encoding, string end)
     {
         File.WriteAllText(
             FilePath, $"# users{end}{end}USER app\tON  >s3cret ~é* +@ALL -migrate (+get ~b){end}", Encoding.GetEncoding(encoding));
@@ -96,7 +96,7 @@ public sealed class ConfiguredUsersTests : IDisposable
     [InlineData("user b (+get >s3cret", ":2: Unmatched parenthesis")]
     [InlineData("requirepass s3cret", ":2: The line should start with user")]
     [InlineData("user a", ":2: Duplicate user 'a'")]
-    public void An_invalid_line_is_named_without_its_password_and_changes_nothing(string line, string problem)
+    public void An_invalid_ACL_line_is_reported_without_its_password_and_changes_nothing(string line, string expectedError)
     {
         File.WriteAllText(FilePath, "");
         using var server = new InProcessServer($"aclfile {FilePath}");
@@ -106,13 +106,13 @@ public sealed class ConfiguredUsersTests : IDisposable
         string[] errors =
             [admin.Text("ACL LOAD"), Assert.Throws<ConfigurationException>(() => new InProcessServer($"aclfile {FilePath}")).Message];
 
-        Assert.All(errors, error => Assert.Contains(problem, error));
+        Assert.All(errors, error => Assert.Contains(expectedError, error));
         Assert.All(errors, error => Assert.DoesNotContain("s3cret", error));
         Assert.Equal("[default]", admin.Text("ACL USERS"));
     }
 
     [Fact]
-    public async Task Config_rewrite_keeps_the_users_as_they_are_now()
+    public async Task Config_rewrite_saves_the_current_users()
     {
         await File.WriteAllLinesAsync(FilePath, ["requirepass old", "user gone on nopass"]);
         await using var first = await RaftNodeProcess.StartAsync(FilePath);

@@ -59,7 +59,7 @@ public sealed class NewerRulesTests : IDisposable
     [InlineData(1, "FLUSHALL")]
     public void A_request_that_uses_another_database_is_denied_and_logged(int selected, string request)
     {
-        _app.Ask($"SELECT {selected}");
+        _app.Execute($"SELECT {selected}");
         _admin.Do("ACL LOG RESET");
 
         Assert.Equal(NoDatabase, _app.Text(request));
@@ -100,16 +100,16 @@ public sealed class NewerRulesTests : IDisposable
     }
 
     [Fact]
-    public void No_command_of_the_server_is_listed_as_absent() =>
-        Assert.Empty(_admin.Ask("COMMAND LIST").AsArray().Select(name => name.AsString()).Intersect(AbsentCommands.Names));
+    public void No_implemented_command_is_listed_as_absent() =>
+        Assert.Empty(_admin.Execute("COMMAND LIST").AsArray().Select(name => name.AsString()).Intersect(UnsupportedCommands.Names));
 
     [Fact]
     public async Task A_group_accepts_a_rule_for_every_command_of_a_standalone_server()
     {
-        var rules = _admin.Ask("COMMAND LIST").AsArray().Select(name => $"-{name.AsString()}");
+        var rules = _admin.Execute("COMMAND LIST").AsArray().Select(name => $"-{name.AsString()}");
         await using var group = await InProcess.FormGroupAsync(1);
 
-        Assert.Equal("OK", await RaftGroupServers.AskTextAsync(group.Servers[0], ["ACL", "SETUSER", "app", .. rules]));
+        Assert.Equal("OK", await RaftGroupServers.SendForTextAsync(group.Servers[0], ["ACL", "SETUSER", "app", .. rules]));
     }
 
     public void Dispose()

@@ -10,7 +10,7 @@ internal sealed class RandomRequests(int seed, Command[] commands)
 {
     private static readonly string[] Names = ["a", "a1", "a2", "b", "b1", "a*"];
     private static readonly string[] Patterns = ["a*", "b*", "a?", "[ab]1", "[^a]*", "a", "*1", "a\\*"];
-    private static readonly string[] KeyMarks = ["~", "~", "%R~", "%W~", "%RW~", "%wr~"];
+    private static readonly string[] KeyPrefixes = ["~", "~", "%R~", "%W~", "%RW~", "%wr~"];
     private static readonly string[] Categories = [.. Enum.GetNames<AclCategories>().Skip(1), "all"];
     private static readonly string[] Others =
     [
@@ -38,7 +38,7 @@ internal sealed class RandomRequests(int seed, Command[] commands)
     {
         < 3 => Pick(["+@", "-@"]) + Pick(Categories),
         < 5 => Pick(["+", "-"]) + Pick(commands).Name,
-        < 9 => Pick(KeyMarks) + Pick(Patterns),
+        < 9 => Pick(KeyPrefixes) + Pick(Patterns),
         < 11 => $"&{Pick(Patterns)}",
         _ => Pick(Others),
     };

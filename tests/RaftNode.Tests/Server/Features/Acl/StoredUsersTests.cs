@@ -18,25 +18,25 @@ public sealed class StoredUsersTests
         + "forgotten a\nuser b on resetchannels -@all\ncommit 3 12 7cb48b0d";
 
     [Fact]
-    public void The_stored_form_never_changes()
+    public void The_stored_format_is_stable()
     {
         var changes = UserChanges.Parse(FirstVersion);
 
         Assert.Equal(FirstVersion, changes.Text);
-        Assert.True(changes.Find("app")!.Over(null)!.Accepts("secret"u8));
-        Assert.Equal("user default on nopass ~* &* +@all -flushall", changes.Find("default")!.Over(User.Open)!.Line);
-        Assert.Null(changes.Find("gone")!.Over(User.Open));
+        Assert.True(changes.Find("app")!.ApplyTo(null)!.Accepts("secret"u8));
+        Assert.Equal("user default on nopass ~* &* +@all -flushall", changes.Find("default")!.ApplyTo(User.Default)!.Line);
+        Assert.Null(changes.Find("gone")!.ApplyTo(User.Default));
     }
 
     [Fact]
-    public void A_later_version_is_refused()
+    public void A_newer_format_version_is_rejected()
     {
         Assert.Throws<RuleException>(() => UserChanges.Parse("raftnode-users 2"));
         Assert.Throws<RuleException>(() => UserJournal.Parse("raftnode-users 3"));
     }
 
     [Fact]
-    public void The_length_follows_every_change()
+    public void Length_matches_the_text_after_every_change()
     {
         var changes = UserChanges.Parse(FirstVersion).With([UserChange.Parse("deleted app"), UserChange.Parse("user app on")]);
 
@@ -44,7 +44,7 @@ public sealed class StoredUsersTests
     }
 
     [Fact]
-    public void The_journal_format_never_changes()
+    public void The_journal_format_is_stable()
     {
         var (users, position) = UserJournal.Parse(SecondVersion);
 
@@ -53,7 +53,7 @@ public sealed class StoredUsersTests
     }
 
     [Fact]
-    public void A_torn_last_batch_is_ignored_wherever_it_ends()
+    public void A_torn_last_batch_is_ignored_at_any_length()
     {
         for (var length = SecondVersion.IndexOf("\nforgotten", StringComparison.Ordinal); length < SecondVersion.Length; length++)
         {
@@ -64,6 +64,6 @@ public sealed class StoredUsersTests
     }
 
     [Fact]
-    public void Damage_before_the_last_batch_is_an_error() =>
+    public void Corruption_before_the_last_batch_is_an_error() =>
         Assert.Throws<RuleException>(() => UserJournal.Parse(SecondVersion.Replace("deleted a", "deleted b", StringComparison.Ordinal)));
 }

@@ -15,7 +15,7 @@ public sealed class UncommittedUsersTests
     [InlineData("RAFT.USER FORGET app", "raft.user")]
     public async Task A_change_without_a_majority_has_no_effect_before_or_after_a_restart(string change, string command)
     {
-        await using var group = await InProcess.FormGroupAsync(2, [.. InProcess.Steady, .. Configured]);
+        await using var group = await InProcess.FormGroupAsync(2, [.. InProcess.LongElectionTimeout, .. Configured]);
         var leader = await group.LeaderAsync();
         using var admin = Connect(leader);
         using var observer = Connect(leader);
@@ -41,9 +41,9 @@ public sealed class UncommittedUsersTests
     }
 
     [Fact]
-    public async Task A_user_cannot_undo_a_revocation_that_waits_for_its_commit()
+    public async Task A_user_cannot_undo_a_revocation_that_is_waiting_to_commit()
     {
-        await using var group = await InProcess.FormGroupAsync(2, [.. InProcess.Steady, .. Configured]);
+        await using var group = await InProcess.FormGroupAsync(2, [.. InProcess.LongElectionTimeout, .. Configured]);
         var leader = await group.LeaderAsync();
         var follower = await RaftGroupServers.InfoAsync(group.Servers.Single(server => server != leader), "raft_node_id");
         using var admin = Connect(leader);
@@ -64,7 +64,7 @@ public sealed class UncommittedUsersTests
     [Trait("Duration", "Long")]
     public async Task A_deposed_leader_drops_its_uncommitted_change_and_keeps_the_committed_ones()
     {
-        await using var group = await InProcess.FormGroupAsync(3, [.. InProcess.Steady, .. Configured]);
+        await using var group = await InProcess.FormGroupAsync(3, [.. InProcess.LongElectionTimeout, .. Configured]);
         var leader = await group.LeaderAsync();
         var others = group.Servers.Where(server => server != leader).ToArray();
         using var admin = Connect(leader);
@@ -95,11 +95,11 @@ public sealed class UncommittedUsersTests
         var server = group.Servers[0];
         using var admin = Connect(server);
         admin.Do([.. Enumerable.Range(0, 200).Select(number => $"ACL SETUSER user{number} on >s3cret +get")]);
-        var before = await File.ReadAllTextAsync(UsersFileOf(server));
+        var before = await File.ReadAllTextAsync(GetUsersFile(server));
 
         admin.Do("ACL DELUSER user7");
 
-        var after = await File.ReadAllTextAsync(UsersFileOf(server));
+        var after = await File.ReadAllTextAsync(GetUsersFile(server));
         Assert.StartsWith($"{before}deleted user7\ncommit ", after, StringComparison.Ordinal);
         var users = admin.Text("ACL LIST");
         await group.RestartAsync(server);
@@ -113,16 +113,16 @@ public sealed class UncommittedUsersTests
         await using var group = await InProcess.FormGroupAsync(2, Configured);
         var leader = await group.LeaderAsync();
         var follower = group.Servers.Single(server => server != leader);
-        Assert.Equal("1", await RaftGroupServers.AskTextAsync(leader, "ACL", "DELUSER", "app"));
+        Assert.Equal("1", await RaftGroupServers.SendForTextAsync(leader, "ACL", "DELUSER", "app"));
         await follower.KillAsync();
         await leader.KillAsync();
-        await File.WriteAllTextAsync(UsersFileOf(leader), "raftnode-users 1\ndeleted app\nuser stray on resetchannels -@all\n");
+        await File.WriteAllTextAsync(GetUsersFile(leader), "raftnode-users 1\ndeleted app\nuser stray on resetchannels -@all\n");
 
         await group.RestartAsync(leader);
-        Assert.Equal("[default, stray]", await RaftGroupServers.AskTextAsync(leader, "ACL", "USERS"));
+        Assert.Equal("[default, stray]", await RaftGroupServers.SendForTextAsync(leader, "ACL", "USERS"));
 
         await group.RestartAsync(follower);
-        await Eventually.Is(async () => await RaftGroupServers.AskTextAsync(leader, "ACL", "USERS") == "[default]");
+        await Eventually.Is(async () => await RaftGroupServers.SendForTextAsync(leader, "ACL", "USERS") == "[default]");
     }
 
     /// <summary>Sends an ACL change and waits until the leader has executed it, without reading the reply.</summary>
@@ -132,7 +132,7 @@ public sealed class UncommittedUsersTests
         await Eventually.Is(() => observer.Text("INFO commandstats").Contains($"cmdstat_{command}:calls=1,", StringComparison.Ordinal));
     }
 
-    private static string UsersFileOf(RaftNodeProcess server) => Path.Combine(server.Folder, "raft", "users");
+    private static string GetUsersFile(RaftNodeProcess server) => Path.Combine(server.DataDirectory, "raft", "users");
 
     private static TestConnection Connect(RaftNodeProcess server) => new(server.Endpoint.Port);
 }

@@ -13,9 +13,9 @@ internal static class UserConnections
         return connection;
     }
 
-    public static string Text(this TestConnection connection, string line) => connection.Ask(line).ToString();
+    public static string Text(this TestConnection connection, string line) => connection.Execute(line).ToString();
 
     /// <summary>Sends the commands as one pipeline and asserts that none of them fails.</summary>
     public static void Do(this TestConnection connection, params string[] lines) =>
-        Assert.All(connection.AskAll([.. lines.Select(CommandRunner.Words)]), reply => Assert.False(reply.IsError, reply.ToString()));
+        Assert.All(connection.ExecuteAll([.. lines.Select(CommandRunner.Words)]), reply => Assert.False(reply.IsError, reply.ToString()));
 }

@@ -6,7 +6,7 @@ namespace RaftNode.Tests.Server.Features.Clients;
 public sealed class ClientListTests
 {
     [Fact]
-    public void The_list_shows_the_options_of_a_connection_and_RESET_keeps_only_the_library()
+    public void CLIENT_LIST_shows_connection_options_and_RESET_keeps_only_the_library_info()
     {
         using var server = new InProcessServer();
         using var client = server.Connect();
@@ -14,7 +14,7 @@ public sealed class ClientListTests
         client.Do("CLIENT SETINFO LIB-NAME lib", "CLIENT SETINFO LIB-VER 1.2", "CLIENT CAPA redirect", "CLIENT NO-TOUCH ON");
         Assert.Contains("longer than", client.Text($"CLIENT SETINFO LIB-NAME {new string('x', 1025)}"));
 
-        Assert.Matches(@"^id=[^\n]* flags=T [^\n]* lib-name=lib lib-ver=1\.2 capa=r\n$", other.Ask("CLIENT LIST LIB-NAME lib").AsString());
+        Assert.Matches(@"^id=[^\n]* flags=T [^\n]* lib-name=lib lib-ver=1\.2 capa=r\n$", other.Execute("CLIENT LIST LIB-NAME lib").AsString());
 
         client.Do("RESET");
         Assert.Matches(" flags=N .* lib-name=lib ", client.Text("CLIENT INFO"));

@@ -9,7 +9,7 @@ namespace RaftNode.Tests.Server.Features.Info;
 public sealed class InfoLinesTests
 {
     [Fact]
-    public async Task Each_line_of_INFO_stands_once_and_functions_are_counted()
+    public async Task INFO_has_no_duplicate_fields_and_counts_functions()
     {
         await using var server = await InProcess.StartAsync();
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = server.Endpoint });

@@ -9,9 +9,9 @@ namespace RaftNode.Tests.Server.Features.KeyTransfer;
 
 public sealed class MigrateTests : IDisposable
 {
-    private const string Debugging = "enable-debug-command yes";
+    private const string EnableDebug = "enable-debug-command yes";
 
-    private readonly InProcessServer _server = new(Debugging);
+    private readonly InProcessServer _server = new(EnableDebug);
     private readonly TestConnection _source;
 
     public MigrateTests() => _source = _server.Connect();
@@ -30,11 +30,11 @@ public sealed class MigrateTests : IDisposable
         _source.Do("DEBUG POPULATE 600 key 5000", "SETRANGE large 3000000 end", "HSET h a 1", "RPUSH l a", "SADD s a", "ZADD z 1 a");
         _source.Do("XADD x 1-1 a 1", "XGROUP CREATE x g 0", "XREADGROUP GROUP g c STREAMS x >", "EXPIRE h 100000");
         var digest = _source.Text("DEBUG DIGEST");
-        var keys = string.Join(' ', _source.Ask("KEYS *").AsArray().Select(key => key.AsString()));
+        var keys = string.Join(' ', _source.Execute("KEYS *").AsArray().Select(key => key.AsString()));
 
         Assert.Equal("OK", _source.Text($"MIGRATE localhost {redis.Endpoint.Port} \"\" 0 60000 KEYS missing {keys}"));
         Assert.Equal(("0", digest), (_source.Text("DBSIZE"), target.Text("DEBUG DIGEST")));
-        Assert.InRange(target.Ask("TTL h").AsInt64(), 90000, 100000);
+        Assert.InRange(target.Execute("TTL h").AsInt64(), 90000, 100000);
 
         Assert.Equal("OK", target.Text($"MIGRATE 127.0.0.1 {_server.Port} \"\" 0 60000 KEYS {keys}"));
         Assert.Equal(digest, _source.Text("DEBUG DIGEST"));
@@ -80,7 +80,7 @@ public sealed class MigrateTests : IDisposable
     [InlineData("HTTP/1.1 400 Bad Request\r\n", 2)]
     [InlineData("+OK\r\n+QUEUED\r\n+QUEUED\r\n", 2)]
     [InlineData("+OK\r\n+OK\r\n+O", 1)]
-    public async Task A_key_without_an_acknowledgement_stays(string replies, int left)
+    public async Task An_unacknowledged_key_is_not_deleted(string replies, int left)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -96,7 +96,7 @@ public sealed class MigrateTests : IDisposable
     }
 
     [Fact]
-    public void A_key_stays_if_the_target_is_unreachable_or_the_server_itself()
+    public void A_key_is_not_deleted_if_the_target_is_unreachable_or_is_the_source()
     {
         _source.Do("SET k v");
 
@@ -126,7 +126,7 @@ public sealed class MigrateTests : IDisposable
         client.Do("CONFIG SET rdbcompression no", "SETRANGE k 3000000 end");
 
         Assert.Equal("OK", client.Text($"MIGRATE 127.0.0.1 {port} k 0 60000"));
-        Assert.Equal("3000003", await RaftGroupServers.AskTextAsync(other, "STRLEN", "k"));
+        Assert.Equal("3000003", await RaftGroupServers.SendForTextAsync(other, "STRLEN", "k"));
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public sealed class MigrateTests : IDisposable
         Assert.Equal("2", _source.Text("EXISTS a b"));
         foreach (var server in group.Servers)
         {
-            await Eventually.Is(async () => (await RaftGroupServers.AskTextAsync(server, "INFO", "keyspace")).Contains("db0:keys=1,"));
+            await Eventually.Is(async () => (await RaftGroupServers.SendForTextAsync(server, "INFO", "keyspace")).Contains("db0:keys=1,"));
         }
     }
 

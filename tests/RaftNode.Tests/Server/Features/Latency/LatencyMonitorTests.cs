@@ -6,15 +6,15 @@ namespace RaftNode.Tests.Server.Features.Latency;
 
 public sealed class LatencyMonitorTests
 {
-    private static readonly long TicksInMillisecond = System.Diagnostics.Stopwatch.Frequency / 1000;
+    private static readonly long TicksPerMillisecond = System.Diagnostics.Stopwatch.Frequency / 1000;
 
     [Fact]
-    public void Of_each_second_the_worst_is_kept_and_of_all_the_worst_ever()
+    public void The_monitor_keeps_the_maximum_per_second_and_the_all_time_maximum()
     {
         var monitor = new LatencyMonitor(new LatencySettings { ThresholdMilliseconds = 5 });
-        monitor.Add(LatencyMonitor.Command, 30 * TicksInMillisecond, now: 1_000);
-        monitor.Add(LatencyMonitor.Command, 20 * TicksInMillisecond, now: 1_999);
-        monitor.Add(LatencyMonitor.Command, 10 * TicksInMillisecond, now: 2_000);
+        monitor.Add(LatencyMonitor.Command, 30 * TicksPerMillisecond, now: 1_000);
+        monitor.Add(LatencyMonitor.Command, 20 * TicksPerMillisecond, now: 1_999);
+        monitor.Add(LatencyMonitor.Command, 10 * TicksPerMillisecond, now: 2_000);
 
         var events = monitor.Events[LatencyMonitor.Command];
         Assert.Equal([new LatencySample(1, 30), new LatencySample(2, 10)], events.Samples);
@@ -22,7 +22,7 @@ public sealed class LatencyMonitorTests
     }
 
     [Fact]
-    public void The_last_hundred_and_sixty_seconds_are_kept()
+    public void The_last_160_samples_are_kept()
     {
         var events = new LatencyEvents();
         for (var second = 1; second <= 200; second++)
@@ -35,7 +35,7 @@ public sealed class LatencyMonitorTests
     }
 
     [Fact]
-    public void Nothing_is_kept_without_a_threshold()
+    public void No_samples_are_recorded_without_a_threshold()
     {
         var monitor = new LatencyMonitor(new LatencySettings());
 
@@ -46,11 +46,11 @@ public sealed class LatencyMonitorTests
     }
 
     [Fact]
-    public void A_kind_is_forgotten_by_its_name_in_any_case_and_all_without_one()
+    public void Reset_clears_one_event_by_case_insensitive_name_or_all_events()
     {
         var monitor = new LatencyMonitor(new LatencySettings { ThresholdMilliseconds = 1 });
-        monitor.Add(LatencyMonitor.Command, TicksInMillisecond, now: 1);
-        monitor.Add(LatencyMonitor.Snapshot, TicksInMillisecond, now: 1);
+        monitor.Add(LatencyMonitor.Command, TicksPerMillisecond, now: 1);
+        monitor.Add(LatencyMonitor.Snapshot, TicksPerMillisecond, now: 1);
 
         Assert.Equal(0, monitor.Reset("nosuch"));
         Assert.Equal(1, monitor.Reset("COMMAND"));
@@ -68,6 +68,6 @@ public sealed class LatencyMonitorTests
 
         Assert.Equal(
             $"command - high 100 ms, low 5 ms (all time high 100 ms)\n{new string('-', 80)}\n  #\n  |\n  |\n__|\n   \n155\nh5s\n s \n",
-            LatencyGraph.Of("command", events, now: 3705));
+            LatencyGraph.Render("command", events, now: 3705));
     }
 }

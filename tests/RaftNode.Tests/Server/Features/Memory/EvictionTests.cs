@@ -22,22 +22,22 @@ public sealed class EvictionTests
     [InlineData("volatile-lfu")]
     [InlineData("volatile-random")]
     [InlineData("volatile-ttl")]
-    public async Task Writes_go_on_at_the_limit_and_other_keys_make_room(string policy)
+    public async Task Writes_succeed_at_the_memory_limit_by_evicting_keys(string policy)
     {
         await using var server = await StartAsync(policy);
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         Assert.Empty(await client.FillAsync("SETEX key:{0} 10000 {1}", 0, Keys));
 
-        await Eventually.Is(async () => await client.FigureAsync("used_memory") < LimitBytes + Slack);
+        await Eventually.Is(async () => await client.GetMetricAsync("used_memory") < LimitBytes + Slack);
         var left = await client.CountAsync();
-        Assert.Equal(Keys - left, await client.FigureAsync("evicted_keys"));
-        Assert.InRange(left * (long)Filling.ValueBytes, LimitBytes / 2, LimitBytes);
-        Assert.Contains($"maxmemory_policy:{policy}", await client.TextAsync("INFO memory"), StringComparison.Ordinal);
+        Assert.Equal(Keys - left, await client.GetMetricAsync("evicted_keys"));
+        Assert.InRange(left * (long)MemoryFiller.ValueBytes, LimitBytes / 2, LimitBytes);
+        Assert.Contains($"maxmemory_policy:{policy}", await client.GetTextAsync("INFO memory"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_write_is_refused_where_no_key_may_make_room()
+    public async Task A_write_is_rejected_when_no_key_can_be_evicted()
     {
         await using var server = await StartAsync("volatile-lru");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
@@ -47,12 +47,12 @@ public sealed class EvictionTests
 
         Assert.All(errors, error => Assert.Equal("-OOM command not allowed when used memory > 'maxmemory'.", error));
         Assert.Equal(Keys - errors.Count, await client.CountAsync());
-        Assert.Equal(1000, await client.FigureAsync("evicted_keys"));
-        Assert.NotEqual(0, await client.FigureAsync("current_eviction_exceeded_time"));
+        Assert.Equal(1000, await client.GetMetricAsync("evicted_keys"));
+        Assert.NotEqual(0, await client.GetMetricAsync("current_eviction_exceeded_time"));
     }
 
     [Fact]
-    public async Task Large_values_that_another_thread_gives_back_take_no_others_with_them()
+    public async Task Freeing_large_values_in_the_background_does_not_cause_extra_evictions()
     {
         const int ValueBytes = 1 << 20;
         await using var server = await StartAsync("allkeys-lru");
@@ -60,61 +60,61 @@ public sealed class EvictionTests
 
         for (var number = 0; number < 200; number++)
         {
-            Assert.Equal($":{ValueBytes}", await client.AskAsync($"SETRANGE key:{number} {ValueBytes - 1} x"));
+            Assert.Equal($":{ValueBytes}", await client.ExecuteAsync($"SETRANGE key:{number} {ValueBytes - 1} x"));
             Assert.InRange(await client.CountAsync(), Math.Min(number + 1, LimitBytes / ValueBytes * 2 / 3), LimitBytes / ValueBytes);
         }
     }
 
     [Fact]
-    public async Task A_lower_limit_is_reached_though_nobody_asks_for_anything()
+    public async Task Lowering_maxmemory_evicts_keys_without_further_commands()
     {
-        const int LinesOfMessage = 7;
+        const int LinesPerMessage = 7;
         await using var server = await StartAsync("allkeys-random", "--notify-keyspace-events", "Ee");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await using var subscriber = await TextClient.ConnectAsync(server.Endpoint);
         Assert.Empty(await client.FillAsync("SET key:{0} {1}", 0, 30_000));
-        Assert.Equal("*3", await subscriber.AskAsync("SUBSCRIBE __keyevent@0__:evicted"));
+        Assert.Equal("*3", await subscriber.ExecuteAsync("SUBSCRIBE __keyevent@0__:evicted"));
 
-        Assert.Equal("+OK", await client.AskAsync($"CONFIG SET maxmemory {LimitBytes / 2}"));
+        Assert.Equal("+OK", await client.ExecuteAsync($"CONFIG SET maxmemory {LimitBytes / 2}"));
 
-        for (var line = 0; line < 5000 * LinesOfMessage; line++)
+        for (var line = 0; line < 5000 * LinesPerMessage; line++)
         {
-            Assert.NotNull(await subscriber.LineAsync());
+            Assert.NotNull(await subscriber.ReadLineAsync());
         }
 
-        await Eventually.Is(async () => await client.FigureAsync("used_memory") <= LimitBytes / 2);
+        await Eventually.Is(async () => await client.GetMetricAsync("used_memory") <= LimitBytes / 2);
         Assert.InRange(await client.CountAsync(), 10_000, 25_000);
     }
 
     [Fact]
-    public async Task A_key_that_makes_room_is_published_and_counts_as_changed()
+    public async Task An_evicted_key_is_published_and_invalidates_WATCH()
     {
         await using var server = await StartAsync("allkeys-lru", "--notify-keyspace-events", "Ee");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await using var watcher = await TextClient.ConnectAsync(server.Endpoint);
         await using var subscriber = await TextClient.ConnectAsync(server.Endpoint);
-        Assert.Equal("+OK", await client.AskAsync("SET first 1"));
-        Assert.Equal("+OK", await watcher.AskAsync("WATCH first"));
-        Assert.Equal("*3", await subscriber.AskAsync("SUBSCRIBE __keyevent@0__:evicted"));
+        Assert.Equal("+OK", await client.ExecuteAsync("SET first 1"));
+        Assert.Equal("+OK", await watcher.ExecuteAsync("WATCH first"));
+        Assert.Equal("*3", await subscriber.ExecuteAsync("SUBSCRIBE __keyevent@0__:evicted"));
 
         var number = 0;
-        while (await client.AskAsync("EXISTS first") == ":1")
+        while (await client.ExecuteAsync("EXISTS first") == ":1")
         {
             Assert.Empty(await client.FillAsync("SET key:{0} {1}", number, 10_000));
             number += 10_000;
         }
 
-        Assert.Equal("+OK", await watcher.AskAsync("MULTI"));
-        Assert.Equal("+QUEUED", await watcher.AskAsync("PING"));
-        Assert.Equal("*-1", await watcher.AskAsync("EXEC"));
-        while (await subscriber.LineAsync() is var line && line != "first")
+        Assert.Equal("+OK", await watcher.ExecuteAsync("MULTI"));
+        Assert.Equal("+QUEUED", await watcher.ExecuteAsync("PING"));
+        Assert.Equal("*-1", await watcher.ExecuteAsync("EXEC"));
+        while (await subscriber.ReadLineAsync() is var line && line != "first")
         {
             Assert.NotNull(line);
         }
     }
 
     [Fact]
-    public async Task The_append_only_file_has_what_is_left()
+    public async Task Evictions_are_recorded_in_the_AOF()
     {
         string[] settings = ["--appendonly", "yes", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0"];
         await using var server = await StartAsync("allkeys-lru", settings);
@@ -134,7 +134,7 @@ public sealed class EvictionTests
     }
 
     [Fact]
-    public async Task A_script_writes_all_that_it_has_to_and_finds_it_again()
+    public async Task Keys_written_by_a_script_are_not_evicted_while_it_runs()
     {
         const string Script = "for i = 1, 2000 do redis.call('SET', ARGV[1] .. i, string.rep('x', 400)) end return redis.call('EXISTS', ARGV[1] .. 1, ARGV[1] .. 2000)";
         await using var server = await StartAsync("allkeys-random");
@@ -142,33 +142,33 @@ public sealed class EvictionTests
 
         for (var round = 0; round < 100; round++)
         {
-            Assert.Equal(":2", await client.AskAsync($"EVAL \"{Script}\" 0 {round}:"));
+            Assert.Equal(":2", await client.ExecuteAsync($"EVAL \"{Script}\" 0 {round}:"));
         }
 
-        Assert.NotEqual(0, await client.FigureAsync("evicted_keys"));
+        Assert.NotEqual(0, await client.GetMetricAsync("evicted_keys"));
     }
 
     [Fact]
-    public async Task A_snapshot_keeps_how_keys_are_used()
+    public async Task A_snapshot_preserves_LFU_counters()
     {
         await using var server = await StartAsync("allkeys-lfu");
         await using (var client = await TextClient.ConnectAsync(server.Endpoint))
         {
-            Assert.Equal("+OK", await client.AskAsync("CONFIG SET lfu-log-factor 0 lfu-decay-time 0"));
-            Assert.Equal("+OK", await client.AskAsync("SET key value"));
+            Assert.Equal("+OK", await client.ExecuteAsync("CONFIG SET lfu-log-factor 0 lfu-decay-time 0"));
+            Assert.Equal("+OK", await client.ExecuteAsync("SET key value"));
             for (var use = 0; use < 50; use++)
             {
-                Assert.Equal(":1", await client.AskAsync("TOUCH key"));
+                Assert.Equal(":1", await client.ExecuteAsync("TOUCH key"));
             }
 
-            Assert.Equal(":55", await client.AskAsync("OBJECT FREQ key"));
-            Assert.Equal("+OK", await client.AskAsync("SAVE"));
+            Assert.Equal(":55", await client.ExecuteAsync("OBJECT FREQ key"));
+            Assert.Equal("+OK", await client.ExecuteAsync("SAVE"));
         }
 
         await server.RestartAsync("--maxmemory-policy", "volatile-lfu", "--lfu-decay-time", "0");
 
         await using var later = await TextClient.ConnectAsync(server.Endpoint);
-        Assert.Equal(":55", await later.AskAsync("OBJECT FREQ key"));
+        Assert.Equal(":55", await later.ExecuteAsync("OBJECT FREQ key"));
     }
 
     /// <summary>

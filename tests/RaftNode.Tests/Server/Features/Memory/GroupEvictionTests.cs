@@ -10,19 +10,19 @@ public sealed class GroupEvictionTests
     private const long LimitBytes = 24 << 20;
 
     [Fact]
-    public async Task The_leader_removes_keys_and_the_others_what_it_says()
+    public async Task Only_the_leader_evicts_keys_and_followers_apply_its_deletions()
     {
         await using var group = await RaftGroupServers.FormAsync(
             3, "--maxmemory", $"{LimitBytes}", "--maxmemory-policy", "allkeys-lru", "--raft.election-timeout", "2000", "--enable-debug-command", "yes");
         var first = await group.LeaderAsync();
         Assert.Empty(await FillAsync(first, 0));
 
-        await AreEqualAsync(group);
-        Assert.NotEqual(0, await FigureAsync(first, "evicted_keys"));
-        Assert.InRange(await CountAsync(first) * (long)Filling.ValueBytes, LimitBytes / 2, LimitBytes);
+        await WaitForSameDataAsync(group);
+        Assert.NotEqual(0, await GetMetricAsync(first, "evicted_keys"));
+        Assert.InRange(await CountAsync(first) * (long)MemoryFiller.ValueBytes, LimitBytes / 2, LimitBytes);
         foreach (var follower in group.Servers.Where(server => server != first))
         {
-            Assert.Equal(0, await FigureAsync(follower, "evicted_keys"));
+            Assert.Equal(0, await GetMetricAsync(follower, "evicted_keys"));
         }
 
         await first.KillAsync();
@@ -30,8 +30,8 @@ public sealed class GroupEvictionTests
         Assert.Empty(await FillAsync(second, Keys));
         await group.RestartAsync(first);
 
-        await AreEqualAsync(group);
-        Assert.NotEqual(0, await FigureAsync(second, "evicted_keys"));
+        await WaitForSameDataAsync(group);
+        Assert.NotEqual(0, await GetMetricAsync(second, "evicted_keys"));
     }
 
     private static async Task<IReadOnlyList<string>> FillAsync(RaftNodeProcess server, int firstKey)
@@ -46,18 +46,18 @@ public sealed class GroupEvictionTests
         return await client.CountAsync();
     }
 
-    private static async Task<long> FigureAsync(RaftNodeProcess server, string name)
+    private static async Task<long> GetMetricAsync(RaftNodeProcess server, string name)
     {
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
-        return await client.FigureAsync(name);
+        return await client.GetMetricAsync(name);
     }
 
-    private static Task AreEqualAsync(RaftGroupServers group) => Eventually.Is(async () =>
+    private static Task WaitForSameDataAsync(RaftGroupServers group) => Eventually.Is(async () =>
     {
         var digests = new HashSet<string>(StringComparer.Ordinal);
         foreach (var server in group.Servers)
         {
-            digests.Add((await RaftGroupServers.AskAsync(server, "DEBUG", "DIGEST")).AsString());
+            digests.Add((await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString());
         }
 
         return digests.Count == 1;

@@ -18,18 +18,18 @@ public sealed class MemoryBudgetTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_full_group_stays_within_twice_maxmemory_also_after_a_restart()
+    public async Task A_full_group_stays_within_twice_maxmemory_even_after_a_restart()
     {
         await using var group = await RaftGroupServers.FormAsync(3, "--maxmemory", "128mb", "--raft.election-timeout", "3000");
 
         await FillAsync(await group.LeaderAsync());
-        Assert.All(group.Servers, server => Assert.InRange(PeakOf(server), 0, ContainerBytes));
+        Assert.All(group.Servers, server => Assert.InRange(GetPeakBytes(server), 0, ContainerBytes));
 
         var (leader, follower) = (await group.LeaderAsync(), group.Servers[^1]);
         await group.RestartAsync(follower);
         await Eventually.Is(async () => await RaftGroupServers.InfoAsync(follower, "raft_last_applied_index")
             == await RaftGroupServers.InfoAsync(leader, "raft_commit_index"));
-        Assert.InRange(PeakOf(follower), 0, ContainerBytes);
+        Assert.InRange(GetPeakBytes(follower), 0, ContainerBytes);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class MemoryBudgetTests
 
         await FillAsync(server);
 
-        Assert.InRange(PeakOf(server), ContainerBytes / 2, ContainerBytes);
+        Assert.InRange(GetPeakBytes(server), ContainerBytes / 2, ContainerBytes);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class MemoryBudgetTests
 
         // The runtime's memory-mapped files count as resident memory, but the kernel can reclaim those pages.
         const long FileBytes = 32L << 20;
-        Assert.InRange(PeakOf(server), 0, ContainerBytes + FileBytes);
+        Assert.InRange(GetPeakBytes(server), 0, ContainerBytes + FileBytes);
     }
 
     [Fact]
@@ -65,15 +65,15 @@ public sealed class MemoryBudgetTests
         await using var server = await RaftNodeProcess.StartAsync("--save", "", "--maxmemory", "128mb");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await WriteAsync(server, Keys, valueBytes: 100_000, pipeline: 5);
-        var before = PeakOf(server);
+        var before = GetPeakBytes(server);
 
         using var deleter = await ConnectAsync(server);
         var deletions = string.Concat(Enumerable.Range(0, Keys).Select(key => $"DEL 100000:{key}\r\n"));
         await deleter.SendAsync(Encoding.ASCII.GetBytes($"BGSAVE\r\n{deletions}QUIT\r\n"));
         await CountToEndAsync(deleter);
 
-        Assert.Equal(":0", await client.AskAsync("DBSIZE"));
-        Assert.InRange(PeakOf(server) - before, 0, 64 << 20);
+        Assert.Equal(":0", await client.ExecuteAsync("DBSIZE"));
+        Assert.InRange(GetPeakBytes(server) - before, 0, 64 << 20);
     }
 
     [Fact]
@@ -82,16 +82,16 @@ public sealed class MemoryBudgetTests
         const int Reads = 4000;
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "32mb");
         await using var observer = await TextClient.ConnectAsync(server.Endpoint);
-        await observer.AskAsync($"SET key {Value}");
+        await observer.ExecuteAsync($"SET key {Value}");
         using var client = await ConnectAsync(server);
 
         await client.SendAsync(Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("GET key\r\n", Reads)) + "SET last 1\r\n"));
         client.Shutdown(SocketShutdown.Send);
-        await Eventually.Is(async () => (await observer.TextAsync("CLIENT LIST")).Contains("events=w", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await observer.GetTextAsync("CLIENT LIST")).Contains("events=w", StringComparison.Ordinal));
 
-        Assert.Equal(":0", await observer.AskAsync("EXISTS last"));
+        Assert.Equal(":0", await observer.ExecuteAsync("EXISTS last"));
         Assert.Equal((Reads * $"${ValueBytes}\r\n{Value}\r\n".Length) + "+OK\r\n".Length, await CountToEndAsync(client));
-        Assert.Equal(":1", await observer.AskAsync("EXISTS last"));
+        Assert.Equal(":1", await observer.ExecuteAsync("EXISTS last"));
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class MemoryBudgetTests
 
         await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => SendAllThenReadAsync(server, pipeline)));
 
-        Assert.InRange(PeakOf(server), 0, ContainerBytes * 3 / 4);
+        Assert.InRange(GetPeakBytes(server), 0, ContainerBytes * 3 / 4);
     }
 
     [Fact]
@@ -121,12 +121,12 @@ public sealed class MemoryBudgetTests
         await using var observer = await TextClient.ConnectAsync(server.Endpoint);
         using var stuck = await ConnectAsync(server);
         var sending = stuck.SendAsync(Echoes(10_000).Requests);
-        await Eventually.Is(async () => await observer.FigureAsync("mem_clients_normal") > 16 << 20);
+        await Eventually.Is(async () => await observer.GetMetricAsync("mem_clients_normal") > 16 << 20);
 
         await SendAllThenReadAsync(server, Echoes(2500));
 
         await Assert.ThrowsAsync<SocketException>(() => sending.WaitAsync(TimeSpan.FromSeconds(10)));
-        Assert.Equal(1, await observer.FigureAsync("client_output_buffer_limit_disconnections"));
+        Assert.Equal(1, await observer.GetMetricAsync("client_output_buffer_limit_disconnections"));
     }
 
     [Fact]
@@ -135,14 +135,14 @@ public sealed class MemoryBudgetTests
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "32mb");
         await using var cache = await TextClient.ConnectAsync(server.Endpoint);
         await using var reader = await TextClient.ConnectAsync(server.Endpoint);
-        await reader.AskAsync($"CLIENT TRACKING ON REDIRECT {(await cache.AskAsync("CLIENT ID"))![1..]}");
+        await reader.ExecuteAsync($"CLIENT TRACKING ON REDIRECT {(await cache.ExecuteAsync("CLIENT ID"))![1..]}");
 
         for (var batch = 0; batch < 30; batch++)
         {
-            await reader.AskAsync($"EXISTS {string.Join(' ', Enumerable.Range(batch * 1000, 1000))}");
+            await reader.ExecuteAsync($"EXISTS {string.Join(' ', Enumerable.Range(batch * 1000, 1000))}");
         }
 
-        Assert.InRange(await reader.FigureAsync("tracking_total_keys"), 10_000, 17_000);
+        Assert.InRange(await reader.GetMetricAsync("tracking_total_keys"), 10_000, 17_000);
     }
 
     /// <summary>Creates a pipeline of ECHO commands followed by QUIT, and returns it with the total size of the expected replies.</summary>
@@ -160,7 +160,7 @@ public sealed class MemoryBudgetTests
         Assert.Equal(pipeline.ReplyBytes, await CountToEndAsync(client));
     }
 
-    private static long PeakOf(RaftNodeProcess server)
+    private static long GetPeakBytes(RaftNodeProcess server)
     {
         using var process = Process.GetProcessById(server.ProcessId);
         return process.PeakWorkingSet64;

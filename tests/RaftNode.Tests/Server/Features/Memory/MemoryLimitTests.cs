@@ -29,77 +29,77 @@ public sealed class MemoryLimitTests
     ];
 
     [Fact]
-    public async Task Writes_of_every_family_are_refused_at_the_limit_while_reads_and_deletes_go_on()
+    public async Task Writes_of_every_type_are_rejected_at_the_limit_while_reads_and_deletes_succeed()
     {
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", $"{LimitMegabytes}mb");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         var number = 0;
         foreach (var write in Writes)
         {
-            while (!await IsRefusedAsync(client, write, number))
+            while (!await IsRejectedAsync(client, write, number))
             {
                 number += Batch;
             }
 
-            Assert.Equal("+OK", await client.AskAsync("FLUSHALL SYNC"));
+            Assert.Equal("+OK", await client.ExecuteAsync("FLUSHALL SYNC"));
             await Eventually.Is(async () => await UsedAsync(client) < LimitMegabytes << 18);
         }
 
-        while (!await IsRefusedAsync(client, "SET key:{0} {1}", number))
+        while (!await IsRejectedAsync(client, "SET key:{0} {1}", number))
         {
             number += Batch;
         }
 
         Assert.InRange(await UsedAsync(client), (LimitMegabytes << 20) - Slack, (LimitMegabytes << 20) + Slack);
-        Assert.Equal($"${ValueBytes}", await client.AskAsync($"GET key:{number - 1}"));
-        await client.LineAsync();
-        Assert.StartsWith("-OOM command not allowed", await client.AskAsync("LPUSH list a"), StringComparison.Ordinal);
+        Assert.Equal($"${ValueBytes}", await client.ExecuteAsync($"GET key:{number - 1}"));
+        await client.ReadLineAsync();
+        Assert.StartsWith("-OOM command not allowed", await client.ExecuteAsync("LPUSH list a"), StringComparison.Ordinal);
         for (var deleted = 0; deleted * ValueBytes < Slack; deleted += Batch)
         {
             var keys = Enumerable.Range(number - deleted - Batch, Batch).Select(key => $"key:{key}");
-            Assert.Equal($":{Batch}", await client.AskAsync($"DEL {string.Join(' ', keys)}"));
+            Assert.Equal($":{Batch}", await client.ExecuteAsync($"DEL {string.Join(' ', keys)}"));
         }
 
-        await Eventually.Is(async () => await client.AskAsync("SET again 1") == "+OK");
+        await Eventually.Is(async () => await client.ExecuteAsync("SET again 1") == "+OK");
     }
 
     [Fact]
-    public async Task What_is_too_long_for_the_limit_is_one_write_too_many_and_no_more()
+    public async Task One_write_may_exceed_the_limit_and_later_writes_are_rejected()
     {
         await using var server = await RaftNodeProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
-        Assert.Equal("+OK", await client.AskAsync("CONFIG SET maxmemory 8mb"));
+        Assert.Equal("+OK", await client.ExecuteAsync("CONFIG SET maxmemory 8mb"));
 
-        Assert.Equal(":20000000", await client.AskAsync("SETRANGE k 19999999 x"));
-        Assert.StartsWith("-OOM", await client.AskAsync("SET other 1"), StringComparison.Ordinal);
-        Assert.Equal("+OK", await client.AskAsync("CONFIG SET maxmemory 64mb"));
-        Assert.Equal("+OK", await client.AskAsync("SET other 1"));
-        Assert.Contains("maxmemory:67108864\r\nmaxmemory_human:64.00M\r\nmaxmemory_policy:noeviction", await client.TextAsync("INFO memory"), StringComparison.Ordinal);
+        Assert.Equal(":20000000", await client.ExecuteAsync("SETRANGE k 19999999 x"));
+        Assert.StartsWith("-OOM", await client.ExecuteAsync("SET other 1"), StringComparison.Ordinal);
+        Assert.Equal("+OK", await client.ExecuteAsync("CONFIG SET maxmemory 64mb"));
+        Assert.Equal("+OK", await client.ExecuteAsync("SET other 1"));
+        Assert.Contains("maxmemory:67108864\r\nmaxmemory_human:64.00M\r\nmaxmemory_policy:noeviction", await client.GetTextAsync("INFO memory"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task What_a_key_takes_is_what_used_memory_grows_by()
+    public async Task MEMORY_USAGE_matches_the_growth_of_used_memory()
     {
         await using var server = await RaftNodeProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         var empty = await DataBytesAsync(client);
         foreach (var write in (string[])["RPUSH list {1}", "HSET hash {0} {1}", "SADD set {0}{1}", "ZADD zset {0} {0}{1}", "APPEND string {1}"])
         {
-            await client.AskAsync("FLUSHALL SYNC");
+            await client.ExecuteAsync("FLUSHALL SYNC");
             await Eventually.Is(async () => await DataBytesAsync(client) <= empty);
             for (var number = 0; number < 5000; number += Batch)
             {
-                Assert.False(await IsRefusedAsync(client, write, number));
+                Assert.False(await IsRejectedAsync(client, write, number));
             }
 
             var grown = await DataBytesAsync(client) - empty;
-            var reply = await client.AskAsync($"MEMORY USAGE {write.Split(' ')[1]} SAMPLES 0");
+            var reply = await client.ExecuteAsync($"MEMORY USAGE {write.Split(' ')[1]} SAMPLES 0");
             Assert.InRange(long.Parse(reply![1..], CultureInfo.InvariantCulture), grown * 0.95, grown * 1.05);
         }
     }
 
     /// <summary>Sends a batch of writes, reads all replies, and returns whether the last write was rejected with an OOM error.</summary>
-    private static async Task<bool> IsRefusedAsync(TextClient client, string write, int number)
+    private static async Task<bool> IsRejectedAsync(TextClient client, string write, int number)
     {
         var letters = new string('x', ValueBytes);
         var requests = new StringBuilder();
@@ -109,26 +109,26 @@ public sealed class MemoryLimitTests
         }
 
         await client.SendAsync(requests.ToString());
-        var isRefused = false;
+        var isRejected = false;
         for (var i = 0; i < Batch; i++)
         {
-            var reply = await client.LineAsync();
-            isRefused = reply == "-OOM command not allowed when used memory > 'maxmemory'.";
-            Assert.True(isRefused || reply![0] is '+' or ':', reply);
+            var reply = await client.ReadLineAsync();
+            isRejected = reply == "-OOM command not allowed when used memory > 'maxmemory'.";
+            Assert.True(isRejected || reply![0] is '+' or ':', reply);
         }
 
-        return isRefused;
+        return isRejected;
     }
 
-    private static async Task<long> UsedAsync(TextClient client) => FigureOf(await client.TextAsync("INFO memory"), "used_memory:");
+    private static async Task<long> UsedAsync(TextClient client) => ParseMetric(await client.GetTextAsync("INFO memory"), "used_memory:");
 
     private static async Task<long> DataBytesAsync(TextClient client)
     {
-        var text = await client.TextAsync("INFO memory");
-        return FigureOf(text, "used_memory:") - FigureOf(text, "used_memory_managed:");
+        var text = await client.GetTextAsync("INFO memory");
+        return ParseMetric(text, "used_memory:") - ParseMetric(text, "used_memory_managed:");
     }
 
-    private static long FigureOf(string text, string name)
+    private static long ParseMetric(string text, string name)
     {
         var line = text.Split("\r\n").First(line => line.StartsWith(name, StringComparison.Ordinal));
         return long.Parse(line[name.Length..], CultureInfo.InvariantCulture);

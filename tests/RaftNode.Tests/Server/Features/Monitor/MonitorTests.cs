@@ -16,14 +16,14 @@ public sealed class MonitorTests
         using var server = new InProcessServer();
         using var client = server.Connect();
         using var monitor = server.Connect();
-        var hash = client.Ask($"SCRIPT LOAD \"{Body}\"").AsString();
+        var hash = client.Execute($"SCRIPT LOAD \"{Body}\"").AsString();
         var function = $"function_name='f', callback=function() {Body} end, flags={{'no-writes'}}";
-        client.Ask($"FUNCTION LOAD \"#!lua name=a\\nredis.register_function{{{function}}}\"");
+        client.Execute($"FUNCTION LOAD \"#!lua name=a\\nredis.register_function{{{function}}}\"");
         var script = command.Split('_')[0] switch { "EVAL" => Body, "EVALSHA" => hash, _ => "f" };
-        monitor.Ask("MONITOR");
+        monitor.Execute("MONITOR");
 
-        client.Ask($"{command} \"{script}\" 0");
-        client.Ask("PING");
+        client.Execute($"{command} \"{script}\" 0");
+        client.Execute("PING");
 
         AssertShown(monitor, @"0 127\S+", command);
         AssertShown(monitor, "1 lua", "select");
@@ -37,17 +37,17 @@ public sealed class MonitorTests
     [InlineData("HELLO AUTH default secret")]
     [InlineData("HELLO 2 auth secret")]
     [InlineData("HELLO 2 SETNAME 'my app' AUTH default secret")]
-    public void The_password_of_HELLO_is_hidden_even_if_the_request_is_refused(string request)
+    public void The_HELLO_password_is_redacted_even_if_the_request_is_rejected(string request)
     {
         using var server = new InProcessServer();
         using var client = server.Connect();
         using var monitor = server.Connect();
-        client.Ask("CONFIG SET slowlog-log-slower-than 0");
-        monitor.Ask("MONITOR");
+        client.Execute("CONFIG SET slowlog-log-slower-than 0");
+        monitor.Execute("MONITOR");
 
-        client.Ask(request);
+        client.Execute(request);
 
-        Assert.All([monitor.Receive().ToString(), client.Ask("SLOWLOG GET 1").ToString()], shown =>
+        Assert.All([monitor.Receive().ToString(), client.Execute("SLOWLOG GET 1").ToString()], shown =>
         {
             Assert.Contains("(redacted)", shown, StringComparison.Ordinal);
             Assert.DoesNotContain("secret", shown, StringComparison.Ordinal);
@@ -55,7 +55,7 @@ public sealed class MonitorTests
     }
 
     [Fact]
-    public async Task A_follower_shows_a_forwarded_command_counts_its_client_as_blocked_and_names_the_log_as_a_source()
+    public async Task A_follower_shows_forwarded_and_replicated_commands_and_counts_the_blocked_client()
     {
         await using var group = await InProcess.FormGroupAsync(2, "--raft.follower-proxy", "yes", "--raft.election-timeout", "2000");
         var leader = await group.LeaderAsync();
@@ -63,28 +63,28 @@ public sealed class MonitorTests
         using var client = new TestConnection(follower.Endpoint.Port);
         using var atLeader = new TestConnection(leader.Endpoint.Port);
         using var monitor = new TestConnection(follower.Endpoint.Port);
-        monitor.Ask("MONITOR");
+        monitor.Execute("MONITOR");
 
         client.Send(Commands.CommandRunner.Words("BLPOP queue 0"));
         AssertShown(monitor, @"0 127\S+", "BLPOP");
-        atLeader.Ask("SET k v");
+        atLeader.Execute("SET k v");
         AssertShown(monitor, "0 raft:0", "SET");
 
-        Assert.Contains("blocked_clients:1", monitor.Ask("INFO clients").AsString(), StringComparison.Ordinal);
+        Assert.Contains("blocked_clients:1", monitor.Execute("INFO clients").AsString(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_password_within_a_numbered_request_is_hidden()
+    public async Task A_password_inside_RAFT_ONCE_is_redacted()
     {
         await using var group = await InProcess.FormGroupAsync(1, "--slowlog-log-slower-than", "0");
         var leader = await group.LeaderAsync();
         using var client = new TestConnection(leader.Endpoint.Port);
         using var monitor = new TestConnection(leader.Endpoint.Port);
-        monitor.Ask("MONITOR");
+        monitor.Execute("MONITOR");
 
-        Assert.Equal("OK", client.Ask("RAFT.ONCE 1 1 0 config SET requirepass sesame").ToString());
+        Assert.Equal("OK", client.Execute("RAFT.ONCE 1 1 0 config SET requirepass sesame").ToString());
 
-        Assert.All([monitor.Receive().ToString(), client.Ask("SLOWLOG GET").ToString()], shown =>
+        Assert.All([monitor.Receive().ToString(), client.Execute("SLOWLOG GET").ToString()], shown =>
         {
             Assert.Contains("RAFT.ONCE", shown, StringComparison.Ordinal);
             Assert.DoesNotContain("sesame", shown, StringComparison.Ordinal);

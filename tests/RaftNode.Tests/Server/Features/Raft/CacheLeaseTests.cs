@@ -23,22 +23,22 @@ public sealed class CacheLeaseTests
             ("SWAPDB 0 1", "_", "CLOSE"),
             ("FLUSHALL", "_", "ACK 1"),
         ];
-        foreach (var (change, keys, answer) in cases)
+        foreach (var (change, keys, response) in cases)
         {
             await using var cache = await OpenAsync(server);
-            Assert.Matches("^:[1-9]", await cache.AskAsync("RAFT.CACHE LEASE 0"));
+            Assert.Matches("^:[1-9]", await cache.ExecuteAsync("RAFT.CACHE LEASE 0"));
             var committed = await RaftGroupServers.InfoAsync(server, "raft_commit_index");
 
-            var reply = writer.AskAsync(change);
+            var reply = writer.ExecuteAsync(change);
             await ExpectInvalidationAsync(cache, keys);
             await Eventually.Is(async () => await RaftGroupServers.InfoAsync(server, "raft_persisted_index") != committed);
-            Assert.Equal(":0", await cache.AskAsync("RAFT.CACHE LEASE 0"));
+            Assert.Equal(":0", await cache.ExecuteAsync("RAFT.CACHE LEASE 0"));
             Assert.Equal(committed, await RaftGroupServers.InfoAsync(server, "raft_commit_index"));
             Assert.False(reply.IsCompleted);
 
-            Assert.Equal("+OK", await cache.AskAsync($"RAFT.CACHE {answer}"));
+            Assert.Equal("+OK", await cache.ExecuteAsync($"RAFT.CACHE {response}"));
             Assert.DoesNotMatch("^-", await reply);
-            await cache.AskAsync("RAFT.CACHE CLOSE");
+            await cache.ExecuteAsync("RAFT.CACHE CLOSE");
         }
 
         Assert.Equal($"{cases.Length}", await RaftGroupServers.InfoAsync(server, "raft_cache_waits"));
@@ -47,7 +47,7 @@ public sealed class CacheLeaseTests
     }
 
     [Fact]
-    public async Task A_client_that_hangs_is_waited_for_once()
+    public async Task An_unresponsive_cache_delays_only_one_write()
     {
         await using var group = await InProcess.FormGroupAsync(1, "--raft.election-timeout", "600000");
         var server = group.Servers[0];
@@ -56,10 +56,10 @@ public sealed class CacheLeaseTests
         await Eventually.Is(async () =>
         {
             await using var cache = await OpenAsync(server);
-            Assert.Equal(":200", await cache.AskAsync("RAFT.CACHE LEASE 0"));
-            Assert.Equal("OK", await RaftGroupServers.AskTextAsync(server, "SET", "a", "1"));
+            Assert.Equal(":200", await cache.ExecuteAsync("RAFT.CACHE LEASE 0"));
+            Assert.Equal("OK", await RaftGroupServers.SendForTextAsync(server, "SET", "a", "1"));
             Assert.Equal("0", await RaftGroupServers.InfoAsync(server, "raft_cache_leases"));
-            Assert.Equal("OK", await RaftGroupServers.AskTextAsync(server, "SET", "b", "1"));
+            Assert.Equal("OK", await RaftGroupServers.SendForTextAsync(server, "SET", "b", "1"));
             return await RaftGroupServers.InfoAsync(server, "raft_cache_waits") != "0";
         });
 
@@ -68,14 +68,14 @@ public sealed class CacheLeaseTests
     }
 
     [Fact]
-    public async Task A_wrong_use_gets_an_error_that_says_what_to_do()
+    public async Task Invalid_RAFT_CACHE_usage_returns_an_actionable_error()
     {
-        await using var group = await InProcess.StartMembersAsync(1);
+        await using var group = await InProcess.StartNodesAsync(1);
         var server = group.Servers[0];
         await using var plain = await TextClient.ConnectAsync(server.Endpoint);
-        Assert.Contains("HELLO 3", await plain.AskAsync("RAFT.CACHE OPEN"), StringComparison.Ordinal);
-        await SpeakResp3Async(plain);
-        Assert.StartsWith("-NOTLEADER", await plain.AskAsync("RAFT.CACHE OPEN"), StringComparison.Ordinal);
+        Assert.Contains("HELLO 3", await plain.ExecuteAsync("RAFT.CACHE OPEN"), StringComparison.Ordinal);
+        await SwitchToResp3Async(plain);
+        Assert.StartsWith("-NOTLEADER", await plain.ExecuteAsync("RAFT.CACHE OPEN"), StringComparison.Ordinal);
         await group.FormAsync();
         await using var cache = await OpenAsync(server);
         (TextClient Client, string Request, string Reply)[] steps =
@@ -95,7 +95,7 @@ public sealed class CacheLeaseTests
         ];
         foreach (var (client, request, reply) in steps)
         {
-            Assert.Contains(reply, await client.AskAsync(request), StringComparison.Ordinal);
+            Assert.Contains(reply, await client.ExecuteAsync(request), StringComparison.Ordinal);
         }
     }
 
@@ -106,21 +106,21 @@ public sealed class CacheLeaseTests
     private static async Task<TextClient> OpenAsync(RaftNodeProcess server)
     {
         var cache = await TextClient.ConnectAsync(server.Endpoint);
-        await SpeakResp3Async(cache);
+        await SwitchToResp3Async(cache);
         await using var data = await TextClient.ConnectAsync(server.Endpoint);
-        Assert.Equal("+OK", await data.AskAsync($"CLIENT TRACKING ON REDIRECT {(await cache.AskAsync("RAFT.CACHE OPEN"))![1..]}"));
-        Assert.Equal("*2", await data.AskAsync("MGET a b"));
+        Assert.Equal("+OK", await data.ExecuteAsync($"CLIENT TRACKING ON REDIRECT {(await cache.ExecuteAsync("RAFT.CACHE OPEN"))![1..]}"));
+        Assert.Equal("*2", await data.ExecuteAsync("MGET a b"));
         return cache;
     }
 
-    private static async Task SpeakResp3Async(TextClient client) =>
-        Assert.Equal("+PONG", await client.AskAsync("CLIENT REPLY SKIP\r\nHELLO 3\r\nPING"));
+    private static async Task SwitchToResp3Async(TextClient client) =>
+        Assert.Equal("+PONG", await client.ExecuteAsync("CLIENT REPLY SKIP\r\nHELLO 3\r\nPING"));
 
     private static async Task ExpectInvalidationAsync(TextClient cache, string keys)
     {
         foreach (var line in $">2 $10 invalidate {keys}".Split(' '))
         {
-            Assert.Equal(line, await cache.LineAsync());
+            Assert.Equal(line, await cache.ReadLineAsync());
         }
     }
 }

@@ -6,24 +6,24 @@ namespace RaftNode.Tests.Server.Features.Raft;
 public sealed class ClusterCommandTests
 {
     [Fact]
-    public async Task Every_member_knows_the_replicas_of_the_leader_the_keys_of_a_slot_and_what_can_be_asked()
+    public async Task Every_node_supports_CLUSTER_REPLICAS_GETKEYSINSLOT_and_HELP()
     {
         await using var group = await InProcess.FormGroupAsync(3);
         var leader = await group.LeaderAsync();
         using var atLeader = new TestConnection(leader.Endpoint.Port);
-        Assert.Equal("OK", atLeader.Ask("MSET {a}1 1 {a}2 2 b 3").AsString());
-        var id = atLeader.Ask("CLUSTER MYID").AsString();
+        Assert.Equal("OK", atLeader.Execute("MSET {a}1 1 {a}2 2 b 3").AsString());
+        var id = atLeader.Execute("CLUSTER MYID").AsString();
         var others = group.Servers.Where(server => server != leader).Select(server => $"{server.Endpoint}").Order().ToArray();
 
         foreach (var server in group.Servers)
         {
             using var connection = new TestConnection(server.Endpoint.Port);
-            await Eventually.Is(() => $"{connection.Ask("EXISTS b")}" == "1");
+            await Eventually.Is(() => $"{connection.Execute("EXISTS b")}" == "1");
 
-            Assert.Equal(others, connection.Ask($"CLUSTER REPLICAS {id}").AsArray().Select(line => line.AsString().Split(' ', '@')[1]).Order());
-            Assert.Equal("[{a}1, {a}2]", $"[{string.Join(", ", connection.Ask("CLUSTER GETKEYSINSLOT 15495 10").AsArray().Select(key => key.AsString()).Order())}]");
-            Assert.Single(connection.Ask("CLUSTER GETKEYSINSLOT 15495 1").AsArray());
-            Assert.StartsWith("CLUSTER <subcommand>", $"{connection.Ask("CLUSTER HELP").AsArray()[0]}", StringComparison.Ordinal);
+            Assert.Equal(others, connection.Execute($"CLUSTER REPLICAS {id}").AsArray().Select(line => line.AsString().Split(' ', '@')[1]).Order());
+            Assert.Equal("[{a}1, {a}2]", $"[{string.Join(", ", connection.Execute("CLUSTER GETKEYSINSLOT 15495 10").AsArray().Select(key => key.AsString()).Order())}]");
+            Assert.Single(connection.Execute("CLUSTER GETKEYSINSLOT 15495 1").AsArray());
+            Assert.StartsWith("CLUSTER <subcommand>", $"{connection.Execute("CLUSTER HELP").AsArray()[0]}", StringComparison.Ordinal);
         }
     }
 }

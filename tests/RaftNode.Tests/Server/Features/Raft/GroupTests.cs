@@ -12,124 +12,124 @@ public sealed class GroupTests
         "NOCLUSTER No Raft Cluster: use RAFT.CLUSTER INIT to create one, or RAFT.CLUSTER JOIN <address> to join one";
 
     [Fact]
-    public async Task What_was_written_is_on_all_members_and_survives_the_leader()
+    public async Task Writes_are_replicated_and_survive_a_leader_failure()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, InProcess.Steady);
+        await using var group = await RaftGroupServers.FormAsync(3, InProcess.LongElectionTimeout);
         var first = await group.LeaderAsync();
         for (var i = 0; i < 100; i++)
         {
-            Assert.Equal("OK", await AskTextAsync(first, "SET", $"key:{i}", $"value:{i}"));
+            Assert.Equal("OK", await SendForTextAsync(first, "SET", $"key:{i}", $"value:{i}"));
         }
 
         await first.KillAsync();
         var second = await group.LeaderAsync();
 
         Assert.NotEqual(first, second);
-        Assert.Equal("value:7", await AskTextAsync(second, "GET", "key:7"));
-        Assert.Equal("100", await AskTextAsync(second, "DBSIZE"));
-        Assert.Equal("OK", await AskTextAsync(second, "SET", "key:7", "later"));
+        Assert.Equal("value:7", await SendForTextAsync(second, "GET", "key:7"));
+        Assert.Equal("100", await SendForTextAsync(second, "DBSIZE"));
+        Assert.Equal("OK", await SendForTextAsync(second, "SET", "key:7", "later"));
         await group.RestartAsync(first);
-        await Eventually.Is(async () => await AskTextAsync(first, "DEBUG", "DIGEST") == await AskTextAsync(second, "DEBUG", "DIGEST"));
+        await Eventually.Is(async () => await SendForTextAsync(first, "DEBUG", "DIGEST") == await SendForTextAsync(second, "DEBUG", "DIGEST"));
     }
 
     [Fact]
-    public async Task A_follower_counts_for_a_command_of_the_log_the_time_that_it_took_and_not_the_time_before()
+    public async Task Command_stats_on_a_follower_exclude_idle_time_before_a_replicated_command()
     {
         await using var group = await InProcess.FormGroupAsync(2, "--enable-debug-command", "yes");
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
-        await AskTextAsync(follower, "PING");
-        await AskTextAsync(leader, "DEBUG", "SLEEP", "0.3");
+        await SendForTextAsync(follower, "PING");
+        await SendForTextAsync(leader, "DEBUG", "SLEEP", "0.3");
 
         // The second write completes once the follower has received it, along with the commit index of the first write.
         // Don't send the follower any commands until then.
-        await AskTextAsync(leader, "SET", "a", "1");
-        await AskTextAsync(leader, "SET", "a", "2");
+        await SendForTextAsync(leader, "SET", "a", "1");
+        await SendForTextAsync(leader, "SET", "a", "2");
 
-        var line = (await AskTextAsync(follower, "INFO", "commandstats")).Split('\n').Single(text => text.StartsWith("cmdstat_set:", StringComparison.Ordinal));
+        var line = (await SendForTextAsync(follower, "INFO", "commandstats")).Split('\n').Single(text => text.StartsWith("cmdstat_set:", StringComparison.Ordinal));
         Assert.InRange(int.Parse(line.Split("usec=")[1].Split(',')[0], CultureInfo.InvariantCulture), 0, 250_000);
     }
 
     [Fact]
-    public async Task Who_has_joined_knows_the_leader()
+    public async Task A_node_knows_the_leader_right_after_joining()
     {
-        await using var group = await InProcess.StartMembersAsync(2);
-        await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT");
-        Assert.Equal("OK", await AskTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
+        await using var group = await InProcess.StartNodesAsync(2);
+        await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT");
+        Assert.Equal("OK", await SendForTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
 
-        Assert.Equal($"MOVED 15495 {group.Servers[0].Endpoint}", await AskTextAsync(group.Servers[1], "SET", "a", "1"));
+        Assert.Equal($"MOVED 15495 {group.Servers[0].Endpoint}", await SendForTextAsync(group.Servers[1], "SET", "a", "1"));
     }
 
     [Fact]
-    public async Task A_follower_sends_clients_that_write_to_the_leader()
+    public async Task A_follower_redirects_writes_to_the_leader()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
 
-        Assert.Equal($"MOVED 15495 {leader.Endpoint}", await AskTextAsync(follower, "SET", "a", "1"));
-        Assert.Equal($"MOVED 0 {leader.Endpoint}", await AskTextAsync(follower, "FLUSHALL"));
-        Assert.Equal("PONG", await AskTextAsync(follower, "PING"));
-        Assert.Equal($"[{leader.Endpoint.Host}, {leader.Endpoint.Port}]", await AskTextAsync(follower, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any"));
-        Assert.StartsWith($"[[0, 16383, [{leader.Endpoint.Host}, {leader.Endpoint.Port}, ", await AskTextAsync(follower, "CLUSTER", "SLOTS"), StringComparison.Ordinal);
-        Assert.StartsWith($"[slave, {leader.Endpoint.Host}, {leader.Endpoint.Port}, connected, ", await AskTextAsync(follower, "ROLE"), StringComparison.Ordinal);
+        Assert.Equal($"MOVED 15495 {leader.Endpoint}", await SendForTextAsync(follower, "SET", "a", "1"));
+        Assert.Equal($"MOVED 0 {leader.Endpoint}", await SendForTextAsync(follower, "FLUSHALL"));
+        Assert.Equal("PONG", await SendForTextAsync(follower, "PING"));
+        Assert.Equal($"[{leader.Endpoint.Host}, {leader.Endpoint.Port}]", await SendForTextAsync(follower, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any"));
+        Assert.StartsWith($"[[0, 16383, [{leader.Endpoint.Host}, {leader.Endpoint.Port}, ", await SendForTextAsync(follower, "CLUSTER", "SLOTS"), StringComparison.Ordinal);
+        Assert.StartsWith($"[slave, {leader.Endpoint.Host}, {leader.Endpoint.Port}, connected, ", await SendForTextAsync(follower, "ROLE"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_cluster_client_is_told_the_state_and_the_nodes_as_text()
+    public async Task CLUSTER_INFO_and_CLUSTER_NODES_describe_the_group()
     {
         await using var group = await InProcess.FormGroupAsync(1);
         await group.LeaderAsync();
 
-        var info = (await RaftGroupServers.AskAsync(group.Servers[0], "CLUSTER", "INFO")).AsString();
-        var nodes = (await RaftGroupServers.AskAsync(group.Servers[0], "CLUSTER", "NODES")).AsString();
+        var info = (await RaftGroupServers.SendAsync(group.Servers[0], "CLUSTER", "INFO")).AsString();
+        var nodes = (await RaftGroupServers.SendAsync(group.Servers[0], "CLUSTER", "NODES")).AsString();
 
         Assert.StartsWith("cluster_state:ok\r\n", info, StringComparison.Ordinal);
         Assert.Matches($"^[0-9a-f]{{40}} {group.Servers[0].Endpoint}@[0-9]+ myself,master - ", nodes);
     }
 
     [Fact]
-    public async Task A_server_is_a_member_of_nothing_until_it_is_told_to_be()
+    public async Task A_server_belongs_to_no_group_until_it_is_initialized()
     {
-        await using var group = await InProcess.StartMembersAsync(1);
+        await using var group = await InProcess.StartNodesAsync(1);
 
-        Assert.Equal(NoGroup, await AskTextAsync(group.Servers[0], "GET", "a"));
-        Assert.StartsWith("ERR cluster id must be 32 characters", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "short"), StringComparison.Ordinal);
-        Assert.Equal("OK 0123456789abcdef0123456789abcdef", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "0123456789abcdef0123456789abcdef"));
-        Assert.Equal("ERR Already cluster member", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT"));
+        Assert.Equal(NoGroup, await SendForTextAsync(group.Servers[0], "GET", "a"));
+        Assert.StartsWith("ERR cluster id must be 32 characters", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "short"), StringComparison.Ordinal);
+        Assert.Equal("OK 0123456789abcdef0123456789abcdef", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "0123456789abcdef0123456789abcdef"));
+        Assert.Equal("ERR Already cluster member", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT"));
         await group.LeaderAsync();
-        Assert.Equal("OK", await AskTextAsync(group.Servers[0], "SET", "a", "1"));
+        Assert.Equal("OK", await SendForTextAsync(group.Servers[0], "SET", "a", "1"));
         await group.RestartAsync(group.Servers[0]);
         await group.LeaderAsync();
-        Assert.Equal("1", await AskTextAsync(group.Servers[0], "GET", "a"));
+        Assert.Equal("1", await SendForTextAsync(group.Servers[0], "GET", "a"));
     }
 
     [Fact]
-    public async Task A_server_whose_answer_got_lost_when_it_was_taken_in_is_still_the_same_member()
+    public async Task A_retried_RAFT_NODE_ADD_returns_the_same_node_ID()
     {
         await using var group = await InProcess.FormGroupAsync(1);
         var leader = await group.LeaderAsync();
-        string[] newcomer = ["127.0.0.1:1", "127.0.0.1:2"];
+        string[] newNode = ["127.0.0.1:1", "127.0.0.1:2"];
 
-        var first = await RaftGroupServers.AskAsync(leader, ["RAFT.NODE", "ADD", "0", .. newcomer]);
-        var again = await RaftGroupServers.AskAsync(leader, ["RAFT.NODE", "ADD", "0", .. newcomer]);
-        var other = await RaftGroupServers.AskAsync(leader, "RAFT.NODE", "ADD", "0", "127.0.0.1:3", "127.0.0.1:4");
+        var first = await RaftGroupServers.SendAsync(leader, ["RAFT.NODE", "ADD", "0", .. newNode]);
+        var again = await RaftGroupServers.SendAsync(leader, ["RAFT.NODE", "ADD", "0", .. newNode]);
+        var other = await RaftGroupServers.SendAsync(leader, "RAFT.NODE", "ADD", "0", "127.0.0.1:3", "127.0.0.1:4");
         string[] named = ["RAFT.NODE", "ADD", "9", "127.0.0.1:5", "127.0.0.1:6"];
-        var firstNamed = await RaftGroupServers.AskAsync(leader, named);
-        var againNamed = await RaftGroupServers.AskAsync(leader, named);
+        var firstNamed = await RaftGroupServers.SendAsync(leader, named);
+        var againNamed = await RaftGroupServers.SendAsync(leader, named);
 
         Assert.Equal(["2", "2", "3", "9", "9"], new[] { first, again, other, firstNamed, againNamed }.Select(reply => $"{(reply.IsError ? reply : reply.AsArray()[0])}"));
         Assert.Equal("4", await RaftGroupServers.InfoAsync(leader, "raft_num_nodes"));
     }
 
     [Fact]
-    public async Task A_leader_that_is_to_go_says_when_the_group_has_agreed_on_that()
+    public async Task A_leader_that_removes_itself_replies_after_the_removal_commits()
     {
         await using var group = await InProcess.FormGroupAsync(5);
         for (var i = 0; i < 3; i++)
         {
             var leader = await group.LeaderAsync();
-            Assert.Equal("OK", await AskTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
+            Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
             await leader.KillAsync();
         }
     }
@@ -138,11 +138,11 @@ public sealed class GroupTests
     /// Verifies that a leader without a quorum neither acknowledges nor exposes uncommitted writes (scenarios J5 and B15).
     /// </summary>
     [Fact]
-    public async Task A_leader_that_lost_its_majority_answers_nothing_that_was_not_agreed_upon()
+    public async Task A_leader_without_a_quorum_does_not_reply_with_uncommitted_data()
     {
         await using var group = await InProcess.FormGroupAsync();
         var old = await group.LeaderAsync();
-        Assert.Equal("OK", await AskTextAsync(old, "SET", "a", "before"));
+        Assert.Equal("OK", await SendForTextAsync(old, "SET", "a", "before"));
         var others = group.Servers.Where(server => server != old).ToArray();
         using var writer = new TestConnection(old.Endpoint.Port);
         using var reader = new TestConnection(old.Endpoint.Port);
@@ -168,103 +168,103 @@ public sealed class GroupTests
         }
 
         var leader = await group.LeaderAsync();
-        Assert.Contains(await AskTextAsync(leader, "GET", "a"), new[] { "before", "lost" });
+        Assert.Contains(await SendForTextAsync(leader, "GET", "a"), new[] { "before", "lost" });
     }
 
     [Fact]
-    public async Task The_lead_is_handed_over_to_whom_is_named()
+    public async Task Leadership_is_transferred_to_the_specified_node()
     {
         await using var group = await InProcess.FormGroupAsync();
         var old = await group.LeaderAsync();
         var next = group.Servers.First(server => server != old);
         var id = await RaftGroupServers.InfoAsync(next, "raft_node_id");
 
-        Assert.Equal("OK", await AskTextAsync(old, "RAFT.TRANSFER_LEADER", id!));
+        Assert.Equal("OK", await SendForTextAsync(old, "RAFT.TRANSFER_LEADER", id!));
 
         Assert.Equal(next, await group.LeaderAsync(except: old));
-        Assert.Equal("OK", await AskTextAsync(next, "SET", "a", "1"));
-        Assert.Equal("ERR not leader", await AskTextAsync(old, "RAFT.TRANSFER_LEADER"));
+        Assert.Equal("OK", await SendForTextAsync(next, "SET", "a", "1"));
+        Assert.Equal("ERR not leader", await SendForTextAsync(old, "RAFT.TRANSFER_LEADER"));
     }
 
     [Fact]
-    public async Task The_lead_is_not_handed_over_to_a_member_that_is_gone()
+    public async Task Leadership_transfer_skips_a_node_that_is_down()
     {
         await using var group = await InProcess.FormGroupAsync(3);
         var leader = await group.LeaderAsync();
         using var client = new TestConnection(leader.Endpoint.Port);
-        Assert.Equal("OK", client.Ask("SET a 1").AsString());
-        Assert.Equal(2, client.Ask("WAIT 2 0").AsInt64());
+        Assert.Equal("OK", client.Execute("SET a 1").AsString());
+        Assert.Equal(2, client.Execute("WAIT 2 0").AsInt64());
         await group.Servers.First(server => server != leader).KillAsync();
 
-        Assert.Equal("OK", await AskTextAsync(leader, "RAFT.TRANSFER_LEADER"));
+        Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.TRANSFER_LEADER"));
     }
 
     [Fact]
-    public async Task A_member_that_was_away_gets_the_leaders_snapshot()
+    public async Task A_node_that_was_offline_receives_a_snapshot_from_the_leader()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
-        var away = group.Servers.First(server => server != leader);
-        await away.KillAsync();
+        var offline = group.Servers.First(server => server != leader);
+        await offline.KillAsync();
         for (var i = 0; i < 100; i++)
         {
-            await AskTextAsync(leader, "RPUSH", "list", $"{i}");
+            await SendForTextAsync(leader, "RPUSH", "list", $"{i}");
         }
 
         // Take two snapshots, because two are retained and the log is compacted only up to the older one.
-        Assert.Equal("OK", await AskTextAsync(leader, "RAFT.SNAPSHOT"));
-        await AskTextAsync(leader, "SET", "a", "1");
-        Assert.Equal("OK", await AskTextAsync(leader, "RAFT.SNAPSHOT"));
-        await group.RestartAsync(away);
+        Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.SNAPSHOT"));
+        await SendForTextAsync(leader, "SET", "a", "1");
+        Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.SNAPSHOT"));
+        await group.RestartAsync(offline);
 
-        await Eventually.Is(async () => await AskTextAsync(away, "DEBUG", "DIGEST") == await AskTextAsync(leader, "DEBUG", "DIGEST"));
-        Assert.Equal("1", await RaftGroupServers.InfoAsync(away, "raft_snapshots_received"));
+        await Eventually.Is(async () => await SendForTextAsync(offline, "DEBUG", "DIGEST") == await SendForTextAsync(leader, "DEBUG", "DIGEST"));
+        Assert.Equal("1", await RaftGroupServers.InfoAsync(offline, "raft_snapshots_received"));
     }
 
     /// <summary>
     /// Verifies that deduplication records a request without storing its oversized reply. The largest replies wouldn't fit in a snapshot.
     /// </summary>
     [Fact]
-    public async Task Of_an_answer_that_is_too_long_it_is_known_that_there_was_one()
+    public async Task A_request_with_an_oversized_reply_is_still_deduplicated()
     {
         await using var group = await InProcess.FormGroupAsync(1);
         var server = await group.LeaderAsync();
-        await AskTextAsync(server, "SETRANGE", "long", $"{70 << 20}", "x");
+        await SendForTextAsync(server, "SETRANGE", "long", $"{70 << 20}", "x");
 
-        Assert.Equal((70 << 20) + 1, (await RaftGroupServers.AskAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long")).AsString().Length);
-        Assert.StartsWith("ERR the request was executed before", await AskTextAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long"), StringComparison.Ordinal);
+        Assert.Equal((70 << 20) + 1, (await RaftGroupServers.SendAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long")).AsString().Length);
+        Assert.StartsWith("ERR the request was executed before", await SendForTextAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long"), StringComparison.Ordinal);
     }
 
     /// <summary>Verifies that every leader deduplicates a retried request, even after a snapshot and a restart (scenario B13).</summary>
     [Fact]
-    public async Task A_numbered_request_has_its_effect_once_however_often_it_is_sent()
+    public async Task A_retried_RAFT_ONCE_request_is_applied_exactly_once()
     {
         await using var group = await InProcess.FormGroupAsync();
         var first = await group.LeaderAsync();
-        Assert.Equal("1", await AskTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
-        Assert.Equal("1", await AskTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
-        Assert.StartsWith("WRONGTYPE", await AskTextAsync(first, "RAFT.ONCE", "77", "2", "0", "RPUSH", "counter", "x"), StringComparison.Ordinal);
-        Assert.StartsWith("ERR wrong number", await AskTextAsync(first, "RAFT.ONCE", "77", "3", "1", "SET", "counter"), StringComparison.Ordinal);
-        Assert.StartsWith("ERR 'multi' cannot be executed", await AskTextAsync(first, "RAFT.ONCE", "77", "3", "1", "MULTI"), StringComparison.Ordinal);
-        Assert.StartsWith("ERR RAFT.DONE", await AskTextAsync(first, "RAFT.DONE", "77", "3", "1", "0", "x"), StringComparison.Ordinal);
+        Assert.Equal("1", await SendForTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
+        Assert.Equal("1", await SendForTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
+        Assert.StartsWith("WRONGTYPE", await SendForTextAsync(first, "RAFT.ONCE", "77", "2", "0", "RPUSH", "counter", "x"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR wrong number", await SendForTextAsync(first, "RAFT.ONCE", "77", "3", "1", "SET", "counter"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR 'multi' cannot be executed", await SendForTextAsync(first, "RAFT.ONCE", "77", "3", "1", "MULTI"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR RAFT.DONE", await SendForTextAsync(first, "RAFT.DONE", "77", "3", "1", "0", "x"), StringComparison.Ordinal);
         await first.KillAsync();
 
         var second = await group.LeaderAsync();
-        Assert.Equal("1", await AskTextAsync(second, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
-        Assert.Equal("2", await AskTextAsync(second, "RAFT.ONCE", "77", "4", "0", "INCR", "counter"));
-        Assert.Equal("OK", await AskTextAsync(second, "RAFT.SNAPSHOT"));
+        Assert.Equal("1", await SendForTextAsync(second, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
+        Assert.Equal("2", await SendForTextAsync(second, "RAFT.ONCE", "77", "4", "0", "INCR", "counter"));
+        Assert.Equal("OK", await SendForTextAsync(second, "RAFT.SNAPSHOT"));
         await group.RestartAsync(first);
         await second.KillAsync();
         await group.RestartAsync(second);
 
         var third = await group.LeaderAsync();
-        Assert.Equal("2", await AskTextAsync(third, "RAFT.ONCE", "77", "4", "0", "INCR", "counter"));
-        Assert.Equal("3", await AskTextAsync(third, "RAFT.ONCE", "77", "5", "4", "INCR", "counter"));
-        Assert.StartsWith("ERR sequence 4", await AskTextAsync(third, "RAFT.ONCE", "77", "4", "3", "INCR", "counter"), StringComparison.Ordinal);
+        Assert.Equal("2", await SendForTextAsync(third, "RAFT.ONCE", "77", "4", "0", "INCR", "counter"));
+        Assert.Equal("3", await SendForTextAsync(third, "RAFT.ONCE", "77", "5", "4", "INCR", "counter"));
+        Assert.StartsWith("ERR sequence 4", await SendForTextAsync(third, "RAFT.ONCE", "77", "4", "3", "INCR", "counter"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_follower_answers_reads_that_the_leader_has_confirmed()
+    public async Task A_follower_serves_reads_that_the_leader_has_confirmed()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
@@ -272,29 +272,29 @@ public sealed class GroupTests
         using var reader = new TestConnection(follower.Endpoint.Port);
         for (var i = 0; i < 50; i++)
         {
-            Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", $"{i}"));
-            Assert.Equal($"{i}", reader.Ask("GET a").AsString());
+            Assert.Equal("OK", await SendForTextAsync(leader, "SET", "a", $"{i}"));
+            Assert.Equal($"{i}", reader.Execute("GET a").AsString());
         }
 
-        Assert.StartsWith("MOVED", reader.Ask("SET a 1").AsString(), StringComparison.Ordinal);
-        Assert.Equal("OK", reader.Ask("RAFT.READS LINEARIZABLE").AsString());
-        Assert.StartsWith("MOVED", reader.Ask("GET a").AsString(), StringComparison.Ordinal);
-        Assert.Equal("OK", reader.Ask("RAFT.READS FOLLOWER").AsString());
-        Assert.Equal("49", reader.Ask("GET a").AsString());
+        Assert.StartsWith("MOVED", reader.Execute("SET a 1").AsString(), StringComparison.Ordinal);
+        Assert.Equal("OK", reader.Execute("RAFT.READS LINEARIZABLE").AsString());
+        Assert.StartsWith("MOVED", reader.Execute("GET a").AsString(), StringComparison.Ordinal);
+        Assert.Equal("OK", reader.Execute("RAFT.READS FOLLOWER").AsString());
+        Assert.Equal("49", reader.Execute("GET a").AsString());
     }
 
     [Fact]
-    public async Task A_follower_asks_the_leader_once_for_all_reads_of_a_pipeline()
+    public async Task A_follower_batches_read_index_requests_for_a_pipeline()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         using var reader = new TestConnection(follower.Endpoint.Port);
-        Assert.Equal("OK", reader.Ask("RAFT.READS FOLLOWER").AsString());
-        Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", "1"));
+        Assert.Equal("OK", reader.Execute("RAFT.READS FOLLOWER").AsString());
+        Assert.Equal("OK", await SendForTextAsync(leader, "SET", "a", "1"));
         var before = long.Parse((await RaftGroupServers.InfoAsync(follower, "raft_read_rounds"))!);
 
-        var replies = reader.AskAll([.. Enumerable.Repeat(Words("GET", "a"), 100)]);
+        var replies = reader.ExecuteAll([.. Enumerable.Repeat(Words("GET", "a"), 100)]);
 
         Assert.All(replies, reply => Assert.Equal("1", reply.AsString()));
 
@@ -303,30 +303,30 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task A_follower_that_hears_of_no_leader_answers_only_stale_reads_and_those_for_a_while()
+    public async Task A_follower_without_a_leader_serves_only_stale_reads_within_their_bound()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
-        Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", "1"));
+        Assert.Equal("OK", await SendForTextAsync(leader, "SET", "a", "1"));
         using var stale = new TestConnection(follower.Endpoint.Port);
-        using var impatient = new TestConnection(follower.Endpoint.Port);
+        using var strict = new TestConnection(follower.Endpoint.Port);
         using var confirmed = new TestConnection(follower.Endpoint.Port);
-        Assert.Equal("OK", stale.Ask($"RAFT.READS STALE {long.MaxValue}").AsString());
-        Assert.Equal("OK", stale.Ask("RAFT.READS STALE 60000").AsString());
-        Assert.Equal("OK", impatient.Ask("RAFT.READS STALE 2000").AsString());
-        Assert.Equal("OK", confirmed.Ask("RAFT.READS FOLLOWER").AsString());
-        await Eventually.Is(() => stale.Ask("GET a").AsString() == "1");
-        Assert.Equal("1", impatient.Ask("GET a").AsString());
+        Assert.Equal("OK", stale.Execute($"RAFT.READS STALE {long.MaxValue}").AsString());
+        Assert.Equal("OK", stale.Execute("RAFT.READS STALE 60000").AsString());
+        Assert.Equal("OK", strict.Execute("RAFT.READS STALE 2000").AsString());
+        Assert.Equal("OK", confirmed.Execute("RAFT.READS FOLLOWER").AsString());
+        await Eventually.Is(() => stale.Execute("GET a").AsString() == "1");
+        Assert.Equal("1", strict.Execute("GET a").AsString());
         foreach (var server in group.Servers.Where(server => server != follower))
         {
             server.Pause();
         }
 
-        Assert.Equal("1", stale.Ask("GET a").AsString());
-        Assert.True(confirmed.Ask("GET a").IsError);
-        await Eventually.Is(() => impatient.Ask("GET a").IsError);
-        Assert.Equal("1", stale.Ask("GET a").AsString());
+        Assert.Equal("1", stale.Execute("GET a").AsString());
+        Assert.True(confirmed.Execute("GET a").IsError);
+        await Eventually.Is(() => strict.Execute("GET a").IsError);
+        Assert.Equal("1", stale.Execute("GET a").AsString());
         foreach (var server in group.Servers)
         {
             server.Resume();
@@ -334,22 +334,22 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task Info_and_metrics_tell_of_the_group()
+    public async Task Info_and_metrics_report_the_group_state()
     {
         var port = FreePorts.Next();
-        await using var group = await InProcess.StartMembersAsync(2);
+        await using var group = await InProcess.StartNodesAsync(2);
         var leader = await group.AddServerAsync("--http-port", $"{port}");
-        await RaftGroupServers.AskAsync(leader, "RAFT.CLUSTER", "INIT");
+        await RaftGroupServers.SendAsync(leader, "RAFT.CLUSTER", "INIT");
         await group.LeaderAsync();
         foreach (var server in group.Servers.Where(server => server != leader))
         {
-            Assert.Equal("OK", await AskTextAsync(server, "RAFT.CLUSTER", "JOIN", $"{leader.Endpoint}"));
+            Assert.Equal("OK", await SendForTextAsync(server, "RAFT.CLUSTER", "JOIN", $"{leader.Endpoint}"));
         }
 
-        await AskTextAsync(leader, "SET", "a", "1");
-        await Eventually.Is(async () => (await AskTextAsync(leader, "INFO", "replication")).Contains("connected_slaves:2", StringComparison.Ordinal));
-        Assert.StartsWith("# Replication\r\nrole:master\r\n", await AskTextAsync(leader, "INFO", "replication"), StringComparison.Ordinal);
-        Assert.Contains($"role:slave\r\nmaster_host:{leader.Endpoint.Host}\r\nmaster_port:{leader.Endpoint.Port}\r\nmaster_link_status:up\r\n", await AskTextAsync(group.Servers[0], "INFO", "replication"), StringComparison.Ordinal);
+        await SendForTextAsync(leader, "SET", "a", "1");
+        await Eventually.Is(async () => (await SendForTextAsync(leader, "INFO", "replication")).Contains("connected_slaves:2", StringComparison.Ordinal));
+        Assert.StartsWith("# Replication\r\nrole:master\r\n", await SendForTextAsync(leader, "INFO", "replication"), StringComparison.Ordinal);
+        Assert.Contains($"role:slave\r\nmaster_host:{leader.Endpoint.Host}\r\nmaster_port:{leader.Endpoint.Port}\r\nmaster_link_status:up\r\n", await SendForTextAsync(group.Servers[0], "INFO", "replication"), StringComparison.Ordinal);
         using var client = new HttpClient();
         var metrics = "";
         await Eventually.Is(async () =>
@@ -370,13 +370,13 @@ public sealed class GroupTests
     [Theory]
     [InlineData(null)]
     [InlineData("SHUTDOWN")]
-    public async Task A_leader_that_is_stopped_hands_over_before(string? command)
+    public async Task A_leader_transfers_leadership_before_it_shuts_down(string? command)
     {
-        await using var group = await RaftGroupServers.FormAsync(3, InProcess.Steady);
+        await using var group = await RaftGroupServers.FormAsync(3, InProcess.LongElectionTimeout);
         var leader = await group.LeaderAsync();
         var term = long.Parse((await RaftGroupServers.InfoAsync(leader, "raft_current_term"))!);
         using var client = new TestConnection(leader.Endpoint.Port);
-        Assert.Equal("OK", client.Ask("SET a 1").AsString());
+        Assert.Equal("OK", client.Execute("SET a 1").AsString());
 
         if (command is not null)
         {
@@ -389,11 +389,11 @@ public sealed class GroupTests
         Assert.Equal(0, leader.ExitCode);
         var next = await group.LeaderAsync();
         Assert.Equal(term + 1, long.Parse((await RaftGroupServers.InfoAsync(next, "raft_current_term"))!));
-        Assert.Equal("1", await AskTextAsync(next, "GET", "a"));
+        Assert.Equal("1", await SendForTextAsync(next, "GET", "a"));
     }
 
     [Fact]
-    public async Task A_leader_that_is_stopped_while_it_hands_over_ends_once_that_is_done()
+    public async Task A_leader_stopped_during_a_leadership_transfer_exits_after_the_transfer()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
@@ -415,32 +415,32 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task A_server_whose_port_for_members_is_taken_becomes_none()
+    public async Task RAFT_CLUSTER_INIT_fails_while_the_peer_port_is_in_use()
     {
         using var taken = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         taken.Start();
         var port = ((System.Net.IPEndPoint)taken.LocalEndpoint).Port;
-        await using var group = await InProcess.StartMembersAsync(0);
+        await using var group = await InProcess.StartNodesAsync(0);
         var server = await group.AddServerAsync("--raft.port", $"{port}");
 
-        Assert.StartsWith("ERR failed to start this server as a Raft node", await AskTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
-        Assert.Equal(NoGroup, await AskTextAsync(server, "GET", "a"));
+        Assert.StartsWith("ERR failed to start this server as a Raft node", await SendForTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
+        Assert.Equal(NoGroup, await SendForTextAsync(server, "GET", "a"));
         taken.Stop();
 
         // Retry, because a child process that another test is starting may briefly hold a copy of the socket.
-        await Eventually.Is(async () => (await AskTextAsync(server, "RAFT.CLUSTER", "INIT")).StartsWith("OK", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await SendForTextAsync(server, "RAFT.CLUSTER", "INIT")).StartsWith("OK", StringComparison.Ordinal));
     }
 
     [Theory]
     [InlineData("SAVE", "ERR not supported in Raft mode: data is persisted in the Raft log. Use RAFT.SNAPSHOT to compact the log")]
     [InlineData("BGREWRITEAOF", "ERR not supported in Raft mode: data is persisted in the Raft log. Use RAFT.SNAPSHOT to compact the log")]
     [InlineData("CONFIG SET maxclients 100 AppendOnly YES", "ERR CONFIG SET failed (possibly related to argument 'appendonly') - the AOF can't be enabled because the Raft log already persists the data")]
-    public async Task Beside_the_log_of_a_group_no_other_files_are_made(string command, string error)
+    public async Task A_Raft_node_rejects_RDB_and_AOF_persistence(string command, string error)
     {
-        await using var group = await InProcess.StartMembersAsync(1);
+        await using var group = await InProcess.StartNodesAsync(1);
 
-        Assert.Equal(error, await AskTextAsync(group.Servers[0], command.Split(' ')));
-        Assert.Equal("OK", await AskTextAsync(group.Servers[0], "CONFIG", "SET", "appendonly", "no"));
+        Assert.Equal(error, await SendForTextAsync(group.Servers[0], command.Split(' ')));
+        Assert.Equal("OK", await SendForTextAsync(group.Servers[0], "CONFIG", "SET", "appendonly", "no"));
     }
 
     private static IReadOnlyList<byte[]> Words(params string[] words) => [.. words.Select(System.Text.Encoding.UTF8.GetBytes)];

@@ -12,41 +12,41 @@ public sealed class HalfClosedTests
     [Theory]
     [InlineData("no")]
     [InlineData("yes")]
-    public async Task Who_sends_nothing_more_is_answered_by_every_member_what_it_has_asked_for(string isProxy)
+    public async Task Every_node_replies_to_a_half_closed_client(string isProxy)
     {
         await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", isProxy);
         var leader = await group.LeaderAsync();
 
-        Assert.Equal("+OK\r\n", await AskAsync(leader, "SET a 1\r\n"));
-        Assert.Equal("+OK\r\n:2\r\n$1\r\n2\r\n", await AskAsync(leader, "SET a 1\r\nINCR a\r\nGET a\r\n"));
+        Assert.Equal("+OK\r\n", await ExecuteAsync(leader, "SET a 1\r\n"));
+        Assert.Equal("+OK\r\n:2\r\n$1\r\n2\r\n", await ExecuteAsync(leader, "SET a 1\r\nINCR a\r\nGET a\r\n"));
         foreach (var follower in group.Servers.Where(server => server != leader))
         {
-            Assert.Equal("$1\r\n2\r\n+PONG\r\n", await AskAsync(follower, "GET a\r\nPING\r\n"));
-            Assert.Equal(isProxy == "yes" ? "+OK\r\n" : "-MOVED", (await AskAsync(follower, "SET b 1\r\n")).Split(' ')[0]);
+            Assert.Equal("$1\r\n2\r\n+PONG\r\n", await ExecuteAsync(follower, "GET a\r\nPING\r\n"));
+            Assert.Equal(isProxy == "yes" ? "+OK\r\n" : "-MOVED", (await ExecuteAsync(follower, "SET b 1\r\n")).Split(' ')[0]);
         }
 
         // A blocked client that has disconnected must not consume an element.
         foreach (var server in group.Servers)
         {
-            Assert.DoesNotContain("element", await AskAsync(server, "BLPOP list 0\r\n"), StringComparison.Ordinal);
+            Assert.DoesNotContain("element", await ExecuteAsync(server, "BLPOP list 0\r\n"), StringComparison.Ordinal);
         }
 
-        Assert.Equal(":1\r\n", await AskAsync(leader, "RPUSH list element\r\n"));
-        Assert.Equal("$7\r\nelement\r\n", await AskAsync(leader, "LPOP list\r\n"));
+        Assert.Equal(":1\r\n", await ExecuteAsync(leader, "RPUSH list element\r\n"));
+        Assert.Equal("$7\r\nelement\r\n", await ExecuteAsync(leader, "LPOP list\r\n"));
     }
 
     [Fact]
-    public async Task A_forwarded_write_is_answered_at_whatever_step_the_input_ends()
+    public async Task A_forwarded_write_gets_a_reply_regardless_of_when_the_client_half_closes()
     {
         await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes");
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
 
         await Parallel.ForAsync(0, 400, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (number, _) =>
-            Assert.NotEmpty(await AskAsync(follower, "SET b 1\r\n", spinsBeforeEnd: number * 100)));
+            Assert.NotEmpty(await ExecuteAsync(follower, "SET b 1\r\n", spinsBeforeEnd: number * 100)));
     }
 
-    private static async Task<string> AskAsync(RaftNodeProcess server, string requests, int spinsBeforeEnd = 0)
+    private static async Task<string> ExecuteAsync(RaftNodeProcess server, string requests, int spinsBeforeEnd = 0)
     {
         using var client = new TcpClient();
         await client.ConnectAsync(server.Endpoint.Host, server.Endpoint.Port);

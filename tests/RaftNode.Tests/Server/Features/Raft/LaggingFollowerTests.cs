@@ -17,26 +17,26 @@ public sealed class LaggingFollowerTests
     private const long FarAhead = 1000;
 
     [Fact]
-    public async Task A_read_that_waits_for_data_which_does_not_come_is_sent_to_the_leader()
+    public async Task A_read_is_redirected_to_the_leader_if_the_follower_does_not_catch_up()
     {
         var round = 0L;
         using var leader = new TransportNode(Leader, change: settings => settings with { Cluster = ClusterId, Secret = Encoding.UTF8.GetBytes(RaftGroupServers.Secret) })
         {
-            Beat = transport => transport.Send(new HeartbeatRequest(Leader, 1, Term, Commit: 0, ++round)),
-            Answer = Confirm,
+            OnTick = transport => transport.Send(new HeartbeatRequest(Leader, 1, Term, Commit: 0, ++round)),
+            OnMessage = Confirm,
         };
-        await using var servers = await InProcess.StartMembersAsync(0);
+        await using var servers = await InProcess.StartNodesAsync(0);
         var port = FreePorts.Next();
 
         // Use a short election timeout, because CREATE and the read wait for multiples of it. This follower can't win an election.
         var follower = await servers.AddServerAsync("--raft.port", $"{port}", "--raft.election-timeout", "600");
         leader.SetMembers(TransportNodes.Members([(1, port), (Leader, leader.Port)]));
         string[] members = ["1", $"127.0.0.1:{port}", $"{follower.Endpoint}", $"{Leader}", $"127.0.0.1:{leader.Port}", "127.0.0.1:1"];
-        Assert.Equal($"OK {ClusterId}", $"{await RaftGroupServers.AskAsync(follower, ["RAFT.CLUSTER", "CREATE", ClusterId, "1", .. members])}");
+        Assert.Equal($"OK {ClusterId}", $"{await RaftGroupServers.SendAsync(follower, ["RAFT.CLUSTER", "CREATE", ClusterId, "1", .. members])}");
         await Eventually.Is(async () => await RaftGroupServers.InfoAsync(follower, "raft_leader_id") == $"{Leader}");
         using var reader = new TestConnection(follower.Endpoint.Port);
 
-        Assert.Equal("MOVED 15495 127.0.0.1:1", $"{reader.Ask("GET a")}");
+        Assert.Equal("MOVED 15495 127.0.0.1:1", $"{reader.Execute("GET a")}");
         Assert.Contains(leader.Received, message => message is ReadIndexRequest);
 
         static void Confirm(PeerTransport transport, RaftMessage message)

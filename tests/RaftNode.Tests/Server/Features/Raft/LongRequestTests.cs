@@ -15,12 +15,12 @@ public sealed class LongRequestTests
     private const int LongBytes = 24 << 20;
 
     /// <summary>Settings with a long election timeout, so that a busy machine doesn't cause a leader change.</summary>
-    private static readonly string[] Patient = ["--raft.election-timeout", "3000"];
+    private static readonly string[] LongElectionTimeout = ["--raft.election-timeout", "3000"];
 
     [Fact]
-    public async Task A_long_value_costs_no_leader_and_others_are_served_meanwhile()
+    public async Task A_large_value_causes_no_election_and_does_not_block_other_clients()
     {
-        await using var group = await InProcess.FormGroupAsync(3, Patient);
+        await using var group = await InProcess.FormGroupAsync(3, LongElectionTimeout);
         var leader = await group.LeaderAsync();
         var term = await RaftGroupServers.InfoAsync(leader, "raft_current_term");
         await using var connection = new NodeConnection(OptionsFor(leader));
@@ -29,21 +29,21 @@ public sealed class LongRequestTests
         var others = 0;
         for (; !written.IsCompleted; others++)
         {
-            Assert.Equal("OK", await AskTextAsync(leader, "SET", "other", $"{others}"));
-            Assert.Equal($"{others}", await AskTextAsync(leader, "GET", "other"));
+            Assert.Equal("OK", await SendForTextAsync(leader, "SET", "other", $"{others}"));
+            Assert.Equal($"{others}", await SendForTextAsync(leader, "GET", "other"));
         }
 
         Assert.Equal("OK", (await written).AsString());
         Assert.InRange(others, 2, int.MaxValue);
-        Assert.Equal($"{LongBytes}", await AskTextAsync(leader, "STRLEN", "long"));
+        Assert.Equal($"{LongBytes}", await SendForTextAsync(leader, "STRLEN", "long"));
         Assert.Equal(term, await RaftGroupServers.InfoAsync(leader, "raft_current_term"));
-        await AreEqualAsync(group, leader);
+        await WaitForSameDataAsync(group, leader);
     }
 
     [Fact]
-    public async Task All_long_requests_come_to_the_same_on_all_members_and_after_a_restart()
+    public async Task Large_requests_produce_the_same_data_on_all_nodes_and_after_a_restart()
     {
-        await using var group = await InProcess.FormGroupAsync(3, Patient);
+        await using var group = await InProcess.FormGroupAsync(3, LongElectionTimeout);
         var leader = await group.LeaderAsync();
         var text = new string('x', 3 << 20);
         await using (var connection = new NodeConnection(OptionsFor(leader)))
@@ -71,39 +71,39 @@ public sealed class LongRequestTests
             }
         }
 
-        Assert.Equal("9", await AskTextAsync(leader, "DBSIZE"));
-        Assert.Equal("200000", await AskTextAsync(leader, "LLEN", "many"));
-        Assert.Equal($"{text.Length}", await AskTextAsync(leader, "STRLEN", "second"));
-        await AreEqualAsync(group, leader);
+        Assert.Equal("9", await SendForTextAsync(leader, "DBSIZE"));
+        Assert.Equal("200000", await SendForTextAsync(leader, "LLEN", "many"));
+        Assert.Equal($"{text.Length}", await SendForTextAsync(leader, "STRLEN", "second"));
+        await WaitForSameDataAsync(group, leader);
 
         var follower = group.Servers.First(server => server != leader);
         await group.RestartAsync(follower);
-        await AreEqualAsync(group, leader);
-        Assert.Equal("OK", await AskTextAsync(follower, "RAFT.SNAPSHOT"));
+        await WaitForSameDataAsync(group, leader);
+        Assert.Equal("OK", await SendForTextAsync(follower, "RAFT.SNAPSHOT"));
         await group.RestartAsync(follower);
-        await AreEqualAsync(group, leader);
+        await WaitForSameDataAsync(group, leader);
     }
 
     [Fact]
-    public async Task A_follower_forwards_long_requests_too()
+    public async Task A_follower_forwards_large_requests()
     {
-        await using var group = await InProcess.FormGroupAsync(3, [.. Patient, "--raft.follower-proxy", "yes"]);
+        await using var group = await InProcess.FormGroupAsync(3, [.. LongElectionTimeout, "--raft.follower-proxy", "yes"]);
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         await using var connection = new NodeConnection(OptionsFor(follower));
 
         Assert.Equal("OK", (await connection.SendAsync(RedisCommand.Create("SET", "long", new byte[LongBytes]))).AsString());
         Assert.Equal(LongBytes, (await connection.SendAsync(RedisCommand.Create("GET", "long"))).AsBytes().Length);
-        await AreEqualAsync(group, leader);
+        await WaitForSameDataAsync(group, leader);
     }
 
     [Fact]
-    public async Task What_the_others_were_sent_is_executed_though_it_would_be_refused_by_now()
+    public async Task A_request_already_replicated_in_chunks_is_executed_even_if_maxmemory_is_lowered()
     {
-        await using var group = await InProcess.FormGroupAsync(3, Patient);
+        await using var group = await InProcess.FormGroupAsync(3, LongElectionTimeout);
         var leader = await group.LeaderAsync();
         const string Name = "a-key-that-is-longer-than-the-name-of-what-was-sent";
-        Assert.Equal("OK", await AskTextAsync(leader, "SET", Name, "value"));
+        Assert.Equal("OK", await SendForTextAsync(leader, "SET", Name, "value"));
         var before = await LastIndexAsync(leader);
         using var client = new TcpClient("127.0.0.1", leader.Endpoint.Port) { NoDelay = true, ReceiveTimeout = 60_000 };
         var stream = client.GetStream();
@@ -112,7 +112,7 @@ public sealed class LongRequestTests
         await stream.WriteAsync(Encoding.ASCII.GetBytes($"\r\nEXEC\r\nDEL {Name}\r\n"));
         await Eventually.Is(async () => await LastIndexAsync(leader) > before + 5);
 
-        await AskTextAsync(leader, "CONFIG", "SET", "maxmemory", "1");
+        await SendForTextAsync(leader, "CONFIG", "SET", "maxmemory", "1");
 
         using var reader = new StreamReader(stream);
         var replies = new List<string?>();
@@ -121,14 +121,14 @@ public sealed class LongRequestTests
             replies.Add(await reader.ReadLineAsync());
         }
 
-        await AreEqualAsync(group, leader);
+        await WaitForSameDataAsync(group, leader);
         Assert.Equal(["+OK", "+QUEUED", "*1", "+OK", ":1"], replies);
     }
 
     [Fact]
-    public async Task A_password_that_is_set_while_a_request_is_sent_ahead_holds_from_the_next_request()
+    public async Task A_password_set_during_chunked_replication_applies_from_the_next_request()
     {
-        await using var group = await InProcess.FormGroupAsync(2, Patient);
+        await using var group = await InProcess.FormGroupAsync(2, LongElectionTimeout);
         var leader = await group.LeaderAsync();
         var before = await LastIndexAsync(leader);
         await using var administrator = new NodeConnection(OptionsFor(leader));
@@ -165,12 +165,12 @@ public sealed class LongRequestTests
     /// <summary>Returns connection options with a long command timeout, because large requests are slow on a busy machine.</summary>
     private static NodeConnectionOptions OptionsFor(RaftNodeProcess server) => new() { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) };
 
-    private static Task AreEqualAsync(RaftGroupServers group, RaftNodeProcess leader) => Eventually.Is(async () =>
+    private static Task WaitForSameDataAsync(RaftGroupServers group, RaftNodeProcess leader) => Eventually.Is(async () =>
     {
-        var expected = await AskTextAsync(leader, "DEBUG", "DIGEST");
+        var expected = await SendForTextAsync(leader, "DEBUG", "DIGEST");
         foreach (var server in group.Servers)
         {
-            if (await AskTextAsync(server, "DEBUG", "DIGEST") != expected)
+            if (await SendForTextAsync(server, "DEBUG", "DIGEST") != expected)
             {
                 return false;
             }

@@ -13,38 +13,38 @@ public sealed class PublishedMessagesTests
     private const int Entries = 10;
 
     [Fact]
-    public async Task Subscribers_of_a_leader_that_was_cut_off_get_what_was_published_under_the_next_one_and_nothing_twice()
+    public async Task Subscribers_of_a_deposed_leader_receive_new_messages_without_duplicates()
     {
         await using var group = await InProcess.FormGroupAsync(3);
         var former = await group.LeaderAsync();
         using var subscriber = Subscribe(former);
-        await RaftGroupServers.AskAsync(former, "PUBLISH", "news", "yesterday");
+        await RaftGroupServers.SendAsync(former, "PUBLISH", "news", "yesterday");
         Assert.Equal("[message, news, yesterday]", $"{subscriber.Receive()}");
-        var next = await ReplaceAsync(group, former);
+        var next = await DeposeAsync(group, former);
 
-        await RaftGroupServers.AskAsync(next, "PUBLISH", "news", "today");
-        await RaftGroupServers.AskAsync(former, "RAFT.DEBUG", "CUTOFF");
+        await RaftGroupServers.SendAsync(next, "PUBLISH", "news", "today");
+        await RaftGroupServers.SendAsync(former, "RAFT.DEBUG", "CUTOFF");
 
         Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
     }
 
     [Fact]
-    public async Task Subscribers_of_a_leader_that_was_started_again_get_what_is_published_from_then_on()
+    public async Task Subscribers_of_a_restarted_leader_receive_only_new_messages()
     {
         await using var group = await InProcess.FormGroupAsync(3);
         var former = await group.LeaderAsync();
-        await RaftGroupServers.AskAsync(former, "PUBLISH", "news", "yesterday");
-        var next = await ReplaceAsync(group, former);
+        await RaftGroupServers.SendAsync(former, "PUBLISH", "news", "yesterday");
+        var next = await DeposeAsync(group, former);
         await group.RestartAsync(former);
         using var subscriber = Subscribe(former);
 
-        await RaftGroupServers.AskAsync(next, "PUBLISH", "news", "today");
+        await RaftGroupServers.SendAsync(next, "PUBLISH", "news", "today");
 
         Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
     }
 
     [Fact]
-    public async Task A_message_that_is_sent_again_under_its_number_is_delivered_once()
+    public async Task A_PUBLISH_retried_with_RAFT_ONCE_is_delivered_once()
     {
         await using var group = await InProcess.FormGroupAsync(1);
         var server = await group.LeaderAsync();
@@ -52,7 +52,7 @@ public sealed class PublishedMessagesTests
 
         foreach (var message in new[] { "1 0 PUBLISH news today", "1 0 PUBLISH news today", "2 1 PUBLISH news tomorrow" })
         {
-            Assert.Equal(1, (await RaftGroupServers.AskAsync(server, ["RAFT.ONCE", "77", .. message.Split(' ')])).AsInt64());
+            Assert.Equal(1, (await RaftGroupServers.SendAsync(server, ["RAFT.ONCE", "77", .. message.Split(' ')])).AsInt64());
         }
 
         Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
@@ -64,7 +64,7 @@ public sealed class PublishedMessagesTests
     /// next heartbeat.
     /// </summary>
     [Fact]
-    public async Task Subscribers_of_a_follower_need_not_wait_for_a_heartbeat()
+    public async Task Subscribers_of_a_follower_do_not_wait_for_a_heartbeat()
     {
         await using var group = await InProcess.FormGroupAsync();
         var former = await group.LeaderAsync();
@@ -78,10 +78,10 @@ public sealed class PublishedMessagesTests
 
         using var subscriber = Subscribe(others[1]);
         await Eventually.Is(async () =>
-            $"{await RaftGroupServers.AskAsync(former, "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(others[0], "raft_node_id"))!)}" == "OK");
+            $"{await RaftGroupServers.SendAsync(former, "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(others[0], "raft_node_id"))!)}" == "OK");
         await former.KillAsync();
 
-        await RaftGroupServers.AskAsync(others[0], "PUBLISH", "news", "today");
+        await RaftGroupServers.SendAsync(others[0], "PUBLISH", "news", "today");
 
         Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
     }
@@ -89,24 +89,24 @@ public sealed class PublishedMessagesTests
     private static TestConnection Subscribe(RaftNodeProcess server)
     {
         var subscriber = new TestConnection(server.Endpoint.Port);
-        Assert.Equal("[subscribe, news, 1]", $"{subscriber.Ask("SUBSCRIBE news")}");
+        Assert.Equal("[subscribe, news, 1]", $"{subscriber.Execute("SUBSCRIBE news")}");
         return subscriber;
     }
 
     /// <summary>
     /// Isolates the leader, appends uncommitted entries to its log, and returns the new leader, whose entries will overwrite them.
     /// </summary>
-    private static async Task<RaftNodeProcess> ReplaceAsync(RaftGroupServers group, RaftNodeProcess leader)
+    private static async Task<RaftNodeProcess> DeposeAsync(RaftGroupServers group, RaftNodeProcess leader)
     {
         var others = await Task.WhenAll(group.Servers.Where(server => server != leader).Select(server => RaftGroupServers.InfoAsync(server, "raft_node_id")));
-        var agreed = await PersistedAsync(leader);
+        var committed = await PersistedAsync(leader);
 
         // Turn off replies, because the server doesn't propose further writes while an earlier reply is waiting for a commit.
         using var writer = new TestConnection(leader.Endpoint.Port);
         writer.Send(CommandRunner.Words("CLIENT REPLY OFF"));
-        Assert.Equal("OK", $"{await RaftGroupServers.AskAsync(leader, ["RAFT.DEBUG", "CUTOFF", .. others.Select(id => id!)])}");
+        Assert.Equal("OK", $"{await RaftGroupServers.SendAsync(leader, ["RAFT.DEBUG", "CUTOFF", .. others.Select(id => id!)])}");
         writer.SendAll(Enumerable.Repeat<IReadOnlyList<byte[]>>(["SET"u8.ToArray(), "lost"u8.ToArray(), new byte[EntryBytes]], Entries));
-        await Eventually.Is(async () => await PersistedAsync(leader) >= agreed + Entries);
+        await Eventually.Is(async () => await PersistedAsync(leader) >= committed + Entries);
 
         return await group.LeaderAsync(except: leader);
     }

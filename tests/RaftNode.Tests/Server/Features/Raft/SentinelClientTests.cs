@@ -7,15 +7,15 @@ namespace RaftNode.Tests.Server.Features.Raft;
 public sealed class SentinelClientTests
 {
     [Fact]
-    public async Task Who_has_subscribed_as_at_a_sentinel_is_told_of_the_next_leader_by_the_name_that_clients_have_for_the_group()
+    public async Task A_switch_master_subscriber_is_notified_under_the_service_name_that_clients_use()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         using var subscriber = new TestConnection(group.Servers.First(server => server != leader).Endpoint.Port);
-        subscriber.Ask("SENTINEL GET-MASTER-ADDR-BY-NAME cache");
-        subscriber.Ask("SUBSCRIBE +switch-master");
+        subscriber.Execute("SENTINEL GET-MASTER-ADDR-BY-NAME cache");
+        subscriber.Execute("SUBSCRIBE +switch-master");
 
-        await RaftGroupServers.AskAsync(leader, "RAFT.TRANSFER_LEADER");
+        await RaftGroupServers.SendAsync(leader, "RAFT.TRANSFER_LEADER");
 
         var next = await group.LeaderAsync();
         var change = $"{leader.Endpoint} {next.Endpoint}".Replace(':', ' ');
@@ -31,47 +31,47 @@ public sealed class SentinelClientTests
         await using var group = await InProcess.FormGroupAsync(1, "--cluster-service-name", setting);
         var leader = await group.LeaderAsync();
 
-        var masters = (await RaftGroupServers.AskAsync(leader, "SENTINEL", "MASTERS")).AsArray().Select(one => one.AsMap()).ToArray();
+        var masters = (await RaftGroupServers.SendAsync(leader, "SENTINEL", "MASTERS")).AsArray().Select(one => one.AsMap()).ToArray();
 
         Assert.Equal(names.Split(' '), masters.Select(master => master["name"].AsString()));
         Assert.All(masters, master => Assert.Equal($"{leader.Endpoint.Port}", master["port"].AsString()));
     }
 
     [Fact]
-    public async Task A_client_that_goes_on_writing_to_the_former_leader_is_sent_away_and_one_that_has_come_to_a_follower_stays()
+    public async Task A_former_leader_disconnects_its_existing_writers_but_not_new_clients()
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
-        using var served = new TestConnection(leader.Endpoint.Port);
-        Assert.Equal("OK", served.Ask("SET key value").AsString());
-        await RaftGroupServers.AskAsync(leader, "RAFT.TRANSFER_LEADER");
+        using var existingClient = new TestConnection(leader.Endpoint.Port);
+        Assert.Equal("OK", existingClient.Execute("SET key value").AsString());
+        await RaftGroupServers.SendAsync(leader, "RAFT.TRANSFER_LEADER");
         var next = await group.LeaderAsync();
-        using var visitor = new TestConnection(leader.Endpoint.Port);
-        Assert.Equal($"MOVED 12539 {next.Endpoint}", visitor.Ask("SET key value").AsString());
+        using var newClient = new TestConnection(leader.Endpoint.Port);
+        Assert.Equal($"MOVED 12539 {next.Endpoint}", newClient.Execute("SET key value").AsString());
 
-        var answers = await AskToTheEndAsync(served);
+        var batches = await WriteUntilClosedAsync(existingClient);
 
         // A pipeline must get either all of its replies or none, because a client can't know the outcome of a request without a reply.
         var moved = $"MOVED 12539 {next.Endpoint}";
-        Assert.Empty(answers[^1]);
-        Assert.All(answers.SkipLast(1), answer => Assert.Equal($"{moved}, {moved}, {moved}", answer));
+        Assert.Empty(batches[^1]);
+        Assert.All(batches.SkipLast(1), batch => Assert.Equal($"{moved}, {moved}, {moved}", batch));
 
-        Assert.Equal($"MOVED 12539 {next.Endpoint}", visitor.Ask("SET key value").AsString());
+        Assert.Equal($"MOVED 12539 {next.Endpoint}", newClient.Execute("SET key value").AsString());
     }
 
     /// <summary>Sends pipelines of three writes until the connection is closed, and returns the replies to each pipeline.</summary>
-    private static async Task<IReadOnlyList<string>> AskToTheEndAsync(TestConnection connection)
+    private static async Task<IReadOnlyList<string>> WriteUntilClosedAsync(TestConnection connection)
     {
-        var answers = new List<string>();
+        var batches = new List<string>();
         await Eventually.Is(() =>
         {
-            var answer = new List<string>();
+            var batch = new List<string>();
             try
             {
                 connection.SendAll(Enumerable.Repeat(CommandRunner.Words("SET key value"), 3));
                 for (var i = 0; i < 3; i++)
                 {
-                    answer.Add(connection.Receive().AsString());
+                    batch.Add(connection.Receive().AsString());
                 }
 
                 return false;
@@ -82,9 +82,9 @@ public sealed class SentinelClientTests
             }
             finally
             {
-                answers.Add(string.Join(", ", answer));
+                batches.Add(string.Join(", ", batch));
             }
         });
-        return answers;
+        return batches;
     }
 }

@@ -12,7 +12,7 @@ public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<
     private readonly IDatabase _database = client.Database;
 
     [Fact]
-    public void A_group_is_one_master_with_replicas()
+    public void A_group_appears_as_one_master_with_replicas()
     {
         var servers = client.Connection.GetServers();
 
@@ -21,7 +21,7 @@ public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<
     }
 
     [Fact]
-    public async Task Whoever_answers_a_read_has_the_last_write()
+    public async Task Reads_see_the_last_write_with_any_read_preference()
     {
         for (var i = 0; i < 50; i++)
         {
@@ -34,7 +34,7 @@ public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<
     }
 
     [Fact]
-    public async Task Keys_of_different_slots_are_written_and_read_at_once()
+    public async Task Multi_key_commands_work_across_slots()
     {
         RedisKey[] keys = ["a", "b", "c"];
 
@@ -49,7 +49,7 @@ public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_transaction_has_keys_of_different_slots()
+    public async Task A_transaction_can_use_keys_in_different_slots()
     {
         await _database.StringSetAsync("condition", "met");
         var transaction = _database.CreateTransaction();
@@ -64,16 +64,16 @@ public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<
     }
 
     [Fact]
-    public async Task The_next_leader_is_found_and_subscriptions_go_on()
+    public async Task The_client_discovers_the_new_leader_and_keeps_its_subscriptions()
     {
         var subscription = await client.Connection.GetSubscriber().SubscribeAsync(RedisChannel.Literal("news"));
-        var isTold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        client.Connection.ConfigurationChangedBroadcast += (_, _) => isTold.TrySetResult();
+        var notified = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        client.Connection.ConfigurationChangedBroadcast += (_, _) => notified.TrySetResult();
         var former = client.Master;
 
         Assert.Equal("OK", $"{await former.ExecuteAsync("RAFT.TRANSFER_LEADER")}");
 
-        await isTold.Task.WaitAsync(Eventually.DefaultDeadline);
+        await notified.Task.WaitAsync(Eventually.DefaultDeadline);
         await Eventually.Is(() => _database.StringSetAsync("key", "after"));
         await Eventually.Is(() => !client.Master.EndPoint.Equals(former.EndPoint));
         foreach (var preference in Preferences)

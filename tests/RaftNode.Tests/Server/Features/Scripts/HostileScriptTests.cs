@@ -18,7 +18,7 @@ public sealed class HostileScriptTests
     [InlineData("local a return a", " and a")]
     [InlineData("return 1", "+1")]
     [InlineData("return a", ".b")]
-    public async Task A_chain_that_is_too_long_is_refused(string start, string link)
+    public async Task An_overlong_expression_chain_is_rejected(string start, string link)
     {
         await using var server = await RaftNodeProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
@@ -30,7 +30,7 @@ public sealed class HostileScriptTests
     }
 
     [Fact]
-    public async Task A_result_that_has_itself_within_it_twice_is_refused()
+    public async Task A_result_that_references_itself_twice_is_rejected()
     {
         await using var server = await RaftNodeProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
@@ -42,7 +42,7 @@ public sealed class HostileScriptTests
     }
 
     [Fact]
-    public async Task Libraries_have_room_for_so_many_bytes_together()
+    public async Task The_total_size_of_libraries_is_limited()
     {
         await using var server = await RaftNodeProcess.StartAsync();
         await using var connection = await ConnectAsync(server);

@@ -19,15 +19,15 @@ public sealed class ScriptLimitTests
     [InlineData("return string.rep('x',1e10)", "string length overflow")]
     [InlineData("local t={} t[1]=t return cjson.encode(t)", "excessive depth")]
     [InlineData("return cjson.decode(string.rep('[',1e6))", "too many nested data structures")]
-    public void A_script_that_takes_too_much_is_ended(string script, string problem)
+    public void A_script_that_exceeds_a_limit_is_aborted(string script, string error)
     {
         // Use a long time limit for scripts that should fail for another reason, so that a busy machine doesn't time them out first.
-        using var server = new InProcessServer([$"busy-reply-threshold {(problem == TooLong ? 500 : 60_000)}"]);
+        using var server = new InProcessServer([$"busy-reply-threshold {(error == TooLong ? 500 : 60_000)}"]);
         using var connection = server.Connect();
 
-        var reply = connection.Ask($"EVAL \"{script}\" 0");
+        var reply = connection.Execute($"EVAL \"{script}\" 0");
 
-        Assert.Contains(problem, reply.ToString(), StringComparison.Ordinal);
-        Assert.Equal("3", connection.Ask("EVAL \"return redis.call('incrby','n',3)\" 0").ToString());
+        Assert.Contains(error, reply.ToString(), StringComparison.Ordinal);
+        Assert.Equal("3", connection.Execute("EVAL \"return redis.call('incrby','n',3)\" 0").ToString());
     }
 }

@@ -10,22 +10,22 @@ public sealed class ShebangTests
     [InlineData("#!lua flags=no-writes\r\nreturn 42\r\n")]
     [InlineData("#!lua\tflags=no-writes,allow-oom \nreturn 42")]
     [InlineData("#!lua flags='no-writes'\nreturn 42")]
-    public void A_shebang_may_have_any_blanks_and_quotes_and_is_hidden_from_older_members_then(string script)
+    public void A_shebang_with_any_whitespace_or_quotes_runs_and_is_hidden_from_older_nodes(string script)
     {
         using var server = new InProcessServer();
         using var client = server.Connect();
         var text = Encoding.ASCII.GetBytes(script);
 
-        Assert.Equal("42", client.Ask([[.. "EVAL"u8], text, [.. "0"u8]]).ToString());
-        Assert.Equal("!" + script, Encoding.ASCII.GetString(StoredScript.Of(text)));
-        Assert.Equal(text, StoredScript.TextOf(StoredScript.Of(text)));
+        Assert.Equal("42", client.Execute([[.. "EVAL"u8], text, [.. "0"u8]]).ToString());
+        Assert.Equal("!" + script, Encoding.ASCII.GetString(StoredScript.Encode(text)));
+        Assert.Equal(text, StoredScript.Decode(StoredScript.Encode(text)));
     }
 
     [Theory]
     [InlineData("return 'a'\r\n")]
     [InlineData("#!lua flags=no-writes\nreturn 'a'\r\n")]
-    public void A_script_that_older_members_can_run_is_stored_as_it_is(string script) =>
-        Assert.Equal(script, Encoding.ASCII.GetString(StoredScript.Of(Encoding.ASCII.GetBytes(script))));
+    public void A_script_that_older_nodes_can_run_is_stored_unchanged(string script) =>
+        Assert.Equal(script, Encoding.ASCII.GetString(StoredScript.Encode(Encoding.ASCII.GetBytes(script))));
 
     [Theory]
     [InlineData(@"EVAL ""\xef\xbb\xbfreturn 1"" 0", "byte order mark")]
@@ -41,6 +41,6 @@ public sealed class ShebangTests
         using var server = new InProcessServer();
         using var client = server.Connect();
 
-        Assert.Contains(cause, client.Ask(request).ToString(), StringComparison.Ordinal);
+        Assert.Contains(cause, client.Execute(request).ToString(), StringComparison.Ordinal);
     }
 }

@@ -25,9 +25,9 @@ public sealed class OutgoingTlsTests : IDisposable
             Engine(portable), [.. _certificates.Settings, "--raft.import-tls", "yes", "--tls-expected-peer-name", "group.example"]);
         await group.FormAsync();
 
-        Assert.Equal("OK", await AskTextAsync(node, "REPLICAOF", "localhost", $"{router.Endpoint.Port}"));
+        Assert.Equal("OK", await SendForTextAsync(node, "REPLICAOF", "localhost", $"{router.Endpoint.Port}"));
 
-        await Eventually.Is(async () => await AskTextAsync(node, "GET", "key") == "value");
+        await Eventually.Is(async () => await SendForTextAsync(node, "GET", "key") == "value");
         Assert.Equal(0, router.Rejected);
     }
 
@@ -40,11 +40,11 @@ public sealed class OutgoingTlsTests : IDisposable
         await using var replica = await InProcess.StartAsync(
             [.. _certificates.Settings, "--tls-replication", "yes", "--tls-expected-peer-name", "other.example"]);
 
-        await AskAsync(replica, "REPLICAOF", "localhost", $"{router.Endpoint.Port}");
-        await Eventually.Is(async () => (await AskTextAsync(replica, "INFO", "replication")).Contains("tls-expected-peer-name"));
-        await AskAsync(replica, "CONFIG", "SET", "tls-expected-peer-name", "127.0.0.1");
+        await SendAsync(replica, "REPLICAOF", "localhost", $"{router.Endpoint.Port}");
+        await Eventually.Is(async () => (await SendForTextAsync(replica, "INFO", "replication")).Contains("tls-expected-peer-name"));
+        await SendAsync(replica, "CONFIG", "SET", "tls-expected-peer-name", "127.0.0.1");
 
-        await Eventually.Is(async () => await AskTextAsync(replica, "GET", "key") == "value");
+        await Eventually.Is(async () => await SendForTextAsync(replica, "GET", "key") == "value");
         Assert.Equal(0, router.Rejected);
     }
 
@@ -60,16 +60,16 @@ public sealed class OutgoingTlsTests : IDisposable
             await group.AddServerAsync(
                 Engine(node),
                 [
-                    .. _certificates.Settings, .. InProcess.Steady, "--tls-cluster", "yes", "--raft.follower-proxy", "yes",
+                    .. _certificates.Settings, .. InProcess.LongElectionTimeout, "--tls-cluster", "yes", "--raft.follower-proxy", "yes",
                     "--tls-port", $"{ports[node]}", "--raft.client-addr", $"{routers[node].Endpoint}",
                     "--raft.port", $"{ports[node + 2]}", "--raft.addr", $"{routers[node + 2].Endpoint}",
                 ]);
         }
 
-        Assert.StartsWith("OK", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT"));
-        Assert.StartsWith("OK", await AskTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{client0.Endpoint}"));
+        Assert.StartsWith("OK", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT"));
+        Assert.StartsWith("OK", await SendForTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{client0.Endpoint}"));
         var afterJoin = client0.Routed;
-        await Eventually.Is(async () => await AskTextAsync(group.Servers[1], "SET", "key", "value") == "OK");
+        await Eventually.Is(async () => await SendForTextAsync(group.Servers[1], "SET", "key", "value") == "OK");
 
         await Eventually.Is(() => peer0.Routed > 0 && peer1.Routed > 0);
         Assert.True(client0.Routed > afterJoin);
@@ -81,7 +81,7 @@ public sealed class OutgoingTlsTests : IDisposable
     private async Task<RaftNodeProcess> StartMasterAsync(int tlsPort)
     {
         var master = await InProcess.StartAsync([.. _certificates.Settings, "--tls-port", $"{tlsPort}", "--repl-diskless-sync-delay", "0"]);
-        await AskAsync(master, "SET", "key", "value");
+        await SendAsync(master, "SET", "key", "value");
         return master;
     }
 }

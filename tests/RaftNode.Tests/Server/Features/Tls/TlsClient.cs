@@ -11,7 +11,7 @@ namespace RaftNode.Tests.Server.Features.Tls;
 /// </summary>
 internal sealed class TlsClient(SslStream stream) : IDisposable
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan IoTimeout = TimeSpan.FromSeconds(30);
 
     private readonly StreamReader _reader = new(stream, Encoding.Latin1);
 
@@ -27,11 +27,11 @@ internal sealed class TlsClient(SslStream stream) : IDisposable
             AllowTlsResume = false,
             EnabledSslProtocols = protocols,
             CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
-            RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null,
+            RemoteCertificateValidationCallback = (_, presented, _, _) => presented is not null,
             ClientCertificateContext = certificate is var (file, key)
                 ? SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file, key), null, offline: true)
                 : null,
-        }).WaitAsync(Deadline);
+        }).WaitAsync(IoTimeout);
         return new TlsClient(stream);
     }
 
@@ -42,22 +42,22 @@ internal sealed class TlsClient(SslStream stream) : IDisposable
         try
         {
             using var client = await ConnectAsync(port, certificate, protocols);
-            return await client.AskAsync("PING") == "+PONG" ? client.Subject : null;
+            return await client.ExecuteAsync("PING") == "+PONG" ? client.Subject : null;
         }
-        catch (Exception problem) when (problem is IOException or AuthenticationException or SocketException)
+        catch (Exception error) when (error is IOException or AuthenticationException or SocketException)
         {
             return null;
         }
     }
 
-    public Task SendAsync(string text) => stream.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask().WaitAsync(Deadline);
+    public Task SendAsync(string text) => stream.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask().WaitAsync(IoTimeout);
 
-    public Task<string?> LineAsync() => _reader.ReadLineAsync().WaitAsync(Deadline);
+    public Task<string?> ReadLineAsync() => _reader.ReadLineAsync().WaitAsync(IoTimeout);
 
-    public async Task<string?> AskAsync(string command)
+    public async Task<string?> ExecuteAsync(string command)
     {
         await SendAsync(command + "\r\n");
-        return await LineAsync();
+        return await ReadLineAsync();
     }
 
     public void Dispose() => _reader.Dispose();

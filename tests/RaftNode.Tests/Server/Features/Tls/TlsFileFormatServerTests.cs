@@ -15,7 +15,7 @@ public sealed class TlsFileFormatServerTests
     {
         using Certificates own = new(), serversOnly = new();
         var folder = Path.GetDirectoryName(own.ServerFile)!;
-        var (client, stranger) = (own.Issue("client", "client"), serversOnly.Issue("stranger", "stranger"));
+        var (client, untrusted) = (own.Issue("client", "client"), serversOnly.Issue("stranger", "stranger"));
         await ExportAsync("server");
         await Tool.RunAsync(
             "sh",
@@ -34,8 +34,8 @@ public sealed class TlsFileFormatServerTests
             ]);
 
         Assert.Equal("CN=server", await TlsClient.ProbeAsync(port, client));
-        Assert.Null(await TlsClient.ProbeAsync(port, stranger));
-        await Eventually.Is(() => File.ReadAllText(Path.Combine(server.Folder, "log")).Contains("it links to gone"));
+        Assert.Null(await TlsClient.ProbeAsync(port, untrusted));
+        await Eventually.Is(() => File.ReadAllText(Path.Combine(server.DataDirectory, "log")).Contains("it links to gone"));
 
         own.Issue("renewed", "localhost");
         await ExportAsync("renewed");

@@ -12,11 +12,11 @@ namespace RaftNode.Tests.Server.Features.Tls;
 public sealed class TlsHandshakesTests
 {
     [Fact]
-    public void Silent_connections_are_limited_in_number_and_time_and_each_cause_is_logged_once()
+    public void Stalled_handshakes_are_limited_in_number_and_duration_and_each_cause_is_logged_once()
     {
         using var logs = new RecordedLogs();
         using var poller = new TlsPoller(new SelectPoller());
-        using var listener = ListeningSocket.OfTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 8);
+        using var listener = ListeningSocket.CreateTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 8);
         using var handshakes = new TlsHandshakes(poller, new ServerSettings { MaxClients = 130 }, logs.CreateLogger(""));
         listener.Blocking = true;
         var (clients, accepted) = (new List<TcpClient>(), new List<Socket>());
@@ -27,9 +27,9 @@ public sealed class TlsHandshakesTests
             handshakes.Begin(new PortableSocket(accepted[i], path: null), now: 0);
         }
 
-        handshakes.CloseLate(TlsHandshakes.TimeoutMilliseconds - 1);
+        handshakes.CloseTimedOut(TlsHandshakes.TimeoutMilliseconds - 1);
         Assert.Equal(accepted[..2], accepted.Where(socket => socket.SafeHandle.IsClosed));
-        handshakes.CloseLate(TlsHandshakes.TimeoutMilliseconds);
+        handshakes.CloseTimedOut(TlsHandshakes.TimeoutMilliseconds);
 
         Assert.All(accepted, socket => Assert.True(socket.SafeHandle.IsClosed));
         Assert.Collection(

@@ -41,9 +41,9 @@ public sealed class PortableTlsServerTests(PortableTlsServer server) : TlsServer
 
 public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
 {
-    private const string Served = "CN=server";
+    private const string ServerSubject = "CN=server";
 
-    private readonly (string, string) _own = server.Certificates.Issue("client", "client");
+    private readonly (string, string) _clientCertificate = server.Certificates.Issue("client", "client");
 
     public async Task InitializeAsync() => Assert.Equal("OK", await SetAsync(
         [.. server.Certificates.Settings.Select(word => word.TrimStart('-')), "tls-port", $"{server.Port}", "tls-auth-clients", "yes",
@@ -52,9 +52,9 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [Fact]
-    public async Task Long_values_and_pipelines_arrive_whole_though_the_client_reads_late()
+    public async Task Large_values_and_pipelines_arrive_intact_when_the_client_reads_late()
     {
-        using var client = await TlsClient.ConnectAsync(server.Port, _own);
+        using var client = await TlsClient.ConnectAsync(server.Port, _clientCertificate);
         var values = ((int[])[1, 16_340, 16_384, 40_000, 65_536, 3_000_000]).Select(length => new Random(length).GetHexString(length));
         foreach (var value in values)
         {
@@ -65,80 +65,80 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
 
         foreach (var value in values)
         {
-            Assert.Equal("+OK", await client.LineAsync());
+            Assert.Equal("+OK", await client.ReadLineAsync());
             for (var i = 0; i < 3; i++)
             {
-                Assert.Equal(($"${value.Length}", value), (await client.LineAsync(), await client.LineAsync()));
+                Assert.Equal(($"${value.Length}", value), (await client.ReadLineAsync(), await client.ReadLineAsync()));
             }
         }
 
         for (var i = 0; i < 9000; i++)
         {
-            Assert.Equal("+PONG", await client.LineAsync());
+            Assert.Equal("+PONG", await client.ReadLineAsync());
         }
 
-        Assert.Equal(("+OK", null), (await client.LineAsync(), await client.LineAsync()));
+        Assert.Equal(("+OK", null), (await client.ReadLineAsync(), await client.ReadLineAsync()));
     }
 
     [Fact]
-    public async Task Many_clients_connect_at_once_beside_a_handshake_that_never_ends()
+    public async Task A_stalled_handshake_does_not_block_other_clients()
     {
-        await using var silent = await TextClient.ConnectAsync(new RedisEndpoint("127.0.0.1", server.Port));
-        await silent.SendAsync("\u0016\u0003");
+        await using var stalled = await TextClient.ConnectAsync(new RedisEndpoint("127.0.0.1", server.Port));
+        await stalled.SendAsync("\u0016\u0003");
 
-        var subjects = await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => TlsClient.ProbeAsync(server.Port, _own)));
+        var subjects = await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => TlsClient.ProbeAsync(server.Port, _clientCertificate)));
 
-        Assert.All(subjects, subject => Assert.Equal(Served, subject));
+        Assert.All(subjects, subject => Assert.Equal(ServerSubject, subject));
     }
 
     [Fact]
-    public async Task A_missing_expired_or_foreign_certificate_is_refused_with_its_cause()
+    public async Task A_missing_expired_or_untrusted_certificate_is_rejected_with_the_cause()
     {
         using var foreign = new Certificates();
 
         Assert.Null(await TlsClient.ProbeAsync(server.Port));
-        await LogsAsync("the peer did not present a certificate");
+        await WaitForLogAsync("the peer did not present a certificate");
         Assert.Null(await TlsClient.ProbeAsync(server.Port, foreign.Issue("client", "client")));
-        await LogsAsync("its certificate could not be verified against tls-ca-cert-file");
+        await WaitForLogAsync("its certificate could not be verified against tls-ca-cert-file");
         Assert.Null(await TlsClient.ProbeAsync(server.Port, server.Certificates.Issue("old", "client", hasExpired: true)));
-        await LogsAsync("certificate has expired");
+        await WaitForLogAsync("certificate has expired");
     }
 
     [Fact]
-    public async Task An_optional_certificate_may_be_missing_but_not_wrong()
+    public async Task An_optional_client_certificate_may_be_missing_but_not_invalid()
     {
         await SetAsync("tls-auth-clients", "optional");
 
-        Assert.Equal(Served, await TlsClient.ProbeAsync(server.Port));
+        Assert.Equal(ServerSubject, await TlsClient.ProbeAsync(server.Port));
         Assert.Null(await TlsClient.ProbeAsync(server.Port, server.Certificates.Issue("old", "client", hasExpired: true)));
     }
 
     [Fact]
-    public async Task A_client_at_the_port_of_the_other_kind_is_refused_with_the_cause()
+    public async Task Plaintext_on_the_TLS_port_and_TLS_on_the_plaintext_port_are_rejected_with_the_cause()
     {
-        await using var clear = await TextClient.ConnectAsync(new RedisEndpoint("127.0.0.1", server.Port));
+        await using var plaintext = await TextClient.ConnectAsync(new RedisEndpoint("127.0.0.1", server.Port));
 
-        Assert.Null(await clear.AskAsync("PING"));
-        await LogsAsync("the peer is not using TLS");
+        Assert.Null(await plaintext.ExecuteAsync("PING"));
+        await WaitForLogAsync("the peer is not using TLS");
         Assert.Null(await TlsClient.ProbeAsync(server.Process.Endpoint.Port));
-        await LogsAsync("TLS clients must connect to tls-port");
+        await WaitForLogAsync("TLS clients must connect to tls-port");
     }
 
     [Fact]
-    public async Task Only_the_configured_versions_are_spoken()
+    public async Task Only_the_configured_TLS_versions_are_accepted()
     {
-        Assert.Equal(Served, await TlsClient.ProbeAsync(server.Port, _own, SslProtocols.Tls12));
+        Assert.Equal(ServerSubject, await TlsClient.ProbeAsync(server.Port, _clientCertificate, SslProtocols.Tls12));
 
         await SetAsync("tls-protocols", "tlsv1.3");
 
-        Assert.Null(await TlsClient.ProbeAsync(server.Port, _own, SslProtocols.Tls12));
-        await LogsAsync("no TLS version in common (tls-protocols)");
+        Assert.Null(await TlsClient.ProbeAsync(server.Port, _clientCertificate, SslProtocols.Tls12));
+        await WaitForLogAsync("no TLS version in common (tls-protocols)");
     }
 
     [Fact]
-    public async Task Config_set_changes_all_or_nothing_and_open_connections_stay()
+    public async Task Config_set_is_atomic_and_keeps_open_connections()
     {
-        using var earlier = await TlsClient.ConnectAsync(server.Port, _own);
+        using var earlier = await TlsClient.ConnectAsync(server.Port, _clientCertificate);
         var ((file, key), port) = (server.Certificates.Issue("next", "127.0.0.1"), FreePorts.Next());
         string[] change = ["tls-cert-file", file, "tls-port", $"{port}", "tls-key-file", key];
 
@@ -147,48 +147,48 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
         Assert.Contains("tls-protocols must be", await SetAsync("tls-protocols", "SSLv2"));
         Assert.Contains("configuration. tls-ciphers ", await SetAsync("tls-ciphers", "none-such"));
         Assert.Contains("Unable to listen", await SetAsync([.. change, "port", $"{server.HttpPort}"]));
-        Assert.Equal(Served, await TlsClient.ProbeAsync(server.Port, _own));
+        Assert.Equal(ServerSubject, await TlsClient.ProbeAsync(server.Port, _clientCertificate));
 
         Assert.Equal("OK", await SetAsync([.. change, "bind", "127.0.0.1"]));
-        Assert.Equal("CN=next", await TlsClient.ProbeAsync(port, _own));
-        Assert.Null(await TlsClient.ProbeAsync(server.Port, _own));
-        Assert.Equal("+PONG", await earlier.AskAsync("PING"));
+        Assert.Equal("CN=next", await TlsClient.ProbeAsync(port, _clientCertificate));
+        Assert.Null(await TlsClient.ProbeAsync(server.Port, _clientCertificate));
+        Assert.Equal("+PONG", await earlier.ExecuteAsync("PING"));
     }
 
     [Fact]
-    public async Task Changed_files_are_taken_once_they_match()
+    public async Task Changed_certificate_and_key_files_are_loaded_once_they_match()
     {
         var (used, renewed) = (server.Certificates.Issue("used", "127.0.0.1"), server.Certificates.Issue("renewed", "127.0.0.1"));
         await SetAsync("tls-cert-file", used.File, "tls-key-file", used.KeyFile);
 
         File.Move(renewed.File, used.File, overwrite: true);
-        await LogsAsync("used.key does not match");
-        Assert.Equal("CN=used", await TlsClient.ProbeAsync(server.Port, _own));
+        await WaitForLogAsync("used.key does not match");
+        Assert.Equal("CN=used", await TlsClient.ProbeAsync(server.Port, _clientCertificate));
         File.Move(renewed.KeyFile, used.KeyFile, overwrite: true);
-        await LogsAsync("CN=renewed");
+        await WaitForLogAsync("CN=renewed");
 
-        Assert.Equal("CN=renewed", await TlsClient.ProbeAsync(server.Port, _own));
+        Assert.Equal("CN=renewed", await TlsClient.ProbeAsync(server.Port, _clientCertificate));
     }
 
     [Theory]
     [InlineData("/health")]
     [InlineData("/metrics")]
-    public async Task Https_needs_no_certificate_of_the_client(string path)
+    public async Task Https_does_not_require_a_client_certificate(string path)
     {
         using var client = await TlsClient.ConnectAsync(server.HttpPort);
 
-        Assert.StartsWith("HTTP/1.1 ", await client.AskAsync($"GET {path} HTTP/1.1\r\n"));
+        Assert.StartsWith("HTTP/1.1 ", await client.ExecuteAsync($"GET {path} HTTP/1.1\r\n"));
     }
 
     [Fact]
-    public async Task The_health_check_reaches_a_server_without_a_clear_port()
+    public async Task The_health_check_works_without_a_plaintext_port()
     {
         var setup = ServerSetup.Read(CommandLine.Read([.. server.Certificates.Settings, "--port", "0", "--tls-port", $"{server.Port}"]));
 
         await Eventually.Is(() => HealthCheck.Run(setup.Configuration, TextWriter.Null) == 0);
     }
 
-    private Task<string> SetAsync(params string[] words) => RaftGroupServers.AskTextAsync(server.Process, ["CONFIG", "SET", .. words]);
+    private Task<string> SetAsync(params string[] words) => RaftGroupServers.SendForTextAsync(server.Process, ["CONFIG", "SET", .. words]);
 
-    private Task LogsAsync(string text) => Eventually.Is(() => File.ReadAllText(Path.Combine(server.Process.Folder, "log")).Contains(text));
+    private Task WaitForLogAsync(string text) => Eventually.Is(() => File.ReadAllText(Path.Combine(server.Process.DataDirectory, "log")).Contains(text));
 }

@@ -5,7 +5,7 @@ namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 /// <summary>The base class for tests that run against both Microsoft's HybridCache and RedisLib's implementation.</summary>
 /// <remarks>
 /// HybridCache9.Tests and HybridCache11.Tests compile this directory against their own versions of Microsoft's packages. Tests that check
-/// <see cref="IsOurs"/> cover the differences listed in docs/reference/aspnet.md.
+/// <see cref="IsRedisLib"/> cover the differences listed in docs/reference/aspnet.md.
 /// </remarks>
 public abstract class ContractSuite(Implementation implementation) : IAsyncLifetime
 {
@@ -13,7 +13,7 @@ public abstract class ContractSuite(Implementation implementation) : IAsyncLifet
 
     internal Deployment Deployment { get; private set; } = null!;
 
-    protected bool IsOurs => implementation == Implementation.RedisLib;
+    protected bool IsRedisLib => implementation == Implementation.RedisLib;
 
     protected HybridCache First => Deployment.First;
 

@@ -56,7 +56,7 @@ internal sealed class Deployment : IAsyncDisposable
             builder.Configuration["ConnectionStrings:cache"] = $"{_redis.Endpoint}";
             builder.Configuration["CACHE_MODE"] = "master-replica";
             builder.Configuration["Redis:OperationTimeout"] = builder.Configuration["Redis:CommandTimeout"] = $"{OperationTimeout}";
-            builder.Services.Configure<OptionalCallOptions>(options => options.Timeout = OptionalCallTimeout ?? options.Timeout);
+            builder.Services.Configure<CircuitBreakerOptions>(options => options.Timeout = OptionalCallTimeout ?? options.Timeout);
             builder.AddRedisHybridCache("cache");
         }
 
@@ -68,10 +68,10 @@ internal sealed class Deployment : IAsyncDisposable
     public void AgeLocalEntries(TimeSpan time) => _clock.UtcNow += time;
 
     /// <summary>Returns the TTL of an entry in the distributed cache, rounded to whole minutes.</summary>
-    public async Task<double> SharedMinutesAsync(string key) =>
-        Math.Round((_redis is null ? _secondLevel.Lives[key] : await TimeToLiveAsync($"hybrid:{key}")).TotalMinutes);
+    public async Task<double> GetTtlMinutesAsync(string key) =>
+        Math.Round((_redis is null ? _secondLevel.Ttls[key] : await GetTtlAsync($"hybrid:{key}")).TotalMinutes);
 
-    public async Task<TimeSpan> TimeToLiveAsync(string redisKey)
+    public async Task<TimeSpan> GetTtlAsync(string redisKey)
     {
         var connection = _hosts[0].Services.GetRequiredKeyedService<IRedisConnection>("cache");
         return TimeSpan.FromSeconds((await connection.ExecuteAsync(RedisCommand.Create("TTL", redisKey))).AsInt64());
@@ -104,7 +104,7 @@ internal sealed class Deployment : IAsyncDisposable
     {
         public bool IsDown { get; set; }
 
-        public Dictionary<string, TimeSpan> Lives { get; } = [];
+        public Dictionary<string, TimeSpan> Ttls { get; } = [];
 
         private MemoryDistributedCache Store
         {
@@ -118,9 +118,9 @@ internal sealed class Deployment : IAsyncDisposable
         public void Set(string key, byte[] value, DistributedCacheEntryOptions options)
         {
             Store.Set(key, value, options);
-            lock (Lives)
+            lock (Ttls)
             {
-                Lives[key] = options.AbsoluteExpirationRelativeToNow ?? TimeSpan.MaxValue;
+                Ttls[key] = options.AbsoluteExpirationRelativeToNow ?? TimeSpan.MaxValue;
             }
         }
 

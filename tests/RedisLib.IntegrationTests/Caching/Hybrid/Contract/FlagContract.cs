@@ -101,7 +101,7 @@ public abstract class FlagContract(Implementation implementation) : ContractSuit
     [InlineData(null, 60, 60)]
     [InlineData(60, 10, 10)]
     [InlineData(10, 60, 10)]
-    public async Task A_local_entry_expires_at_its_local_time(int? minutes, int? localMinutes, int expected)
+    public async Task A_local_entry_expires_at_its_local_expiration(int? minutes, int? localMinutes, int expected)
     {
         await First.SetAsync(Key, "value", new()
         {
@@ -177,7 +177,7 @@ public abstract class FlagContract(Implementation implementation) : ContractSuit
     }
 
     [Fact]
-    public async Task Only_ours_discards_a_factory_value_that_a_newer_value_has_overtaken()
+    public async Task Only_RedisLib_discards_a_factory_value_if_a_newer_value_was_set()
     {
         var (slow, result) = await First.BeginAsync(Key);
         await First.SetAsync(Key, "new");
@@ -185,25 +185,25 @@ public abstract class FlagContract(Implementation implementation) : ContractSuit
         result.SetResult("old");
         await slow;
 
-        Assert.Equal(IsOurs ? "new" : "old", await First.PeekAsync(Key));
+        Assert.Equal(IsRedisLib ? "new" : "old", await First.PeekAsync(Key));
     }
 
     [Fact]
-    public async Task Only_ours_sets_a_value_despite_DisableUnderlyingData()
+    public async Task Only_RedisLib_sets_a_value_despite_DisableUnderlyingData()
     {
         await First.SetAsync(Key, "value", new() { Flags = DisableUnderlyingData });
 
-        Assert.Equal(IsOurs ? "value" : null, await First.PeekAsync(Key));
+        Assert.Equal(IsRedisLib ? "value" : null, await First.PeekAsync(Key));
     }
 
     [Fact]
-    public async Task Only_ours_accepts_control_characters_in_keys_and_blank_tags()
+    public async Task Only_RedisLib_accepts_control_characters_in_keys_and_blank_tags()
     {
         await First.GetAsync("a\n", "value");
         var failure = await Record.ExceptionAsync(async () => await First.SetAsync(Key, "value", tags: [" "]));
 
-        Assert.Equal(IsOurs ? "value" : null, await First.PeekAsync("a\n"));
-        Assert.Equal(IsOurs, failure is null);
+        Assert.Equal(IsRedisLib ? "value" : null, await First.PeekAsync("a\n"));
+        Assert.Equal(IsRedisLib, failure is null);
     }
 }
 

@@ -27,7 +27,7 @@ public abstract class OutageContract(Implementation implementation) : ContractSu
     }
 
     [Fact]
-    public async Task With_any_flags_the_factory_runs_and_only_ours_keeps_no_value_that_was_meant_to_be_shared()
+    public async Task The_factory_runs_during_an_outage_and_only_RedisLib_does_not_cache_shared_values_locally()
     {
         await StartWithoutSecondLevelAsync();
 
@@ -35,7 +35,7 @@ public abstract class OutageContract(Implementation implementation) : ContractSu
         {
             var key = $"{flags}";
             var computes = !flags.HasFlag(DisableUnderlyingData);
-            var isKept = (flags & DisableLocalCache) == None && (!IsOurs || flags.HasFlag(DisableDistributedCacheWrite));
+            var isKept = (flags & DisableLocalCache) == None && (!IsRedisLib || flags.HasFlag(DisableDistributedCacheWrite));
 
             Assert.Equal((key, computes ? "first" : null), (key, await First.GetAsync(key, "first", flags)));
             Assert.Equal((key, !computes ? null : isKept ? "first" : "second"), (key, await First.GetAsync(key, "second", flags)));
@@ -59,13 +59,13 @@ public abstract class OutageContract(Implementation implementation) : ContractSu
     }
 
     [Fact]
-    public async Task Only_ours_throws_when_it_cannot_share_a_set_value()
+    public async Task Only_RedisLib_throws_if_SetAsync_cannot_reach_the_distributed_cache()
     {
         await StartWithoutSecondLevelAsync();
 
         var failure = await Record.ExceptionAsync(async () => await First.SetAsync(Key, "value"));
 
-        Assert.Equal(IsOurs ? typeof(RedisUnavailableException) : null, failure?.GetType());
+        Assert.Equal(IsRedisLib ? typeof(RedisUnavailableException) : null, failure?.GetType());
     }
 
     private Task StartWithoutSecondLevelAsync()

@@ -104,7 +104,7 @@ public abstract class ValueContract(Implementation implementation) : ContractSui
     }
 
     [Fact]
-    public async Task The_serializer_of_a_type_wins_over_factories_and_the_last_factory_over_earlier_ones()
+    public async Task A_typed_serializer_takes_precedence_over_factories_and_the_last_factory_wins()
     {
         var factories = Deployment.Start(hybrid => hybrid.AddSerializerFactory(new Marker("a")).AddSerializerFactory(new Marker("b")));
         var typed = Deployment.Start(hybrid => hybrid.AddSerializer<Rule>(new Marker("c")).AddSerializerFactory(new Marker("d")));
@@ -142,25 +142,25 @@ public abstract class ValueContract(Implementation implementation) : ContractSui
     [Theory]
     [InlineData(None)]
     [InlineData(DisableDistributedCache)]
-    public async Task An_oversized_value_is_not_shared_and_only_ours_drops_it_when_it_was_meant_to_be(HybridCacheEntryFlags flags)
+    public async Task An_oversized_value_is_not_shared_and_RedisLib_caches_it_only_if_it_is_local_only(HybridCacheEntryFlags flags)
     {
         var cache = Deployment.Start(hybrid => hybrid.Services.Configure<HybridCacheOptions>(options => options.MaximumPayloadBytes = 3));
 
         Assert.Equal("long", await cache.GetAsync(Key, "long", flags));
 
         Assert.Null(await First.PeekAsync(Key));
-        Assert.Equal(IsOurs && flags == None ? null : "long", await cache.PeekAsync(Key));
+        Assert.Equal(IsRedisLib && flags == None ? null : "long", await cache.PeekAsync(Key));
     }
 
     [Fact]
-    public async Task Only_ours_returns_the_factory_value_when_a_serializer_fails()
+    public async Task Only_RedisLib_returns_the_factory_value_when_a_serializer_fails()
     {
         await First.SetAsync("text", "not JSON");
 
         var writing = await Record.ExceptionAsync(() => First.GetAsync(Key, typeof(int)));
         var reading = await Record.ExceptionAsync(() => Second.GetAsync("text", new Rule(1)));
 
-        Assert.Equal((IsOurs, IsOurs), (writing is null, reading is null));
+        Assert.Equal((IsRedisLib, IsRedisLib), (writing is null, reading is null));
     }
 
     [ImmutableObject(immutable: true)]

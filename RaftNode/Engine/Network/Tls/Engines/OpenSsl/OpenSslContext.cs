@@ -26,7 +26,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
 
     private const int ModeNoAutomaticChain = 0x8;
     private const int ModeReleaseBuffers = 0x10;
-    private const int CacheOfServer = 0x2;
+    private const int ServerCacheMode = 0x2;
     private const int ChainWithoutRoot = 0x2;
     private const int ChainMayBeIncomplete = 0x8;
 
@@ -86,7 +86,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
 
     private void SetSessions(TlsSettings settings)
     {
-        SSL_CTX_ctrl(handle, SetCacheMode, settings.CachesSessions ? CacheOfServer : 0, 0);
+        SSL_CTX_ctrl(handle, SetCacheMode, settings.CachesSessions ? ServerCacheMode : 0, 0);
         SSL_CTX_ctrl(handle, SetCacheSize, settings.SessionCacheSize, 0);
         SSL_CTX_set_timeout(handle, settings.SessionSeconds);
         SSL_CTX_set_options(handle, settings.CachesSessions ? 0 : NoTickets);
@@ -113,7 +113,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
             if (parameters == 0 || SSL_CTX_set0_tmp_dh_pkey(handle, parameters) == 0)
             {
                 EVP_PKEY_free(parameters);
-                throw file.Problem($"does not contain valid DH parameters: {TakeError()}");
+                throw file.CreateException($"does not contain valid DH parameters: {TakeError()}");
             }
         }
     }

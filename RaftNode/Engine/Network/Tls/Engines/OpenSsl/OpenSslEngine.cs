@@ -33,11 +33,11 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
     /// Indicates whether the last OpenSSL call needed more input. This avoids <c>SSL_get_error</c>, which requires clearing the error queue
     /// before every call.
     /// </summary>
-    private bool _isStarved;
+    private bool _needsInput;
     private bool _isWithinRecord;
 
     public OpenSslEngine(
-        OpenSslContext context, TlsRole role, string serverName, ClientCertificates demand, ByteQueue input, ByteQueue output)
+        OpenSslContext context, TlsRole role, string serverName, ClientCertificates certificateMode, ByteQueue input, ByteQueue output)
     {
         (_input, _output, _ssl) = (input, output, SSL_new(context));
         var bio = _ssl == 0 ? 0 : BIO_new(QueueMethod);
@@ -50,9 +50,9 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
         _self = new(this);
         BIO_set_data(bio, GCHandle<OpenSslEngine>.ToIntPtr(_self));
         SSL_set_bio(_ssl, bio, bio);
-        if (demand != ClientCertificates.NotAsked)
+        if (certificateMode != ClientCertificates.NotRequested)
         {
-            SSL_set_verify(_ssl, VerifyPeer | (demand == ClientCertificates.Required ? FailWithoutCertificate : 0), 0);
+            SSL_set_verify(_ssl, VerifyPeer | (certificateMode == ClientCertificates.Required ? FailWithoutCertificate : 0), 0);
         }
 
         if (serverName.Length > 0 && SSL_ctrl(_ssl, SetServerName, HostNameType, serverName) == 0)
@@ -70,7 +70,7 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
         // Scope sessions by role, so that a session can't be resumed on a port with stricter certificate requirements.
         _ = SSL_set_session_id_context(_ssl, (byte*)&role, sizeof(TlsRole));
         SSL_set_accept_state(_ssl);
-        if (role == TlsRole.AcceptsMember)
+        if (role == TlsRole.AcceptsNode)
         {
             _ = SSL_set_purpose(_ssl, AnyPurpose);
         }
@@ -99,9 +99,9 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
 
     public bool TryHandshake()
     {
-        _isStarved = false;
+        _needsInput = false;
         var isComplete = SSL_do_handshake(_ssl) == 1;
-        return isComplete || _isStarved ? isComplete : throw Failure();
+        return isComplete || _needsInput ? isComplete : throw CreateException();
     }
 
     public int Read(Span<byte> target)
@@ -111,21 +111,21 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
             return -1;
         }
 
-        _isStarved = false;
+        _needsInput = false;
         var count = SSL_read(_ssl, target, target.Length);
         _isWithinRecord = count == target.Length;
-        return count > 0 ? count : _isStarved ? -1 : count == 0 && ERR_peek_error() == 0 ? 0 : throw Failure();
+        return count > 0 ? count : _needsInput ? -1 : count == 0 && ERR_peek_error() == 0 ? 0 : throw CreateException();
     }
 
     public void Write(ReadOnlySpan<byte> bytes)
     {
         if (SSL_write(_ssl, bytes, bytes.Length) != bytes.Length)
         {
-            throw Failure();
+            throw CreateException();
         }
     }
 
-    public void WriteEnd()
+    public void WriteCloseNotify()
     {
         if (SSL_shutdown(_ssl) < 0)
         {
@@ -139,12 +139,12 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
         _self.Dispose();
     }
 
-    private TlsException Failure()
+    private TlsException CreateException()
     {
-        var (error, verdict) = (TakeError(), SSL_get_verify_result(_ssl));
-        return new TlsException(verdict != 0
-            ? TlsProblems.Untrusted(Marshal.PtrToStringUTF8(X509_verify_cert_error_string(verdict))!)
-            : TlsProblems.Explain(error ?? "the peer closed the connection"));
+        var (error, verifyResult) = (TakeError(), SSL_get_verify_result(_ssl));
+        return new TlsException(verifyResult != 0
+            ? TlsErrors.Untrusted(Marshal.PtrToStringUTF8(X509_verify_cert_error_string(verifyResult))!)
+            : TlsErrors.Explain(error ?? "the peer closed the connection"));
     }
 
     private static nint CreateQueueMethod()
@@ -156,18 +156,18 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
         return method;
     }
 
-    private static OpenSslEngine EngineOf(nint bio) => GCHandle<OpenSslEngine>.FromIntPtr(BIO_get_data(bio)).Target;
+    private static OpenSslEngine GetEngine(nint bio) => GCHandle<OpenSslEngine>.FromIntPtr(BIO_get_data(bio)).Target;
 
     [UnmanagedCallersOnly]
     private static int ReadInput(nint bio, byte* target, int length)
     {
-        var engine = EngineOf(bio);
+        var engine = GetEngine(bio);
         if (engine._input.Length > 0)
         {
             return engine._input.MoveTo(new Span<byte>(target, length));
         }
 
-        engine._isStarved = true;
+        engine._needsInput = true;
         BIO_set_flags(bio, RetryRead);
         return -1;
     }
@@ -175,7 +175,7 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
     [UnmanagedCallersOnly]
     private static int WriteOutput(nint bio, byte* bytes, int length)
     {
-        EngineOf(bio)._output.Add(new ReadOnlySpan<byte>(bytes, length));
+        GetEngine(bio)._output.Add(new ReadOnlySpan<byte>(bytes, length));
         return length;
     }
 

@@ -21,15 +21,15 @@ internal sealed class SslStreamEngine : ITlsEngine
     private readonly Task _handshake;
     private Task<int>? _read;
     private Memory<byte> _decrypted;
-    private string? _refusal;
+    private string? _rejection;
 
     public SslStreamEngine(SslStreamOptions options, TlsRole role, string serverName, ByteQueue input, ByteQueue output)
     {
         _queues = new QueueStream(input, output);
         _stream = new SslStream(_queues);
         _handshake = role.IsOutgoing()
-            ? _stream.AuthenticateAsClientAsync(options.ForDialing(role, serverName, refusal => _refusal = refusal))
-            : _stream.AuthenticateAsServerAsync(options.ForAccepting(role, refusal => _refusal = refusal));
+            ? _stream.AuthenticateAsClientAsync(options.CreateClientOptions(role, serverName, reason => _rejection = reason))
+            : _stream.AuthenticateAsServerAsync(options.CreateServerOptions(role, reason => _rejection = reason));
     }
 
     public byte[]? PeerCertificate => _stream.RemoteCertificate?.GetRawCertData();
@@ -63,7 +63,7 @@ internal sealed class SslStreamEngine : ITlsEngine
         }
     }
 
-    public void WriteEnd() => _ = ShutdownAsync();
+    public void WriteCloseNotify() => _ = ShutdownAsync();
 
     public void Dispose() => _stream.Dispose();
 
@@ -77,8 +77,8 @@ internal sealed class SslStreamEngine : ITlsEngine
     private bool TryComplete(Task task)
     {
         _queues.Resume();
-        return task.Exception?.InnerException is { } problem
-            ? throw new TlsException(_refusal ?? TlsProblems.Explain(problem.GetBaseException().Message))
+        return task.Exception?.InnerException is { } exception
+            ? throw new TlsException(_rejection ?? TlsErrors.Explain(exception.GetBaseException().Message))
             : task.IsCompleted;
     }
 }

@@ -5,7 +5,7 @@ namespace RaftNode.Server.Features.Persistence.AppendOnly;
 /// <summary>Implements the BGREWRITEAOF command. See https://redis.io/docs/latest/commands/bgrewriteaof/</summary>
 internal sealed class AofCommands(AppendOnlyLog log)
 {
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("bgrewriteaof", 1, CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoAsyncLoading, KeySpecification.None, Rewrite)
         {

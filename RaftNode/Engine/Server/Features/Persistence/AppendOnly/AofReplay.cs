@@ -17,14 +17,14 @@ internal sealed class AofReplay(ServerContext server)
     /// </summary>
     /// <exception cref="AofException">A file is corrupt or missing.</exception>
     /// <exception cref="IOException">A file can't be read.</exception>
-    public void Load(AofFolder folder)
+    public void Load(AofDirectory directory)
     {
         using var replay = new ReplayScope(server.State);
-        var files = folder.Manifest.Files;
+        var files = directory.Manifest.Files;
         foreach (var file in files)
         {
             var start = server.Time.GetTimestamp();
-            Load(folder.PathOf(file), file.Name, isLast: file == files[^1]);
+            Load(directory.GetPath(file), file.Name, isLast: file == files[^1]);
             server.Log.AofLoaded(
                 file.Kind == AofFileKind.Base ? "base" : "incr", file.Name, server.Time.GetElapsedTime(start).TotalSeconds);
         }
@@ -54,7 +54,7 @@ internal sealed class AofReplay(ServerContext server)
                 + "2) If it is the last file, set the 'aof-load-truncated' configuration option to yes and restart the server");
         }
 
-        DataFiles.Cut(path, offset);
+        DataFiles.Truncate(path, offset);
         server.Log.AofTruncated(name, length, offset);
     }
 
@@ -77,12 +77,12 @@ internal sealed class AofReplay(ServerContext server)
                 KeepsExpired = true,
             };
             loader.LoadAll();
-            Report(name, loader.Adaptations);
+            Report(name, loader.Corrections);
             return loader.Position;
         }
-        catch (RdbException problem)
+        catch (RdbException exception)
         {
-            throw new AofException($"Error reading the RDB base file {name}, AOF loading aborted: {problem.Message}", problem);
+            throw new AofException($"Error reading the RDB base file {name}, AOF loading aborted: {exception.Message}", exception);
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class AofReplay(ServerContext server)
     private long Replay(FileStream stream, string name)
     {
         var reader = new AofReader(stream, name, stream.Position);
-        var execution = new AofExecution(server, name);
+        var executor = new AofCommandExecutor(server, name);
         var end = reader.Offset;
 
         // Queue transactions here instead of running MULTI and EXEC, because the EXEC reply would hide a command that fails.
@@ -104,11 +104,11 @@ internal sealed class AofReplay(ServerContext server)
             }
             else if (transaction is null)
             {
-                execution.Execute(request, start);
+                executor.Execute(request, start);
             }
             else if (Is(request, "EXEC"u8))
             {
-                transaction.ForEach(queued => execution.Execute(queued.Request, queued.Offset));
+                transaction.ForEach(queued => executor.Execute(queued.Request, queued.Offset));
                 transaction = null;
             }
             else if (Is(request, "DISCARD"u8))
@@ -118,16 +118,16 @@ internal sealed class AofReplay(ServerContext server)
             else
             {
                 // A corrupt EXEC must abort startup. Otherwise, the rest of the file would be truncated as an unfinished transaction.
-                execution.CheckKnown(request, start);
+                executor.CheckKnown(request, start);
                 transaction.Add((request.Copy(), start));
             }
 
             end = transaction is null ? reader.Offset : end;
         }
 
-        if (execution.Errors > 1)
+        if (executor.Errors > 1)
         {
-            server.Log.AofErrors(execution.Errors, name);
+            server.Log.AofErrors(executor.Errors, name);
         }
 
         return transaction is null && !reader.IsTruncated ? reader.Offset : end;
@@ -136,11 +136,11 @@ internal sealed class AofReplay(ServerContext server)
     private static bool Is(in RespRequest request, ReadOnlySpan<byte> command) =>
         request.Count == 1 && Ascii.EqualsIgnoreCase(request[0], command);
 
-    private void Report(string name, IEnumerable<string> adaptations)
+    private void Report(string name, IEnumerable<string> corrections)
     {
-        foreach (var adaptation in adaptations)
+        foreach (var correction in corrections)
         {
-            server.Log.DataAdapted(name, adaptation);
+            server.Log.DataAdapted(name, correction);
         }
     }
 }

@@ -12,9 +12,9 @@ namespace RaftNode.Server.Features.Persistence.AppendOnly;
 /// files plus that incremental file.
 /// </remarks>
 internal sealed class AofRewriter(
-    AofAppender appender, SnapshotTaker snapshots, BaseFiles bases, FileWorker worker, RewriteLimit limit, TimeProvider time, ILogger log)
+    AofAppender appender, SnapshotRunner snapshots, AofBaseWriter bases, FileWorker worker, RewriteBackoff limit, TimeProvider time, ILogger log)
 {
-    private long _begunAt;
+    private long _startedAt;
     private volatile IReadOnlyList<AofFile>? _removed;
 
     /// <summary>Gets whether an AOF rewrite is in progress.</summary>
@@ -26,34 +26,34 @@ internal sealed class AofRewriter(
     public bool IsLastOk { get; private set; } = true;
 
     /// <summary>Gets the duration of the last rewrite, or null if there hasn't been one.</summary>
-    public TimeSpan? LastTime { get; private set; }
+    public TimeSpan? LastDuration { get; private set; }
 
     /// <summary>Gets the elapsed time of the current rewrite, or null if no rewrite is in progress.</summary>
-    public TimeSpan? CurrentTime => IsRunning ? time.GetElapsedTime(_begunAt) : null;
+    public TimeSpan? CurrentDuration => IsRunning ? time.GetElapsedTime(_startedAt) : null;
 
     /// <summary>Starts an AOF rewrite. The caller must ensure that no other snapshot is in progress.</summary>
-    /// <param name="folder">The AOF directory.</param>
+    /// <param name="directory">The AOF directory.</param>
     /// <param name="increment">Specifies which incremental file receives the writes made during the rewrite.</param>
-    /// <param name="ended">The callback that receives the result of the rewrite.</param>
+    /// <param name="onCompleted">The callback that receives the result of the rewrite.</param>
     /// <returns><see langword="false"/> if the rewrite couldn't be started. The AOF is unchanged in that case.</returns>
-    public bool TryBegin(AofFolder folder, NextIncrement increment, Action<RewriteResult> ended)
+    public bool TryStart(AofDirectory directory, NextIncrement increment, Action<RewriteResult> onCompleted)
     {
         try
         {
-            Resume(folder, increment);
+            OpenIncrement(directory, increment);
         }
-        catch (IOException problem)
+        catch (IOException error)
         {
-            Failed(problem.Message);
+            RecordFailure(error.Message);
             return false;
         }
 
         IsRunning = true;
         Count++;
-        _begunAt = time.GetTimestamp();
-        var file = bases.Next(folder.Manifest);
+        _startedAt = time.GetTimestamp();
+        var file = bases.Next(directory.Manifest);
         log.AofRewriteBegun(file.Name);
-        snapshots.Begin(() => bases.Open(folder, file), bases.Facts, result => ended(End(folder, file, increment, result)));
+        snapshots.Begin(() => bases.Open(directory, file), bases.AuxiliaryFields, result => onCompleted(Complete(directory, file, increment, result)));
         return true;
     }
 
@@ -61,61 +61,61 @@ internal sealed class AofRewriter(
     /// Removes deleted history files from the manifest. Files are unlisted only after they are deleted, so a crash leaves no orphaned
     /// files.
     /// </summary>
-    public void ForgetRemoved(AofFolder folder)
+    public void PruneManifest(AofDirectory directory)
     {
         if (Interlocked.Exchange(ref _removed, null) is { } removed)
         {
             try
             {
-                folder.Replace(folder.Manifest.Without(removed));
+                directory.Replace(directory.Manifest.Without(removed));
             }
-            catch (IOException problem)
+            catch (IOException error)
             {
-                log.AofNotRemoved(problem.Message);
+                log.AofNotRemoved(error.Message);
             }
         }
     }
 
-    private void Resume(AofFolder folder, NextIncrement increment)
+    private void OpenIncrement(AofDirectory directory, NextIncrement increment)
     {
         if (increment == NextIncrement.First)
         {
-            appender.Open(folder.CreateTemporaryIncrement());
+            appender.Open(directory.CreateTemporaryIncrement());
         }
-        else if (increment == NextIncrement.Another && !appender.TrySwitch(folder.AddIncrement))
+        else if (increment == NextIncrement.Additional && !appender.TrySwitch(directory.AddIncrement))
         {
-            throw new IOException(appender.Problem);
+            throw new IOException(appender.Error);
         }
     }
 
-    private RewriteResult End(AofFolder folder, AofFile file, NextIncrement increment, SnapshotResult result)
+    private RewriteResult Complete(AofDirectory directory, AofFile file, NextIncrement increment, SnapshotResult result)
     {
-        LastTime = CurrentTime;
+        LastDuration = CurrentDuration;
         IsRunning = false;
         if (result.IsAborted)
         {
-            folder.Remove(file);
+            directory.Remove(file);
             return RewriteResult.Aborted;
         }
 
         try
         {
-            if (result.Problem is { } problem)
+            if (result.Error is { } error)
             {
-                throw problem;
+                throw error;
             }
 
-            folder.AdoptBase(file, increment);
+            directory.AdoptBase(file, increment);
         }
-        catch (IOException problem)
+        catch (IOException error)
         {
-            folder.Remove(file);
-            Failed(problem.Message);
-            return RewriteResult.Failed;
+            directory.Remove(file);
+            RecordFailure(error.Message);
+            return RewriteResult.RecordFailure;
         }
 
-        Adopted(folder);
-        log.AofRewritten(file.Name, LastTime!.Value.TotalSeconds);
+        OnBaseAdopted(directory);
+        log.AofRewritten(file.Name, LastDuration!.Value.TotalSeconds);
         return RewriteResult.Done;
     }
 
@@ -123,34 +123,34 @@ internal sealed class AofRewriter(
     /// Deletes the old AOF files after a new base file has taken effect. If the manifest may not have reached the disk, the old files are
     /// kept and the rewrite counts as a failure for backoff.
     /// </summary>
-    private void Adopted(AofFolder folder)
+    private void OnBaseAdopted(AofDirectory directory)
     {
         IsLastOk = true;
-        if (folder.Problem is not null)
+        if (directory.Error is not null)
         {
-            limit.Failed();
+            limit.RecordFailure();
             return;
         }
 
         limit.Reset();
-        appender.ForgetLostSync();
-        var history = folder.Manifest.History;
+        appender.ClearSyncError();
+        var history = directory.Manifest.History;
         worker.Post(() =>
         {
-            foreach (var superfluous in history)
+            foreach (var obsolete in history)
             {
-                folder.Remove(superfluous);
+                directory.Remove(obsolete);
             }
 
             _removed = history;
         });
     }
 
-    private void Failed(string problem)
+    private void RecordFailure(string error)
     {
         IsLastOk = false;
-        limit.Failed();
-        log.AofRewriteFailed(problem);
+        limit.RecordFailure();
+        log.AofRewriteFailed(error);
     }
 }
 
@@ -158,6 +158,6 @@ internal sealed class AofRewriter(
 internal enum RewriteResult
 {
     Done,
-    Failed,
+    RecordFailure,
     Aborted,
 }

@@ -21,19 +21,19 @@ internal sealed class AppendOnlyLog : IDisposable
     private readonly SnapshotSettings _snapshotSettings;
     private readonly Saver _saver;
     private readonly AofReplay _replay;
-    private readonly BaseFiles _bases;
-    private readonly SnapshotTaker _snapshots;
+    private readonly AofBaseWriter _bases;
+    private readonly SnapshotRunner _snapshots;
     private readonly Propagation _propagation;
     private readonly StoreState _store;
     private readonly ILogger _log;
     private readonly AofAppender _appender;
-    private readonly AofFollower _follower;
+    private readonly AofEffectConsumer _consumer;
     private readonly AofRewriter _rewriter;
-    private readonly RewriteLimit _limit;
-    private AofFolder? _folder;
+    private readonly RewriteBackoff _backoff;
+    private AofDirectory? _directory;
     private State _state;
     private bool _isRewriteScheduled;
-    private bool _isUnread;
+    private bool _wasNotLoaded;
     private long _changesAtStart;
     private long _closedBytes;
     private long _baseBytes;
@@ -41,9 +41,9 @@ internal sealed class AppendOnlyLog : IDisposable
     public AppendOnlyLog(
         ServerConfiguration configuration,
         AofReplay replay,
-        BaseFiles bases,
+        AofBaseWriter bases,
         Saver saver,
-        SnapshotTaker snapshots,
+        SnapshotRunner snapshots,
         Propagation propagation,
         StoreState store,
         TimeProvider time,
@@ -59,9 +59,9 @@ internal sealed class AppendOnlyLog : IDisposable
         _store = store;
         _log = log;
         _appender = new AofAppender(_settings, _worker, time, log);
-        _follower = new AofFollower(_appender);
-        _limit = new RewriteLimit(time);
-        _rewriter = new AofRewriter(_appender, snapshots, bases, _worker, _limit, time, log);
+        _consumer = new AofEffectConsumer(_appender);
+        _backoff = new RewriteBackoff(time);
+        _rewriter = new AofRewriter(_appender, snapshots, bases, _worker, _backoff, time, log);
     }
 
     private enum State
@@ -69,16 +69,16 @@ internal sealed class AppendOnlyLog : IDisposable
         Off,
 
         /// <summary>The AOF is enabled but isn't usable until its initial base file is complete.</summary>
-        Beginning,
+        Initializing,
 
         On,
     }
 
     /// <summary>Gets the operating system error that causes writes to be rejected, or null if there is no error.</summary>
-    public string? Problem => _state == State.Off ? null : _appender.Problem ?? _folder?.Problem;
+    public string? Error => _state == State.Off ? null : _appender.Error ?? _directory?.Error;
 
     /// <summary>Gets whether an AOF exists on disk, regardless of whether it is enabled.</summary>
-    public bool IsThere => NewFolder().HasLog;
+    public bool Exists => NewDirectory().HasLog;
 
     public bool IsRewriting => _rewriter.IsRunning;
 
@@ -86,7 +86,7 @@ internal sealed class AppendOnlyLog : IDisposable
     /// Gets whether the initial AOF is still being created, so a server that shut down now would have no AOF to load. Returns false after a
     /// failed attempt until the next one starts, because the failure may be permanent.
     /// </summary>
-    public bool IsBeginning => _state == State.Beginning && (_rewriter.IsRunning || _limit.Failures == 0);
+    public bool IsInitializing => _state == State.Initializing && (_rewriter.IsRunning || _backoff.Failures == 0);
 
     /// <summary>Gets whether a rewrite must wait because another snapshot is in progress.</summary>
     public bool MustWaitToRewrite => _snapshots.IsRunning;
@@ -95,15 +95,15 @@ internal sealed class AppendOnlyLog : IDisposable
     {
         IsEnabled = _state != State.Off,
         Appended = _appender.Appended,
-        Synced = _state == State.On && _folder?.Problem is null ? _appender.Synced : null,
+        Synced = _state == State.On && _directory?.Error is null ? _appender.Synced : null,
         IsRewriting = _rewriter.IsRunning,
         IsRewriteScheduled = _isRewriteScheduled,
-        LastRewriteSeconds = (long?)_rewriter.LastTime?.TotalSeconds ?? -1,
-        CurrentRewriteSeconds = (long?)_rewriter.CurrentTime?.TotalSeconds ?? -1,
+        LastRewriteSeconds = (long?)_rewriter.LastDuration?.TotalSeconds ?? -1,
+        CurrentRewriteSeconds = (long?)_rewriter.CurrentDuration?.TotalSeconds ?? -1,
         IsLastRewriteOk = _rewriter.IsLastOk,
         Rewrites = _rewriter.Count,
-        RewriteFailures = _limit.Failures,
-        IsLastWriteOk = Problem is null,
+        RewriteFailures = _backoff.Failures,
+        IsLastWriteOk = Error is null,
         CurrentBytes = CurrentBytes,
         BaseBytes = _baseBytes,
         PendingBytes = _appender.PendingBytes,
@@ -113,8 +113,8 @@ internal sealed class AppendOnlyLog : IDisposable
 
     private long CurrentBytes => _closedBytes + _appender.Length;
 
-    private AofFolder Folder =>
-        _folder ?? throw new InvalidOperationException("The AOF directory has not been opened. This is a bug in the server.");
+    private AofDirectory CurrentDirectory =>
+        _directory ?? throw new InvalidOperationException("The AOF directory has not been opened. This is a bug in the server.");
 
     /// <summary>
     /// Loads the AOF and starts appending to it. If no AOF exists, one is created from the existing RDB snapshot, if any.
@@ -124,30 +124,30 @@ internal sealed class AppendOnlyLog : IDisposable
     /// <exception cref="IOException">The AOF or the snapshot can't be read, or the AOF can't be written.</exception>
     public void Start()
     {
-        if (File.Exists(Path.Combine(_snapshotSettings.Folder, _snapshotSettings.FileName)) && NewFolder().IsOutdated)
+        if (File.Exists(Path.Combine(_snapshotSettings.DirectoryPath, _snapshotSettings.FileName)) && NewDirectory().IsOutdated)
         {
             SetAside();
         }
 
-        OpenFolder(migrates: true);
-        _replay.Load(Folder);
-        if (Folder.Manifest.IsEmpty)
+        OpenDirectory(migrates: true);
+        _replay.Load(CurrentDirectory);
+        if (CurrentDirectory.Manifest.IsEmpty)
         {
             if (_saver.Load())
             {
                 _log.AofBeginsWithSnapshot(_snapshotSettings.FileName);
             }
 
-            var file = _bases.Next(Folder.Manifest);
-            _bases.Write(Folder, file);
-            Folder.AdoptBase(file, NextIncrement.None);
+            var file = _bases.Next(CurrentDirectory.Manifest);
+            _bases.Write(CurrentDirectory, file);
+            CurrentDirectory.AdoptBase(file, NextIncrement.None);
         }
 
-        _baseBytes = Folder.BaseLength;
-        var increment = Folder.OpenLastIncrement();
-        _closedBytes = Folder.Length - increment.Length;
+        _baseBytes = CurrentDirectory.BaseLength;
+        var increment = CurrentDirectory.OpenLastIncrement();
+        _closedBytes = CurrentDirectory.Length - increment.Length;
         _appender.Open(increment);
-        _propagation.Follow(_follower);
+        _propagation.Subscribe(_consumer);
         _state = State.On;
     }
 
@@ -158,28 +158,28 @@ internal sealed class AppendOnlyLog : IDisposable
     /// <param name="hasSnapshot">Whether an RDB snapshot was loaded.</param>
     /// <exception cref="AofException">The AOF is corrupt.</exception>
     /// <exception cref="IOException">The AOF can't be read.</exception>
-    public void StartWithout(bool hasSnapshot)
+    public void StartDisabled(bool hasSnapshot)
     {
-        if (!IsThere)
+        if (!Exists)
         {
             return;
         }
 
         if (hasSnapshot || _snapshotSettings.Rules.All.Count == 0)
         {
-            _isUnread = !NewFolder().IsOutdated;
+            _wasNotLoaded = !NewDirectory().IsOutdated;
             _changesAtStart = _store.Changes;
-            if (_isUnread)
+            if (_wasNotLoaded)
             {
                 _log.AofNotLoaded(
-                    _settings.FolderName, hasSnapshot ? $"{_snapshotSettings.FileName} exists" : "snapshots are also disabled");
+                    _settings.DirectoryName, hasSnapshot ? $"{_snapshotSettings.FileName} exists" : "snapshots are also disabled");
             }
         }
         else
         {
-            _log.AofLoadedWithoutSnapshot(_settings.FolderName, _snapshotSettings.FileName);
-            OpenFolder(migrates: true);
-            _replay.Load(Folder);
+            _log.AofLoadedWithoutSnapshot(_settings.DirectoryName, _snapshotSettings.FileName);
+            OpenDirectory(migrates: true);
+            _replay.Load(CurrentDirectory);
         }
     }
 
@@ -190,30 +190,30 @@ internal sealed class AppendOnlyLog : IDisposable
     /// An AOF that was never loaded isn't marked if the dataset is unchanged since startup, because it may contain more data than the
     /// snapshot.
     /// </remarks>
-    public void SnapshotSaved()
+    public void OnSnapshotSaved()
     {
-        if (_state != State.Off || _rewriter.IsRunning || (_isUnread && _store.Changes == _changesAtStart))
+        if (_state != State.Off || _rewriter.IsRunning || (_wasNotLoaded && _store.Changes == _changesAtStart))
         {
             return;
         }
 
         try
         {
-            if (NewFolder() is { HasLog: true, IsOutdated: false } folder)
+            if (NewDirectory() is { HasLog: true, IsOutdated: false } directory)
             {
-                folder.NoteOutdated();
+                directory.MarkOutdated();
             }
         }
-        catch (IOException problem)
+        catch (IOException exception)
         {
-            _log.AofOutdatedNotNoted(problem.Message);
+            _log.AofOutdatedNotNoted(exception.Message);
         }
     }
 
     /// <summary>Enables the AOF at run time and schedules a rewrite to create its initial base file.</summary>
     /// <exception cref="AofException">The existing AOF is corrupt.</exception>
     /// <exception cref="IOException">The AOF directory can't be read or written.</exception>
-    private void TurnOn()
+    private void Enable()
     {
         if (_state != State.Off)
         {
@@ -222,27 +222,27 @@ internal sealed class AppendOnlyLog : IDisposable
 
         try
         {
-            OpenFolder(migrates: false);
+            OpenDirectory(migrates: false);
         }
-        catch (Exception problem) when (problem is AofException or IOException)
+        catch (Exception exception) when (exception is AofException or IOException)
         {
-            _log.AofNotTurnedOn(problem.Message);
+            _log.AofNotTurnedOn(exception.Message);
             throw;
         }
 
-        _state = State.Beginning;
+        _state = State.Initializing;
         ScheduleRewrite();
     }
 
     /// <summary>Disables the AOF at run time. The existing files remain on disk.</summary>
-    private void TurnOff()
+    private void Disable()
     {
         if (_rewriter.IsRunning)
         {
             _snapshots.Abort();
         }
 
-        if (_state == State.Beginning)
+        if (_state == State.Initializing)
         {
             Abandon();
         }
@@ -256,12 +256,12 @@ internal sealed class AppendOnlyLog : IDisposable
     /// Restarts the AOF after the dataset has been replaced. The old files receive no more writes but remain in effect until the new base
     /// file is complete.
     /// </summary>
-    public void BeginAnew()
+    public void Restart()
     {
         if (_state != State.Off)
         {
-            TurnOff();
-            _state = State.Beginning;
+            Disable();
+            _state = State.Initializing;
             ScheduleRewrite();
             TryRewrite();
         }
@@ -271,7 +271,7 @@ internal sealed class AppendOnlyLog : IDisposable
     public void ScheduleRewrite()
     {
         _isRewriteScheduled = true;
-        _limit.Reset();
+        _backoff.Reset();
     }
 
     /// <summary>
@@ -283,19 +283,19 @@ internal sealed class AppendOnlyLog : IDisposable
         var increment = _state switch
         {
             State.Off => NextIncrement.None,
-            State.Beginning => NextIncrement.First,
-            _ => NextIncrement.Another,
+            State.Initializing => NextIncrement.First,
+            _ => NextIncrement.Additional,
         };
-        if ((_folder is null && !TryOpenFolder()) || !_rewriter.TryBegin(Folder, increment, result => Rewritten(increment, result)))
+        if ((_directory is null && !TryOpenDirectory()) || !_rewriter.TryStart(CurrentDirectory, increment, result => OnRewriteCompleted(increment, result)))
         {
             return false;
         }
 
         _isRewriteScheduled = false;
-        _closedBytes = increment == NextIncrement.Another ? Folder.Length - _appender.Length : 0;
+        _closedBytes = increment == NextIncrement.Additional ? CurrentDirectory.Length - _appender.Length : 0;
         if (increment == NextIncrement.First)
         {
-            _propagation.Follow(_follower);
+            _propagation.Subscribe(_consumer);
         }
 
         return true;
@@ -306,19 +306,19 @@ internal sealed class AppendOnlyLog : IDisposable
     public void BeforeReplies()
     {
         _appender.Flush();
-        _store.HasUntoldChanges = _appender.IsStuck;
+        _store.HasUnloggedChanges = _appender.HasWriteError;
     }
 
     /// <summary>Starts an AOF rewrite if one is due. Must be called between commands.</summary>
     public void Tick()
     {
         _appender.IsSnapshotting = _snapshots.IsRunning;
-        if (_folder is not null)
+        if (_directory is not null)
         {
-            _rewriter.ForgetRemoved(_folder);
+            _rewriter.PruneManifest(_directory);
         }
 
-        if (!_snapshots.IsRunning && !_limit.IsReached && (_isRewriteScheduled || HasGrown || HasLostSync))
+        if (!_snapshots.IsRunning && !_backoff.IsActive && (_isRewriteScheduled || HasGrown || HasLostSync))
         {
             TryRewrite();
         }
@@ -328,7 +328,7 @@ internal sealed class AppendOnlyLog : IDisposable
     /// <exception cref="AofException">The write or the fsync failed.</exception>
     public void Stop()
     {
-        _propagation.Unfollow(_follower);
+        _propagation.Unsubscribe(_consumer);
         _appender.Close();
     }
 
@@ -342,9 +342,9 @@ internal sealed class AppendOnlyLog : IDisposable
         {
             Stop();
         }
-        catch (AofException problem)
+        catch (AofException exception)
         {
-            _log.AofNotClosed(problem.Message);
+            _log.AofNotClosed(exception.Message);
         }
     }
 
@@ -357,14 +357,14 @@ internal sealed class AppendOnlyLog : IDisposable
     /// <exception cref="IOException">The AOF can't be read. The AOF is then disabled and the dataset is incomplete.</exception>
     public bool TryReload(Action clear)
     {
-        if (_state == State.Beginning || IsRewriting)
+        if (_state == State.Initializing || IsRewriting)
         {
             return false;
         }
 
         if (_state == State.Off)
         {
-            return TryReloadWithout(clear);
+            return TryReloadDisabled(clear);
         }
 
         _state = State.Off;
@@ -375,87 +375,87 @@ internal sealed class AppendOnlyLog : IDisposable
     }
 
     /// <summary>Reloads the data from an AOF that BGREWRITEAOF created while <c>appendonly</c> was off.</summary>
-    private bool TryReloadWithout(Action clear)
+    private bool TryReloadDisabled(Action clear)
     {
-        if (_folder is null || _isUnread || !_folder.HasLog)
+        if (_directory is null || _wasNotLoaded || !_directory.HasLog)
         {
             return false;
         }
 
         clear();
-        _replay.Load(_folder);
+        _replay.Load(_directory);
         return true;
     }
 
     /// <summary>Enables or disables the AOF at run time.</summary>
-    /// <inheritdoc cref="TurnOn" path="/exception"/>
-    public void Turn(bool isOn)
+    /// <inheritdoc cref="Enable" path="/exception"/>
+    public void SetEnabled(bool isOn)
     {
         if (isOn)
         {
-            TurnOn();
+            Enable();
         }
         else if (_state != State.Off)
         {
-            TurnOff();
+            Disable();
         }
     }
 
     /// <summary>
     /// Gets whether data may not have reached the disk because an fsync failed. Only a rewrite can recover from this state.
     /// </summary>
-    private bool HasLostSync => _appender.HasLostSync || (_state != State.Off && _folder?.Problem is not null);
+    private bool HasLostSync => _appender.HasSyncError || (_state != State.Off && _directory?.Error is not null);
 
     private bool HasGrown =>
         _state == State.On && _settings.RewritePercentage > 0 && CurrentBytes > _settings.RewriteMinBytes
         && (CurrentBytes * 100 / Math.Max(1, _baseBytes)) - 100 >= _settings.RewritePercentage;
 
-    private bool TryOpenFolder()
+    private bool TryOpenDirectory()
     {
         try
         {
-            OpenFolder(migrates: false);
+            OpenDirectory(migrates: false);
             return true;
         }
-        catch (Exception problem) when (problem is AofException or IOException)
+        catch (Exception exception) when (exception is AofException or IOException)
         {
-            _limit.Failed();
-            _log.AofRewriteFailed(problem.Message);
+            _backoff.RecordFailure();
+            _log.AofRewriteFailed(exception.Message);
             return false;
         }
     }
 
-    private void OpenFolder(bool migrates)
+    private void OpenDirectory(bool migrates)
     {
-        if (_isUnread)
+        if (_wasNotLoaded)
         {
             // Move the existing AOF aside. Its data was never loaded, and the new AOF would delete it.
             SetAside();
         }
 
-        var folder = NewFolder();
-        folder.Open(migrates);
-        _folder = folder;
+        var directory = NewDirectory();
+        directory.Open(migrates);
+        _directory = directory;
     }
 
-    private AofFolder NewFolder() => new(_snapshotSettings.Folder, _settings, _log, FolderSync.Flush);
+    private AofDirectory NewDirectory() => new(_snapshotSettings.DirectoryPath, _settings, _log, DirectorySync.Flush);
 
     private void SetAside()
     {
-        NewFolder().SetAside();
-        _folder = null;
-        _isUnread = false;
+        NewDirectory().Archive();
+        _directory = null;
+        _wasNotLoaded = false;
     }
 
-    private void Rewritten(NextIncrement increment, RewriteResult result)
+    private void OnRewriteCompleted(NextIncrement increment, RewriteResult result)
     {
         if (result == RewriteResult.Done)
         {
             _state = increment == NextIncrement.None ? _state : State.On;
-            _closedBytes = Folder.BaseLength;
+            _closedBytes = CurrentDirectory.BaseLength;
             _baseBytes = CurrentBytes;
         }
-        else if (increment == NextIncrement.First && _state == State.Beginning)
+        else if (increment == NextIncrement.First && _state == State.Initializing)
         {
             Abandon();
             _isRewriteScheduled = true;
@@ -465,8 +465,8 @@ internal sealed class AppendOnlyLog : IDisposable
     /// <summary>Discards the commands that were appended since the initial rewrite started, because no base file exists for them.</summary>
     private void Abandon()
     {
-        _propagation.Unfollow(_follower);
+        _propagation.Unsubscribe(_consumer);
         _appender.Abandon();
-        Folder.RemoveTemporaryIncrement();
+        CurrentDirectory.RemoveTemporaryIncrement();
     }
 }

@@ -35,12 +35,12 @@ internal sealed class DatabaseFile(
     /// <param name="isAofBase">Whether the output is an AOF base file.</param>
     /// <exception cref="IOException">The stream can't be written.</exception>
     public void Write(Stream target, bool isAofBase) =>
-        RdbSaver.Save(target, databases, state, rdbSettings, Facts(isAofBase));
+        RdbSaver.Save(target, databases, state, rdbSettings, GetAuxiliaryFields(isAofBase));
 
     /// <summary>Opens a temporary file for a background save. The file replaces the RDB file when the snapshot is complete.</summary>
     /// <exception cref="IOException">The temporary file can't be created in the snapshot directory.</exception>
     public ISnapshotTarget OpenInBackground() =>
-        new AtomicFile(settings.Path, TemporaryFiles.NameOf(Interlocked.Increment(ref _backgroundFiles)));
+        new AtomicFile(settings.Path, TemporaryFiles.GetName(Interlocked.Increment(ref _backgroundFiles)));
 
     /// <summary>Loads the RDB file, or returns null if it doesn't exist.</summary>
     /// <param name="replaces">Whether keys in the file may overwrite existing keys.</param>
@@ -55,10 +55,10 @@ internal sealed class DatabaseFile(
 
         var start = time.GetTimestamp();
         var loader = Read(replaces);
-        LogFacts(loader.Auxiliary);
-        foreach (var adaptation in loader.Adaptations)
+        LogAuxiliaryFields(loader.Auxiliary);
+        foreach (var correction in loader.Corrections)
         {
-            log.DataAdapted(settings.FileName, adaptation);
+            log.DataAdapted(settings.FileName, correction);
         }
 
         log.Loaded(loader.LoadedKeys, loader.ExpiredKeys, loader.EmptyKeys, time.GetElapsedTime(start).TotalSeconds);
@@ -74,20 +74,20 @@ internal sealed class DatabaseFile(
             loader.LoadAll();
             return loader;
         }
-        catch (RdbException problem)
+        catch (RdbException exception)
         {
-            throw new RdbException($"{settings.Path}: {problem.Problem}", problem.Offset) { IsUnsupported = problem.IsUnsupported };
+            throw new RdbException($"{settings.Path}: {exception.Reason}", exception.Offset) { IsUnsupported = exception.IsUnsupported };
         }
     }
 
     /// <summary>Returns the auxiliary fields for an RDB file, such as the version, creation time and memory usage.</summary>
-    public IReadOnlyList<(string Name, string Value)> Facts(bool isAofBase) => RdbAuxiliaryFields.Of(state, isAofBase);
+    public IReadOnlyList<(string Name, string Value)> GetAuxiliaryFields(bool isAofBase) => RdbAuxiliaryFields.Create(state, isAofBase);
 
-    private void LogFacts(IReadOnlyDictionary<string, string> facts)
+    private void LogAuxiliaryFields(IReadOnlyDictionary<string, string> fields)
     {
-        if (facts.TryGetValue("redis-ver", out var version)
-            && long.TryParse(facts.GetValueOrDefault("ctime"), out var createdAt)
-            && long.TryParse(facts.GetValueOrDefault("used-mem"), out var bytes))
+        if (fields.TryGetValue("redis-ver", out var version)
+            && long.TryParse(fields.GetValueOrDefault("ctime"), out var createdAt)
+            && long.TryParse(fields.GetValueOrDefault("used-mem"), out var bytes))
         {
             log.Loading(version, Math.Max(0, (state.Now / 1000) - createdAt), bytes / (1024.0 * 1024));
         }

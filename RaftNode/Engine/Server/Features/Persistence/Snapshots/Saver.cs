@@ -7,7 +7,7 @@ using RaftNode.Telemetry.Logging;
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
 /// <summary>Saves the dataset to the RDB file on request and when a configured save point is reached.</summary>
-internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSettings settings, StoreState state, ILogger log)
+internal sealed class Saver(SnapshotRunner runner, DatabaseFile file, SnapshotSettings settings, StoreState state, ILogger log)
 {
     /// <summary>
     /// The delay before a failed background save is retried, in milliseconds. Causes such as a full disk are unlikely to clear immediately.
@@ -16,9 +16,9 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
 
     private readonly SaveStatus _status = new() { LastSaveAt = state.Now / 1000 };
     private long _changesSaved;
-    private long _changesAtBegin;
+    private long _changesAtStart;
     private long _triedAt;
-    private long? _beganAt;
+    private long? _startedAt;
 
     /// <summary>Gets or sets the callback that is invoked after each successful save.</summary>
     public Action Saved { get; set; } = static () => { };
@@ -26,10 +26,10 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
     /// <summary>
     /// Gets whether a background RDB save is in progress. Snapshots taken for other purposes, such as an AOF rewrite, don't count.
     /// </summary>
-    public bool IsSaving => _beganAt is not null;
+    public bool IsSaving => _startedAt is not null;
 
     /// <summary>Gets the error with which writes are rejected after a failed save, or null if writes are allowed.</summary>
-    public string? WriteProblem => _status.HasSucceeded || !settings.StopsWritesOnError || settings.Rules.All.Count == 0
+    public string? WriteError => _status.HasSucceeded || !settings.StopsWritesOnError || settings.Rules.All.Count == 0
         ? null
         : "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. "
         + "Commands that may modify the data set are disabled, "
@@ -41,7 +41,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         get
         {
             _status.Changes = state.Changes - _changesSaved;
-            _status.CurrentSeconds = _beganAt is { } beganAt ? (state.Now - beganAt) / 1000 : -1;
+            _status.CurrentSeconds = _startedAt is { } startedAt ? (state.Now - startedAt) / 1000 : -1;
             return _status;
         }
     }
@@ -70,26 +70,26 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         {
             file.Save();
         }
-        catch (IOException problem)
+        catch (IOException error)
         {
-            log.SaveFailed(problem.Message);
+            log.SaveFailed(error.Message);
             return false;
         }
 
         log.Saved();
-        Succeeded(state.Changes);
+        RecordSuccess(state.Changes);
         return true;
     }
 
     /// <summary>Starts a background save. The caller must ensure that no other snapshot is in progress.</summary>
-    public void Begin()
+    public void StartBackgroundSave()
     {
         _status.IsScheduled = false;
         _status.Count++;
-        _beganAt = _triedAt = state.Now;
-        _changesAtBegin = state.Changes;
+        _startedAt = _triedAt = state.Now;
+        _changesAtStart = state.Changes;
         log.BackgroundSaveStarted();
-        taker.Begin(file.OpenInBackground, file.Facts(isAofBase: false), End);
+        runner.Begin(file.OpenInBackground, file.GetAuxiliaryFields(isAofBase: false), OnSaveCompleted);
     }
 
     /// <summary>Cancels the background save, if one is in progress, and waits for its cleanup to finish.</summary>
@@ -97,7 +97,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
     {
         if (IsSaving)
         {
-            taker.Stop();
+            runner.Stop();
         }
     }
 
@@ -105,11 +105,11 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
     /// Handles a flush of all databases by aborting any background save and, if save points are configured, saving an empty snapshot.
     /// </summary>
     /// <param name="changes">The number of changes that the flush counts as. The new snapshot includes them.</param>
-    public void DataCleared(long changes)
+    public void OnDataCleared(long changes)
     {
         if (IsSaving)
         {
-            taker.Abort();
+            runner.Abort();
         }
 
         if (settings.Rules.All.Count > 0 && TrySave())
@@ -121,7 +121,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
     /// <summary>Starts a background save if a save point has been reached or a save is scheduled.</summary>
     public void Tick()
     {
-        if (taker.IsRunning || (!_status.HasSucceeded && state.Now - _triedAt <= RetryMilliseconds))
+        if (runner.IsRunning || (!_status.HasSucceeded && state.Now - _triedAt <= RetryMilliseconds))
         {
             return;
         }
@@ -132,29 +132,29 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
             if (changes >= rule.Changes && (state.Now / 1000) - _status.LastSaveAt > rule.Seconds)
             {
                 log.RuleMet(rule.Changes, rule.Seconds);
-                Begin();
+                StartBackgroundSave();
                 return;
             }
         }
 
         if (_status.IsScheduled)
         {
-            Begin();
+            StartBackgroundSave();
         }
     }
 
-    private void End(SnapshotResult result)
+    private void OnSaveCompleted(SnapshotResult result)
     {
         _status.LastSeconds = (state.Now - _triedAt) / 1000;
-        _beganAt = null;
-        if (result.IsWhole)
+        _startedAt = null;
+        if (result.IsSuccess)
         {
             log.BackgroundSaveSucceeded();
-            Succeeded(_changesAtBegin);
+            RecordSuccess(_changesAtStart);
         }
-        else if (result.Problem is { } problem)
+        else if (result.Error is { } error)
         {
-            log.BackgroundSaveFailed(problem.Message);
+            log.BackgroundSaveFailed(error.Message);
             _status.HasSucceeded = false;
         }
         else
@@ -163,7 +163,7 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
         }
     }
 
-    private void Succeeded(long changes)
+    private void RecordSuccess(long changes)
     {
         _changesSaved = changes;
         _status.LastSaveAt = state.Now / 1000;

@@ -4,13 +4,13 @@ using RaftNode.Persistence.Snapshots;
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
 /// <summary>Implements the SAVE, BGSAVE and LASTSAVE commands. See https://redis.io/docs/latest/commands/save/</summary>
-internal sealed class SnapshotCommands(Saver saver, SnapshotTaker taker)
+internal sealed class SnapshotCommands(Saver saver, SnapshotRunner runner)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoAsyncLoading;
 
     private static ReadOnlySpan<byte> InProgress => "ERR Background save already in progress"u8;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("bgsave", -1, Flags, KeySpecification.None, SaveInBackground)
         {
@@ -58,9 +58,9 @@ internal sealed class SnapshotCommands(Saver saver, SnapshotTaker taker)
         {
             context.Fail(InProgress);
         }
-        else if (!taker.IsRunning && !isTransaction)
+        else if (!runner.IsRunning && !isTransaction)
         {
-            saver.Begin();
+            saver.StartBackgroundSave();
             context.Reply.WriteSimpleString("Background saving started"u8);
         }
         else if (isScheduled || isTransaction)

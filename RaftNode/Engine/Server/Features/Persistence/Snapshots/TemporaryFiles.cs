@@ -19,23 +19,23 @@ internal static class TemporaryFiles
     /// <summary>
     /// Returns the temporary file name for a background save. The name is numbered because the previous file may not have been deleted yet.
     /// </summary>
-    public static string NameOf(int number) => $"{Prefix}{Environment.ProcessId}-{number}{Suffix}";
+    public static string GetName(int number) => $"{Prefix}{Environment.ProcessId}-{number}{Suffix}";
 
     /// <summary>Deletes the temporary files that terminated servers left in a directory.</summary>
-    /// <param name="folder">The directory to clean up.</param>
+    /// <param name="directory">The directory to clean up.</param>
     /// <param name="dataNames">
     /// The names of data files, which may look like temporary files. Files with these names, with or without an additional extension, are
     /// kept.
     /// </param>
     /// <param name="log">The logger that records each deleted file.</param>
     /// <exception cref="IOException">The directory can't be read or written.</exception>
-    public static void Remove(string folder, IReadOnlyList<string> dataNames, ILogger log)
+    public static void Remove(string directory, IReadOnlyList<string> dataNames, ILogger log)
     {
-        foreach (var path in DataFiles.In(folder, Prefix + "*" + Suffix))
+        foreach (var path in DataFiles.GetFiles(directory, Prefix + "*" + Suffix))
         {
             var name = Path.GetFileName(path);
             var owner = name[Prefix.Length..^Suffix.Length].Split('-')[0];
-            if (!dataNames.Any(data => IsOf(data, name))
+            if (!dataNames.Any(data => IsDataFile(data, name))
                 && int.TryParse(owner, out var processId)
                 && (processId == Environment.ProcessId || !IsAlive(processId)))
             {
@@ -45,7 +45,7 @@ internal static class TemporaryFiles
         }
     }
 
-    private static bool IsOf(string data, string name) => name == data || name.StartsWith(data + ".", StringComparison.Ordinal);
+    private static bool IsDataFile(string data, string name) => name == data || name.StartsWith(data + ".", StringComparison.Ordinal);
 
     private static bool IsAlive(int processId)
     {

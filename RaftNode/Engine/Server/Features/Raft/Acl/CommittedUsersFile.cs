@@ -26,7 +26,7 @@ internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
     /// The maximum file size to read, in bytes. No valid file is this large: UTF-8 encoding can double the size of the users, and appended
     /// changes can double it again.
     /// </summary>
-    private const int MaxBytes = 5 * GroupUsers.MaxBytes;
+    private const int MaxBytes = 5 * RaftUsers.MaxBytes;
 
     /// <summary>The delay before a failed write is retried, in milliseconds.</summary>
     private const int RetryDelay = 5000;
@@ -37,8 +37,8 @@ internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
     /// The number of bytes that can still be appended before the file must be rewritten. It is 0 if the file might use format version 1 or
     /// end in a torn write.
     /// </summary>
-    private long _room;
-    private long _retriesAt;
+    private long _remainingBytes;
+    private long _retryAt;
 
     /// <inheritdoc cref="UserJournal.Parse"/>
     /// <exception cref="IOException">The file is corrupt or can't be read.</exception>
@@ -46,51 +46,51 @@ internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
     {
         try
         {
-            return NoteFile.Read(disk, Name, MaxBytes) is { } text ? UserJournal.Parse(text) : (UserChanges.None, LogPosition.Origin);
+            return AtomicTextFile.Read(disk, Name, MaxBytes) is { } text ? UserJournal.Parse(text) : (UserChanges.None, LogPosition.Origin);
         }
-        catch (RuleException problem)
+        catch (RuleException exception)
         {
-            throw new IOException($"The file '{Name}' in raft.folder is corrupt. Delete it to restore the users from the log", problem);
+            throw new IOException($"The file '{Name}' in raft.folder is corrupt. Delete it to restore the users from the log", exception);
         }
     }
 
     public void Delete() => disk.Delete(Name);
 
-    public void NoteChanged(string[] names) => _unsaved.UnionWith(names);
+    public void MarkChanged(string[] names) => _unsaved.UnionWith(names);
 
     /// <summary>
     /// Writes any changed users to the file and fsyncs it. A failure is logged, and the write is retried on a later call.
     /// </summary>
     public void Flush(UserChanges users, LogPosition position, long now)
     {
-        if (_unsaved.Count == 0 || now < _retriesAt)
+        if (_unsaved.Count == 0 || now < _retryAt)
         {
             return;
         }
 
         try
         {
-            if (!TryAppend(UserJournal.Batch(users, _unsaved, position)))
+            if (!TryAppend(UserJournal.FormatBatch(users, _unsaved, position)))
             {
-                var text = UserJournal.Whole(users, position);
-                NoteFile.Write(disk, Name, text);
-                _room = text.Length + SpareBytes;
+                var text = UserJournal.FormatFile(users, position);
+                AtomicTextFile.Write(disk, Name, text);
+                _remainingBytes = text.Length + SpareBytes;
             }
 
             _unsaved.Clear();
             _unsaved.TrimExcess();
         }
-        catch (DiskException problem)
+        catch (DiskException exception)
         {
-            log.UsersNotCopied(problem.Message);
-            (_room, _retriesAt) = (0, now + RetryDelay);
+            log.UsersNotCopied(exception.Message);
+            (_remainingBytes, _retryAt) = (0, now + RetryDelay);
         }
     }
 
     private bool TryAppend(string batch)
     {
         var bytes = Encoding.UTF8.GetBytes($"{batch}\n");
-        if (bytes.Length > _room)
+        if (bytes.Length > _remainingBytes)
         {
             return false;
         }
@@ -98,7 +98,7 @@ internal sealed class CommittedUsersFile(IDisk disk, ILogger log)
         using var file = disk.Open(Name);
         file.Write(bytes, file.Length);
         file.Sync();
-        _room -= bytes.Length;
+        _remainingBytes -= bytes.Length;
         return true;
     }
 }

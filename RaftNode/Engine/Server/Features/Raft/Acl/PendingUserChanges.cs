@@ -38,7 +38,7 @@ internal sealed class PendingUserChanges
     /// </summary>
     public LogPosition? NextPosition => _positions.TryPeek(out var position) ? position : null;
 
-    public bool Affect(string name) => _latest.ContainsKey(name);
+    public bool Affects(string name) => _latest.ContainsKey(name);
 
     /// <summary>Adds a pending change.</summary>
     /// <param name="users">The group's ACL users after the change.</param>
@@ -53,7 +53,7 @@ internal sealed class PendingUserChanges
     }
 
     /// <summary>Assigns the given log position to every pending change that doesn't have a position yet.</summary>
-    public void Place(LogPosition position)
+    public void AssignPosition(LogPosition position)
     {
         while (_positions.Count < _changes.Count)
         {
@@ -62,7 +62,7 @@ internal sealed class PendingUserChanges
     }
 
     /// <summary>Removes and returns the oldest pending change.</summary>
-    public (UserChanges Users, string[] Names) Take()
+    public (UserChanges Users, string[] Names) Dequeue()
     {
         _positions.Dequeue();
         var change = _changes.Dequeue();

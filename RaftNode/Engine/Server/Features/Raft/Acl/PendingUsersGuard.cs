@@ -15,23 +15,23 @@ internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds 
     private readonly Dictionary<Session, long> _waiting = [];
 
     /// <summary>Returns whether the client has made an ACL user change that isn't committed yet.</summary>
-    public bool HasPendingChange(Session session) => session.Kept<LatestChange>().Number > pending.Settled;
+    public bool HasPendingChange(Session session) => session.GetState<LatestChange>().Number > pending.Settled;
 
     /// <summary>Records that the given client made the latest ACL user change.</summary>
-    public void NoteChange(Session author)
+    public void RecordChange(Session author)
     {
-        IsOn = true;
-        author.Kept<LatestChange>().Number = pending.Last;
+        IsEnabled = true;
+        author.GetState<LatestChange>().Number = pending.Last;
 
         // Permissions are checked before guards run, so suspend a client that changed its own user before it starts its next request.
         // Suspending it here would carry a trace span or CLIENT REPLY SKIP over to that request, so Delays handles those two cases instead.
-        if (pending.Affect(author.User.Name) && author is { Span: null, Replies: not ReplyMode.Skip })
+        if (pending.Affects(author.User.Name) && author is { Span: null, Replies: not ReplyMode.Skip })
         {
             HoldClient(author);
         }
     }
 
-    public override bool Delays(Session session, Command command, in RespRequest request)
+    public override bool ShouldDelay(Session session, Command command, in RespRequest request)
     {
         // Additional ACL changes aren't delayed, so that pipelined changes commit in one batch.
         if (HasPendingChange(session) && command.Name is not ("acl|setuser" or "acl|deluser" or "acl|load" or "raft.user"))
@@ -39,14 +39,14 @@ internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds 
             return true;
         }
 
-        return (Transaction.FlagsOf(session, command) & CommandUse.OfData) != CommandFlags.None
-            ? pending.Affect(session.User.Name)
+        return (Transaction.GetFlags(session, command) & CommandUse.DataFlags) != CommandFlags.None
+            ? pending.Affects(session.User.Name)
             : pending.HasInherited && command.Name is ("auth" or "hello" or "raft.as");
     }
 
     public override void HoldClient(Session session)
     {
-        ClientHolds.Hold(session, Hold.Group);
+        ClientHolds.Hold(session, Hold.Raft);
         _waiting[session] = pending.Last;
     }
 
@@ -56,9 +56,9 @@ internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds 
     /// </summary>
     public void Step(bool isLeader)
     {
-        if (IsOn != (isLeader && !pending.IsEmpty))
+        if (IsEnabled != (isLeader && !pending.IsEmpty))
         {
-            IsOn = !IsOn;
+            IsEnabled = !IsEnabled;
         }
 
         if (_waiting.Count == 0)
@@ -68,10 +68,10 @@ internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds 
 
         foreach (var (session, number) in _waiting)
         {
-            if (!IsOn || number <= pending.Settled)
+            if (!IsEnabled || number <= pending.Settled)
             {
                 _waiting.Remove(session);
-                holds.Release(session, Hold.Group);
+                holds.Release(session, Hold.Raft);
             }
         }
     }

@@ -15,12 +15,12 @@ internal static class UserJournal
     private const string Forgotten = "forgotten ";
     private const string Commit = "commit ";
 
-    public static string Whole(UserChanges users, LogPosition position) => $"{Header}\n{Batch(users, users.Names, position)}";
+    public static string FormatFile(UserChanges users, LogPosition position) => $"{Header}\n{FormatBatch(users, users.Names, position)}";
 
-    public static string Batch(UserChanges users, IEnumerable<string> names, LogPosition position)
+    public static string FormatBatch(UserChanges users, IEnumerable<string> names, LogPosition position)
     {
         string[] lines = [.. names.Select(name => users.Find(name)?.Line ?? Forgotten + name)];
-        return string.Join('\n', [.. lines, CommitLine(lines, position)]);
+        return string.Join('\n', [.. lines, FormatCommitLine(lines, position)]);
     }
 
     /// <summary>
@@ -37,7 +37,7 @@ internal static class UserJournal
         var (users, position) = (UserChanges.None, (LogPosition?)null);
         for (var start = 0; Array.FindIndex(lines, start, IsCommit) is >= 0 and var end; start = end + 1)
         {
-            if (VerifiedPosition(lines[start..end], lines[end]) is { } verified)
+            if (VerifyBatch(lines[start..end], lines[end]) is { } verified)
             {
                 (users, position) = (lines[start..end].Aggregate(users, Apply), verified);
             }
@@ -57,15 +57,15 @@ internal static class UserJournal
         ? users.Without(line[Forgotten.Length..])
         : users.With([UserChange.Parse(line)]);
 
-    private static LogPosition? VerifiedPosition(string[] lines, string commit) =>
+    private static LogPosition? VerifyBatch(string[] lines, string commit) =>
         commit.Split(' ') is [_, var termText, var indexText, _]
         && long.TryParse(termText, CultureInfo.InvariantCulture, out var term)
         && long.TryParse(indexText, CultureInfo.InvariantCulture, out var index)
-        && commit == CommitLine(lines, new LogPosition(term, index))
+        && commit == FormatCommitLine(lines, new LogPosition(term, index))
             ? new LogPosition(term, index)
             : null;
 
-    private static string CommitLine(string[] lines, LogPosition position)
+    private static string FormatCommitLine(string[] lines, LogPosition position)
     {
         var start = string.Create(CultureInfo.InvariantCulture, $"{Commit}{position.Term} {position.Index}");
         return $"{start} {Crc32C.Append(0, AclText.Encode(string.Join('\n', [.. lines, start]))):x8}";

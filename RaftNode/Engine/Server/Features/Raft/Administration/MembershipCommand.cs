@@ -9,9 +9,9 @@ namespace RaftNode.Server.Features.Raft.Administration;
 /// <summary>
 /// Implements RAFT.NODE, which adds a node, removes a node or changes a node's address. The reply is sent after the change commits.
 /// </summary>
-internal sealed class MembershipCommand(GroupView group)
+internal sealed class MembershipCommand(RaftView group)
 {
-    public Command Row => RaftRow.OfRedisRaft("raft.node", -3, Node) with
+    public Command Definition => RaftCommand.DefineRedisRaft("raft.node", -3, Node) with
     {
         Summary = "Add a node to the Raft group, remove a node, or update a node's address",
         Arguments = "(ADD | REMOVE | MOVE) id:integer [address] [client-address] [cluster-id]",
@@ -40,7 +40,7 @@ internal sealed class MembershipCommand(GroupView group)
 
     private void Add(CommandContext context)
     {
-        if (!RequireLeader(context) || !context.TryReadMemberId(2, out var wanted, least: 0) || !context.TryReadAddress(3, out var peer))
+        if (!RequireLeader(context) || !context.TryReadNodeId(2, out var requestedId, min: 0) || !context.TryReadAddress(3, out var peer))
         {
             return;
         }
@@ -54,20 +54,20 @@ internal sealed class MembershipCommand(GroupView group)
         // A joining node retries if the reply was lost. Reuse its ID, because a second node at the same address would be permanently
         // unreachable.
         var members = group.Members.Members;
-        var awaited = members.FirstOrDefault(
-            member => member.Role == MemberRole.Learner && member.Peer == peer && member.Client == client && group.MatchOf(member.Id) == 0);
+        var joining = members.FirstOrDefault(
+            member => member.Role == MemberRole.Learner && member.Peer == peer && member.Client == client && group.GetMatchIndex(member.Id) == 0);
         var unused = members.Select(member => member.Id).Concat(group.Members.Retired).Max() + 1;
-        var isAwaited = awaited is not null && (wanted == 0 || wanted == awaited.Id);
-        var id = isAwaited ? awaited!.Id : wanted == 0 ? unused : wanted;
+        var isRetry = joining is not null && (requestedId == 0 || requestedId == joining.Id);
+        var id = isRetry ? joining!.Id : requestedId == 0 ? unused : requestedId;
         if (!group.Members.IsTaken(id) && members.FirstOrDefault(member => member.Peer == peer) is { } former)
         {
-            MakeRoom(context, former);
+            RemoveStaleNode(context, former);
             return;
         }
 
-        if (isAwaited || TryChange(context, new AddMember(new Member(id, peer, client, MemberRole.Learner))))
+        if (isRetry || TryChange(context, new AddMember(new Member(id, peer, client, MemberRole.Learner))))
         {
-            ((Session)context.Client).TellsOfData = true;
+            ((Session)context.Client).RevealsData = true;
             context.Reply.Write(NestedReply.List((long)id, $"{group.ClusterId:x32}", MemberSetCodec.Encode(group.Members)));
         }
     }
@@ -76,7 +76,7 @@ internal sealed class MembershipCommand(GroupView group)
     /// Removes the node that previously used a joining node's address and has lost its data, unless that node is still connected. The
     /// joining node then retries.
     /// </summary>
-    private void MakeRoom(CommandContext context, Member former)
+    private void RemoveStaleNode(CommandContext context, Member former)
     {
         if (group.IsConnected(former.Id))
         {
@@ -90,7 +90,7 @@ internal sealed class MembershipCommand(GroupView group)
 
     private void Remove(CommandContext context)
     {
-        if (RequireLeader(context) && context.TryReadMemberId(2, out var id, least: 0) && TryChange(context, new RemoveMember(id)))
+        if (RequireLeader(context) && context.TryReadNodeId(2, out var id, min: 0) && TryChange(context, new RemoveMember(id)))
         {
             context.Reply.WriteOk();
         }
@@ -99,7 +99,7 @@ internal sealed class MembershipCommand(GroupView group)
     /// <summary>Updates a node's address. If there is no leader, the address is only used as a connection hint for the transport.</summary>
     private void Move(CommandContext context)
     {
-        if (!context.TryReadMemberId(2, out var id) || !context.TryReadAddress(3, out var peer)
+        if (!context.TryReadNodeId(2, out var id) || !context.TryReadAddress(3, out var peer)
             || !context.TryReadAddress(4, out var client)
             || !context.TryReadClusterId(5, out var clusterId))
         {
@@ -108,13 +108,13 @@ internal sealed class MembershipCommand(GroupView group)
 
         if (clusterId != group.ClusterId || group.Members.Find(id) is not { } member)
         {
-            context.Fail(clusterId == group.ClusterId && group.Members.IsTaken(id) ? GroupRefusals.Removed : "ERR node id does not exist");
+            context.Fail(clusterId == group.ClusterId && group.Members.IsTaken(id) ? JoinErrors.Removed : "ERR node id does not exist");
             return;
         }
 
         if (group is { IsServing: false, Leader: null })
         {
-            group.Node!.Peers.MayBeAt(id, peer);
+            group.Node!.Peers.AddAlternateAddress(id, peer);
             context.Reply.WriteOk();
         }
         else if (RequireLeader(context)
@@ -124,24 +124,24 @@ internal sealed class MembershipCommand(GroupView group)
         }
     }
 
-    private bool TryChange(CommandContext context, MembersChange change)
+    private bool TryChange(CommandContext context, MembershipChange change)
     {
-        var refusal = group.Node!.Lead!.ChangeMembers(change);
-        if (refusal == ChangeRefusal.None)
+        var error = group.Node!.Leadership!.ChangeMembers(change);
+        if (error == MembershipError.None)
         {
-            ((Session)context.Client).TellsOfData = true;
+            ((Session)context.Client).RevealsData = true;
             return true;
         }
 
-        context.Fail(refusal switch
+        context.Fail(error switch
         {
-            ChangeRefusal.IdTaken => GroupRefusals.IdTaken,
-            ChangeRefusal.UnknownMember => "ERR node id does not exist",
-            ChangeRefusal.TooMany => GroupRefusals.TooMany,
-            ChangeRefusal.LastVoter => "ERR the last voting member can not be removed",
-            ChangeRefusal.Transferring => Handover.InProgress,
-            ChangeRefusal.NotReady => "ERR the leader has just been elected and is not ready yet, try again",
-            ChangeRefusal.TooMuchInFlight => "ERR too many log entries are waiting to be committed, try again",
+            MembershipError.IdTaken => JoinErrors.IdTaken,
+            MembershipError.UnknownMember => "ERR node id does not exist",
+            MembershipError.TooMany => JoinErrors.TooMany,
+            MembershipError.LastVoter => "ERR the last voting member can not be removed",
+            MembershipError.Transferring => GracefulTransfer.InProgress,
+            MembershipError.NotReady => "ERR the leader has just been elected and is not ready yet, try again",
+            MembershipError.TooMuchInFlight => "ERR too many log entries are waiting to be committed, try again",
             _ => "ERR one voting change only",
         });
         return false;
@@ -151,8 +151,8 @@ internal sealed class MembershipCommand(GroupView group)
     {
         if (!group.IsServing)
         {
-            context.Fail(group.MasterAddress is { } master && group.Phase == GroupPhase.Up ? $"MOVED 0 {master.Unbracketed}"
-                : group.Phase is GroupPhase.None or GroupPhase.Joining ? group.NoGroupError
+            context.Fail(group.MasterAddress is { } master && group.Phase == RaftPhase.Up ? $"MOVED 0 {master.Unbracketed}"
+                : group.Phase is RaftPhase.None or RaftPhase.Joining ? group.NoGroupError
                 : group.NoLeaderError);
         }
 

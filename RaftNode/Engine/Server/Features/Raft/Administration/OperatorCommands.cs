@@ -6,22 +6,22 @@ namespace RaftNode.Server.Features.Raft.Administration;
 
 /// <summary>Implements the commands for inspecting and maintaining a running Raft group.</summary>
 internal sealed class OperatorCommands(
-    GroupView group, GroupSettings settings, Handover handover, GroupBlockedClients waits, RaftSection info)
+    RaftView group, RaftHostSettings settings, GracefulTransfer transfer, RaftBlockedClients waits, RaftInfoSection info)
 {
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        RaftRow.OfRedisRaft("raft.info", 1, Info) with
+        RaftCommand.DefineRedisRaft("raft.info", 1, Info) with
         {
             // Clients use this command to find the leader, so it isn't restricted to administrators.
-            Flags = RaftRow.AnyTime | CommandFlags.NoMulti | CommandFlags.SkipMonitor, Categories = AclCategories.Connection,
+            Flags = RaftCommand.AnyTime | CommandFlags.NoMulti | CommandFlags.SkipMonitor, Categories = AclCategories.Connection,
             Summary = "Return this node's view of the Raft group, with the same fields as INFO raft",
         },
-        RaftRow.OfRedisRaft("raft.snapshot", 1, Snapshot) with { Summary = "Take a snapshot and compact the log" },
-        RaftRow.OfRedisRaft("raft.transfer_leader", -1, Transfer) with
+        RaftCommand.DefineRedisRaft("raft.snapshot", 1, Snapshot) with { Summary = "Take a snapshot and compact the log" },
+        RaftCommand.DefineRedisRaft("raft.transfer_leader", -1, Transfer) with
         {
             Summary = "Transfer leadership to the specified node, or to the most up-to-date voter", Arguments = "[id]",
         },
-        RaftRow.Own("raft.debug", -2, RaftRow.Admin | CommandFlags.Protected, Debug) with
+        RaftCommand.Define("raft.debug", -2, RaftCommand.Admin | CommandFlags.Protected, Debug) with
         {
             Summary = "Simulate a network partition from the specified nodes (CUTOFF id...), or end the partition (CUTOFF)",
             Arguments = "CUTOFF [id:integer...]",
@@ -39,7 +39,7 @@ internal sealed class OperatorCommands(
         }
         else
         {
-            context.Fail(group.Phase is GroupPhase.None or GroupPhase.Joining ? group.NoGroupError : MemberSnapshots.Away);
+            context.Fail(group.Phase is RaftPhase.None or RaftPhase.Joining ? group.NoGroupError : SnapshotManager.DiskUnavailableError);
         }
     }
 
@@ -67,8 +67,8 @@ internal sealed class OperatorCommands(
 
         waits.Await(
             context,
-            done => handover.Begin(target, done),
-            waited => group.HasReadyMaster ? "OK" : waited >= settings.LeaderlessMilliseconds ? Handover.TimedOut : null);
+            done => transfer.Begin(target, done),
+            waited => group.HasReadyMaster ? "OK" : waited >= settings.LeaderlessMilliseconds ? GracefulTransfer.TimedOut : null);
     }
 
     private void Debug(CommandContext context)
@@ -82,7 +82,7 @@ internal sealed class OperatorCommands(
         var ids = new HashSet<ulong>();
         for (var i = 2; i < context.Count; i++)
         {
-            if (!context.TryReadMemberId(i, out var id))
+            if (!context.TryReadNodeId(i, out var id))
             {
                 return;
             }

@@ -9,24 +9,24 @@ namespace RaftNode.Server.Features.Raft.Caches;
 /// Implements RAFT.CACHE, which handles leases and invalidation acknowledgments for strongly consistent near caches. See
 /// docs/design/near-cache.md for the protocol.
 /// </summary>
-internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSettings settings, Handover handover)
+internal sealed class CacheCommand(LeasedCaches caches, RaftView group, RaftHostSettings settings, GracefulTransfer transfer)
 {
-    public Command Row => RaftRow.Own("raft.cache", -2, RaftRow.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, Execute) with
+    public Command Definition => RaftCommand.Define("raft.cache", -2, RaftCommand.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, Execute) with
     {
         Summary = "Manage a consistent near cache. Writes wait until the cache acknowledges their invalidations or its lease expires",
         Arguments = "(OPEN | LEASE invalidations:integer | ACK invalidations:integer | CLOSE)",
         Categories = AclCategories.Connection,
     };
 
-    private TimeSpan LongestLease => TimeSpan.FromMilliseconds(settings.CacheLeaseMilliseconds);
+    private TimeSpan MaxLease => TimeSpan.FromMilliseconds(settings.CacheLeaseMilliseconds);
 
-    private TimeSpan SlowDelay => LongestLease / 4;
+    private TimeSpan SlowDelay => MaxLease / 4;
 
-    private static ReadOnlySpan<byte> WrongCount => "ERR RAFT.CACHE expects the number of invalidations received on this connection"u8;
+    private static ReadOnlySpan<byte> InvalidCountError => "ERR RAFT.CACHE expects the number of invalidations received on this connection"u8;
 
     private void Acknowledge(CommandContext context)
     {
-        if (TakeCount(context) is not null)
+        if (AcknowledgeCount(context) is not null)
         {
             context.Reply.WriteOk();
         }
@@ -37,7 +37,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
         if (FindCache(context) is { Lease: var lease } cache)
         {
             cache.Acknowledge(lease.Sent, SlowDelay);
-            lease.End = TimeSpan.Zero;
+            lease.ExpiresAt = TimeSpan.Zero;
             LeasedCaches.Forget((Session)context.Client);
             context.Reply.WriteOk();
         }
@@ -47,16 +47,16 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
     /// Acknowledges the number of invalidations given in the request and returns the connection's cache. On failure, replies with an error
     /// and returns null.
     /// </summary>
-    private LeasedCache? TakeCount(CommandContext context)
+    private LeasedCache? AcknowledgeCount(CommandContext context)
     {
-        if (FindCache(context) is not { } cache || !context.TryReadAtLeast(2, 0, WrongCount, out var count))
+        if (FindCache(context) is not { } cache || !context.TryReadAtLeast(2, 0, InvalidCountError, out var count))
         {
             return null;
         }
 
         if (count > cache.Lease.Sent)
         {
-            context.Fail(WrongCount);
+            context.Fail(InvalidCountError);
             return null;
         }
 
@@ -66,7 +66,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
 
     private static LeasedCache? FindCache(CommandContext context)
     {
-        var cache = GroupSession.Of((Session)context.Client).Cache;
+        var cache = RaftSession.Get((Session)context.Client).Cache;
         if (cache is null)
         {
             context.Fail("ERR this connection has no cache: send RAFT.CACHE OPEN first"u8);
@@ -100,7 +100,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
     private void Open(CommandContext context, Session session)
     {
         var error = session.Version != RespVersion.Resp3 ? "ERR RAFT.CACHE requires RESP3: send HELLO 3 first"u8
-            : GroupSession.Of(session).HasOpenedCache ? "ERR RAFT.CACHE OPEN can be used only once per connection: reconnect first"u8
+            : RaftSession.Get(session).HasOpenedCache ? "ERR RAFT.CACHE OPEN can be used only once per connection: reconnect first"u8
             : !group.IsServing ? "NOTLEADER only the leader grants leases: use ROLE to find the leader"u8
             : settings.CacheLeaseMilliseconds == 0 ? "ERR near cache leases are disabled because raft.cache-lease is 0"u8
             : caches.HasPlainTracking(session)
@@ -118,9 +118,9 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
 
     private void Renew(CommandContext context)
     {
-        if (TakeCount(context) is { } cache)
+        if (AcknowledgeCount(context) is { } cache)
         {
-            var length = handover.IsOn || !group.DoAllHonorLeases ? TimeSpan.Zero : cache.Renew(LongestLease);
+            var length = transfer.IsInProgress || !group.AllNodesHonorLeases ? TimeSpan.Zero : cache.Renew(MaxLease);
             context.Reply.WriteInteger((long)length.TotalMilliseconds);
         }
     }

@@ -10,19 +10,19 @@ namespace RaftNode.Server.Features.Raft.Caches;
 /// Represents a client's near cache whose acknowledgments writes must wait for. Invalidations are sent immediately, in parallel with log
 /// replication.
 /// </summary>
-internal sealed class LeasedCache(Session owner, GroupNode node, Outputs outputs, LeasePenalty penalty) : IKeyCache
+internal sealed class LeasedCache(Session owner, RaftHost node, OutputBuffers outputs, LeasePenalty penalty) : IKeyCache
 {
-    private readonly ClientLeases _leases = node.Lead!.Leases;
+    private readonly ClientLeases _leases = node.Leadership!.Leases;
 
     /// <summary>Gets or sets the connection that carries the leases and invalidations, or null if the connection has been lost.</summary>
     public Session? Owner { get; set; } = owner;
 
     public ClientLease Lease { get; } = new(penalty);
 
-    public bool HasLease => node.Now < Lease.End;
+    public bool HasLease => node.Now < Lease.ExpiresAt;
 
     /// <inheritdoc cref="ClientLeases.Renew"/>
-    public TimeSpan Renew(TimeSpan longest) => _leases.Renew(Lease, longest, node.Now);
+    public TimeSpan Renew(TimeSpan maxDuration) => _leases.Renew(Lease, maxDuration, node.Now);
 
     /// <inheritdoc cref="ClientLease.Acknowledge"/>
     public void Acknowledge(long count, TimeSpan slow) => Lease.Acknowledge(count, node.Now, slow);
@@ -40,13 +40,13 @@ internal sealed class LeasedCache(Session owner, GroupNode node, Outputs outputs
 
     private RespWriter? BeginPush()
     {
-        _leases.NoteInvalidation(Lease, node.Now);
+        _leases.RecordInvalidation(Lease, node.Now);
         if (Owner is not { IsClosed: false } session)
         {
             return null;
         }
 
-        var push = outputs.WriterOf(session);
+        var push = outputs.GetWriter(session);
         push.WritePushHeader(2);
         push.WriteBulkString("invalidate"u8);
         return push;

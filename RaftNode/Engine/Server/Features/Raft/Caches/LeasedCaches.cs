@@ -8,7 +8,7 @@ namespace RaftNode.Server.Features.Raft.Caches;
 /// <summary>
 /// Tracks the near caches opened during this leader's term. When a cache's connection closes, the cache is kept until its lease expires.
 /// </summary>
-internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupSettings settings)
+internal sealed class LeasedCaches(KeyTracking tracking, OutputBuffers outputs, RaftHostSettings settings)
 {
     private readonly List<LeasedCache> _caches = [];
     private readonly Dictionary<string, MissAllowance> _allowances = new(StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupS
     /// </summary>
     public static void Forget(Session session)
     {
-        var client = GroupSession.Of(session);
+        var client = RaftSession.Get(session);
         client.Cache?.Owner = null;
         client.Cache = null;
     }
@@ -34,9 +34,9 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupS
     /// </summary>
     public bool HasPlainTracking(Session session) => tracking.SendsTo(session);
 
-    public void Open(Session owner, GroupNode node)
+    public void Open(Session owner, RaftHost node)
     {
-        var client = GroupSession.Of(owner);
+        var client = RaftSession.Get(owner);
         var allowance = _allowances.GetValueOrDefault(owner.User.Name)
             ?? (_allowances[owner.User.Name] = new MissAllowance(refillTime: 2 * settings.LeasePenalty));
         client.Cache = new LeasedCache(owner, node, outputs, new LeasePenalty(settings.LeasePenalty, allowance));
@@ -46,7 +46,7 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupS
     }
 
     /// <summary>Removes the caches that have no connection and no active lease.</summary>
-    public void RemoveEnded()
+    public void RemoveExpired()
     {
         for (var i = _caches.Count - 1; i >= 0; i--)
         {

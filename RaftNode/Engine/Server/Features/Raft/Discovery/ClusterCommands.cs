@@ -14,7 +14,7 @@ namespace RaftNode.Server.Features.Raft.Discovery;
 /// Implements CLUSTER by presenting the Raft group as a single shard that owns all slots, with the leader as its master. See
 /// https://redis.io/docs/latest/commands/cluster-slots/
 /// </summary>
-internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> databases)
+internal sealed class ClusterCommands(RaftView group, IReadOnlyList<Keyspace> databases)
 {
     private const CommandFlags Flags = CommandFlags.Loading | CommandFlags.Stale;
     private const int LastSlot = HashSlot.Count - 1;
@@ -46,51 +46,51 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         "    Prints this help.",
     ];
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new("cluster", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
             Summary = "A container for Redis Cluster commands", Since = "3.0.0", Complexity = "Depends on subcommand.",
             Subcommands =
             [
-                Row("countkeysinslot", 3, CountKeys) with
+                Define("countkeysinslot", 3, CountKeys) with
                 {
                     Summary = "Return the number of local keys in the specified hash slot", Arguments = "slot:integer",
                     Complexity = "O(N) where N is the number of keys in the database",
                 },
-                Row("getkeysinslot", 4, GetKeys) with
+                Define("getkeysinslot", 4, GetKeys) with
                 {
                     Summary = "Return local key names in the specified hash slot", Arguments = "slot:integer count:integer",
                     Complexity = "O(N) where N is the number of keys in the database", Tips = ["nondeterministic_output"],
                 },
-                Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
+                Define("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
                 {
                     Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)", Flags = Flags,
                     Difference = "Lists only the supported subcommands.",
                 },
-                Row("info", 2, Info) with { Summary = "Provides info about Redis Cluster node state", Tips = ["nondeterministic_output"] },
-                Row("keyslot", 3, KeySlot) with
+                Define("info", 2, Info) with { Summary = "Provides info about Redis Cluster node state", Tips = ["nondeterministic_output"] },
+                Define("keyslot", 3, KeySlot) with
                 {
                     Summary = "Returns the hash slot of the specified key", Arguments = "key:string",
                     Complexity = "O(N) where N is the number of bytes in the key",
                 },
-                Row("myid", 2, MyId) with { Summary = "Return the node id" },
-                Row("nodes", 2, Nodes) with { Summary = "Get Cluster config for the node", Tips = ["nondeterministic_output"] },
-                Row("replicas", 3, Replicas) with
+                Define("myid", 2, MyId) with { Summary = "Return the node id" },
+                Define("nodes", 2, Nodes) with { Summary = "Get Cluster config for the node", Tips = ["nondeterministic_output"] },
+                Define("replicas", 3, Replicas) with
                 {
                     Summary = "List replica nodes of the specified master node", Arguments = "node-id", Since = "5.0.0",
                     Flags = CommandFlags.Admin | CommandFlags.Stale, Tips = ["nondeterministic_output"],
                 },
-                Row("shards", 2, Shards) with
+                Define("shards", 2, Shards) with
                 {
                     Summary = "Get array of cluster slots to node mappings", Since = "7.0.0", Tips = ["nondeterministic_output"],
                 },
-                Row("slaves", 3, Replicas) with
+                Define("slaves", 3, Replicas) with
                 {
                     Summary = "List replica nodes of the specified master node", Arguments = "node-id",
                     Flags = CommandFlags.Admin | CommandFlags.Stale, Tips = ["nondeterministic_output"],
                 },
-                Row("slots", 2, Slots) with { Summary = "Get array of Cluster slot to node mappings", Tips = ["nondeterministic_output"] },
+                Define("slots", 2, Slots) with { Summary = "Get array of Cluster slot to node mappings", Tips = ["nondeterministic_output"] },
             ],
         },
         new("readonly", 1, Flags | CommandFlags.Fast, KeySpecification.None, ReadOnly)
@@ -105,15 +105,15 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         },
     ];
 
-    private Command Row(string name, int arity, CommandMethod method) =>
+    private Command Define(string name, int arity, CommandHandler method) =>
         new($"cluster|{name}", arity, CommandFlags.Stale, KeySpecification.None, context => Run(context, method))
         {
             Summary = "", Since = "3.0.0", Complexity = "O(N) where N is the number of nodes in the Raft group",
         };
 
-    private void Run(CommandContext context, CommandMethod method)
+    private void Run(CommandContext context, CommandHandler method)
     {
-        if (group.IsOn)
+        if (group.IsEnabled)
         {
             method(context);
         }
@@ -125,7 +125,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
 
     private void ReadOnly(CommandContext context) => Run(context, static context => context.Reply.WriteOk());
 
-    private void MyId(CommandContext context) => context.Reply.WriteBulkString(group.NodeIdOf(group.Id));
+    private void MyId(CommandContext context) => context.Reply.WriteBulkString(group.FormatNodeId(group.Id));
 
     private void KeySlot(CommandContext context) => context.Reply.WriteInteger(HashSlot.Of(context[2]));
 
@@ -135,7 +135,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
     /// </summary>
     private Keyspace ReadDatabase(CommandContext context)
     {
-        ((Session)context.Client).TellsOfData = true;
+        ((Session)context.Client).RevealsData = true;
         return databases[0];
     }
 
@@ -200,59 +200,59 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
 
     private void Nodes(CommandContext context)
     {
-        var lines = group.Members.Members.Select(member => LineOf(member) + "\n");
+        var lines = group.Members.Members.Select(member => FormatNodeLine(member) + "\n");
         context.Reply.WriteVerbatimString(Encoding.ASCII.GetBytes("txt:" + string.Concat(lines)));
     }
 
     private void Replicas(CommandContext context)
     {
         var id = Encoding.UTF8.GetString(context[2]);
-        if (!group.Members.Members.Any(member => group.NodeIdOf(member.Id) == id))
+        if (!group.Members.Members.Any(member => group.FormatNodeId(member.Id) == id))
         {
-            context.Fail($"ERR Unknown node {Errors.Repeated(context[2])}");
+            context.Fail($"ERR Unknown node {Errors.Quote(context[2])}");
         }
-        else if (group.Master is not { } master || group.NodeIdOf(master.Id) != id)
+        else if (group.Master is not { } master || group.FormatNodeId(master.Id) != id)
         {
             context.Fail("ERR The specified node is not a master"u8);
         }
         else
         {
-            context.Reply.Write(List([.. group.Replicas.Select(LineOf)]));
+            context.Reply.Write(List([.. group.Replicas.Select(FormatNodeLine)]));
         }
     }
 
-    private string LineOf(Member member)
+    private string FormatNodeLine(Member member)
     {
         var isMaster = member.Id == group.Master?.Id;
-        var masterId = !isMaster && group.Master is { } master ? group.NodeIdOf(master.Id) : "-";
+        var masterId = !isMaster && group.Master is { } master ? group.FormatNodeId(master.Id) : "-";
         var flags = (member.Id == group.Id ? "myself," : "") + (isMaster ? "master" : "slave");
         var link = group.IsConnected(member.Id) ? "connected" : "disconnected";
-        return $"{group.NodeIdOf(member.Id)} {group.AddressOf(member).Unbracketed}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
+        return $"{group.FormatNodeId(member.Id)} {group.GetAddress(member).Unbracketed}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
             + (isMaster ? $"{link} 0-{LastSlot}" : link);
     }
 
     private void Slots(CommandContext context) => context.Reply.Write(
-        group.Master is { } master ? List(List([0, LastSlot, SlotsNodeOf(master), .. group.Replicas.Select(SlotsNodeOf)])) : List());
+        group.Master is { } master ? List(List([0, LastSlot, DescribeSlotsNode(master), .. group.Replicas.Select(DescribeSlotsNode)])) : List());
 
-    private NestedReply SlotsNodeOf(Member member) =>
-        List(member.Client.Host, group.AddressOf(member).Port, group.NodeIdOf(member.Id), List());
+    private NestedReply DescribeSlotsNode(Member member) =>
+        List(member.Client.Host, group.GetAddress(member).Port, group.FormatNodeId(member.Id), List());
 
     private void Shards(CommandContext context) =>
-        context.Reply.Write(List(Map(("slots", List(0, LastSlot)), ("nodes", List(group.Members.Members.Select(ShardsNodeOf))))));
+        context.Reply.Write(List(Map(("slots", List(0, LastSlot)), ("nodes", List(group.Members.Members.Select(DescribeShardsNode))))));
 
-    private NestedReply ShardsNodeOf(Member member)
+    private NestedReply DescribeShardsNode(Member member)
     {
         // Report both fields over TLS, because some clients read "port" and others read "tls-port".
-        var port = group.AddressOf(member).Port;
+        var port = group.GetAddress(member).Port;
         (string, NestedReply)[] ports = group.IsCallerEncrypted ? [("port", port), ("tls-port", port)] : [("port", port)];
         return Map(
         [
-            ("id", group.NodeIdOf(member.Id)),
+            ("id", group.FormatNodeId(member.Id)),
             .. ports,
             ("ip", member.Client.Host),
             ("endpoint", member.Client.Host),
             ("role", member.Id == group.Master?.Id ? "master" : "replica"),
-            ("replication-offset", member.Id == group.Id ? group.CommitIndex : group.MatchOf(member.Id)),
+            ("replication-offset", member.Id == group.Id ? group.CommitIndex : group.GetMatchIndex(member.Id)),
             ("health", group.IsConnected(member.Id) ? "online" : "fail"),
         ]);
     }

@@ -9,10 +9,10 @@ namespace RaftNode.Server.Features.Raft.Discovery;
 /// Publishes the Sentinel <c>+switch-master</c> and <c>+slave</c> events when the leader changes. See
 /// https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/
 /// </summary>
-internal sealed class SentinelEvents(GroupView group, ServerContext server)
+internal sealed class SentinelEvents(RaftView group, ServerContext server)
 {
     /// <summary>The default service name used by clients and by sentinel.conf.</summary>
-    private const string UsualName = "mymaster";
+    private const string DefaultName = "mymaster";
 
     /// <summary>
     /// The pub/sub channel that makes StackExchange.Redis rediscover the master. Without a message on this channel, its writes would fail
@@ -27,13 +27,13 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
     private const int MaxNames = 16;
     private const int MaxNameBytes = 256;
 
-    private readonly HashSet<string> _names = new(ListedNamesOf(server.Configuration.Group), StringComparer.Ordinal);
+    private readonly HashSet<string> _names = new(GetListedNames(server.Configuration.Raft), StringComparer.Ordinal);
     private Member? _master;
 
     /// <summary>
     /// Gets the service names listed by SENTINEL MASTERS. Some clients, such as redis-py, search that list for their service name.
     /// </summary>
-    public IEnumerable<string> ListedNames => ListedNamesOf(server.Configuration.Group);
+    public IEnumerable<string> ListedNames => GetListedNames(server.Configuration.Raft);
 
     /// <summary>
     /// Records and returns the service name that a client uses for the group. Events are published under each recorded name because clients
@@ -63,7 +63,7 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
 
         var former = _master;
         _master = master;
-        PromptSearch();
+        TriggerDiscovery();
         foreach (var name in former is null ? [] : _names.ToArray())
         {
             PublishSwitch(name, former!, master, isEncrypted: false);
@@ -71,27 +71,27 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
         }
     }
 
-    private static string[] ListedNamesOf(GroupSettings settings) =>
-        settings.ServiceName is "" or UsualName ? [UsualName] : [settings.ServiceName, UsualName];
+    private static string[] GetListedNames(RaftHostSettings settings) =>
+        settings.ServiceName is "" or DefaultName ? [DefaultName] : [settings.ServiceName, DefaultName];
 
     /// <summary>
     /// Publishes the failover events to either the TLS subscribers or the plaintext subscribers, with the matching ports.
     /// </summary>
     private void PublishSwitch(string name, Member former, Member master, bool isEncrypted)
     {
-        string Words(Member member) => $"{member.Client.Host} {group.AddressOf(member, isEncrypted).Port}";
-        bool IsMeant(Session session) => session.Socket.IsEncrypted == isEncrypted;
-        Publish("+switch-master", $"{name} {Words(former)} {Words(master)}", IsMeant);
+        string FormatAddress(Member member) => $"{member.Client.Host} {group.GetAddress(member, isEncrypted).Port}";
+        bool IsRecipient(Session session) => session.Socket.IsEncrypted == isEncrypted;
+        Publish("+switch-master", $"{name} {FormatAddress(former)} {FormatAddress(master)}", IsRecipient);
         foreach (var replica in group.Replicas)
         {
-            var address = group.AddressOf(replica, isEncrypted).Unbracketed;
-            Publish("+slave", $"slave {address} {Words(replica)} @ {name} {Words(master)}", IsMeant);
+            var address = group.GetAddress(replica, isEncrypted).Unbracketed;
+            Publish("+slave", $"slave {address} {FormatAddress(replica)} @ {name} {FormatAddress(master)}", IsRecipient);
         }
     }
 
     /// <summary>Prompts StackExchange.Redis clients to query the role of every node again.</summary>
-    public void PromptSearch() => Publish(ConfigurationChannel, AllServers);
+    public void TriggerDiscovery() => Publish(ConfigurationChannel, AllServers);
 
-    private void Publish(string channel, string message, Func<Session, bool>? only = null) =>
-        server.Services.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message), only);
+    private void Publish(string channel, string message, Func<Session, bool>? filter = null) =>
+        server.Services.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message), filter);
 }

@@ -15,7 +15,7 @@ namespace RaftNode.Server.Features.Raft.Maintenance;
 /// MOVING number seconds host:port      Clients connect to the new address, wait for pending replies, and then disconnect.
 /// </code>
 /// </remarks>
-internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state, GroupView group)
+internal sealed class MaintenanceNotifications(OutputBuffers outputs, StoreState state, RaftView group)
 {
     public const string Name = "client|maint_notifications";
 
@@ -26,10 +26,10 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
     private static readonly string[] EndpointTypes = ["internal-ip", "internal-fqdn", "external-ip", "external-fqdn", NoAddress];
 
     private readonly Dictionary<Session, Listener> _listeners = [];
-    private long _number;
-    private long _numberOfMove;
+    private long _sequence;
+    private long _moveSequence;
 
-    public Command Row => RaftRow.Own(Name, -3, RaftRow.AnyTime, Set) with
+    public Command Definition => RaftCommand.Define(Name, -3, RaftCommand.AnyTime, Set) with
     {
         Summary = "Enable or disable push notifications before this node transfers leadership or shuts down",
         Group = CommandGroup.Connection,
@@ -47,9 +47,9 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
 
     public void Forget(Session session) => _listeners.Remove(session);
 
-    public void SendFailingOver(long milliseconds) => Send(NestedReply.Push("FAILING_OVER", NextNumber(), SecondsOf(milliseconds), Shards));
+    public void SendFailingOver(long milliseconds) => Send(NestedReply.Push("FAILING_OVER", NextSequence(), ToSeconds(milliseconds), Shards));
 
-    public void SendFailedOver() => Send(NestedReply.Push("FAILED_OVER", NextNumber(), Shards));
+    public void SendFailedOver() => Send(NestedReply.Push("FAILED_OVER", NextSequence(), Shards));
 
     /// <summary>
     /// Starts a new round of MOVING notifications. They all share one sequence number, so that a connection pool handles the move only
@@ -57,7 +57,7 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
     /// </summary>
     public void BeginMove()
     {
-        _numberOfMove = NextNumber();
+        _moveSequence = NextSequence();
         foreach (var listener in _listeners.Values)
         {
             listener.IsMoving = false;
@@ -65,34 +65,34 @@ internal sealed class MaintenanceNotifications(Outputs outputs, StoreState state
     }
 
     /// <summary>Sends a MOVING notification to each client that can act on it and hasn't received it yet.</summary>
-    public void SendMoving(Member leader, long milliseconds, bool isEnding)
+    public void SendMoving(Member leader, long milliseconds, bool isStopping)
     {
         // Send MOVING without an address only on shutdown, because the client reconnects to its configured address, which may be this node.
         // Skip IPv6 addresses, which some clients can't parse. Also skip clients that discover the master through INFO, because they are
         // already connected to the leader.
-        var moving = Reachable.Where(listener => !listener.IsMoving && !GroupSession.Of(listener.Session).SeeksRole
-            && (listener.WantsAddress ? !leader.Client.Host.Contains(':') : isEnding));
+        var moving = Reachable.Where(listener => !listener.IsMoving && !RaftSession.Get(listener.Session).UsesRoleDiscovery
+            && (listener.WantsAddress ? !leader.Client.Host.Contains(':') : isStopping));
         foreach (var listener in moving)
         {
             listener.IsMoving = true;
-            var address = listener.WantsAddress ? group.AddressOf(leader, listener.Session.Socket.IsEncrypted).Unbracketed : null;
-            outputs.WriterOf(listener.Session).Write(NestedReply.Push("MOVING", _numberOfMove, SecondsOf(milliseconds), address));
+            var address = listener.WantsAddress ? group.GetAddress(leader, listener.Session.Socket.IsEncrypted).Unbracketed : null;
+            outputs.GetWriter(listener.Session).Write(NestedReply.Push("MOVING", _moveSequence, ToSeconds(milliseconds), address));
         }
     }
 
-    private static long SecondsOf(long milliseconds) => (long)Math.Ceiling(TimeSpan.FromMilliseconds(milliseconds).TotalSeconds);
+    private static long ToSeconds(long milliseconds) => (long)Math.Ceiling(TimeSpan.FromMilliseconds(milliseconds).TotalSeconds);
 
     /// <summary>
     /// Returns the next notification sequence number. Clients ignore numbers that they have already seen, so the number is based on the
     /// clock to keep it increasing across nodes and restarts.
     /// </summary>
-    private long NextNumber() => _number = Math.Max(_number + 1, state.RealNow);
+    private long NextSequence() => _sequence = Math.Max(_sequence + 1, state.RealNow);
 
     private void Send(RespValue push)
     {
         foreach (var listener in Reachable)
         {
-            outputs.WriterOf(listener.Session).Write(push);
+            outputs.GetWriter(listener.Session).Write(push);
         }
     }
 

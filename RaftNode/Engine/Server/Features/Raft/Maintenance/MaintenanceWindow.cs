@@ -14,37 +14,37 @@ namespace RaftNode.Server.Features.Raft.Maintenance;
 /// to the new leader.
 /// </remarks>
 internal sealed class MaintenanceWindow(
-    ServerCore server, GroupView group, Handover handover, MaintenanceNotifications notifications, RoleSeekers seekers)
+    ServerCore server, RaftView group, GracefulTransfer transfer, MaintenanceNotifications notifications, RoleDiscoveryClients discovery)
 {
-    private readonly GroupSettings _settings = server.Configuration.Group;
+    private readonly RaftHostSettings _settings = server.Configuration.Raft;
     private readonly List<Session> _waiting = [];
 
     /// <summary>The deadline for the next leader to start serving, or null if no leadership transfer is in progress.</summary>
-    private long? _givesUpAt;
+    private long? _transferDeadline;
     private long _graceEndsAt;
-    private bool _isEnding;
+    private bool _isStopping;
 
     /// <summary>
     /// Gets whether this node can shut down, either because no forwarded client's request would fail or because waiting longer wouldn't
     /// help.
     /// </summary>
-    public bool IsDrained => _givesUpAt is null
-        ? Successor is null || (!notifications.HasMovingClient && seekers.HaveMoved)
-        : !server.Sessions.All.Any(NeedsEscort);
+    public bool IsDrained => _transferDeadline is null
+        ? Successor is null || (!notifications.HasMovingClient && discovery.HaveMoved)
+        : !server.Sessions.All.Any(NeedsForwarding);
 
     private Member? Successor => group is { IsServing: false, HasReadyMaster: true } ? group.Master : null;
 
     /// <summary>Returns whether a command must wait because this node is transferring leadership or has just transferred it.</summary>
-    public bool Delays(Session session, Command command, in RespRequest request) => _givesUpAt is null
-        ? seekers.IsUnaware(session) && RoleSeekers.IsRoleQuestion(command, request)
-        : NeedsEscort(session);
+    public bool Delays(Session session, Command command, in RespRequest request) => _transferDeadline is null
+        ? discovery.IsUnaware(session) && RoleDiscoveryClients.IsRoleQuery(command, request)
+        : NeedsForwarding(session);
 
     public void HoldClient(Session session)
     {
-        ClientHolds.Hold(session, Hold.Group);
-        if (_givesUpAt is null)
+        ClientHolds.Hold(session, Hold.Raft);
+        if (_transferDeadline is null)
         {
-            seekers.Delay(session);
+            discovery.Delay(session);
         }
         else
         {
@@ -54,24 +54,24 @@ internal sealed class MaintenanceWindow(
 
     /// <summary>Inspects a command that doesn't access data, and updates the client's forwarding state.</summary>
     /// <returns><see langword="true"/> if this method replied to the command.</returns>
-    public bool TryAnswer(Session session, Command command, in RespRequest request, RespWriter reply)
+    public bool TryReply(Session session, Command command, in RespRequest request, RespWriter reply)
     {
-        GroupSession.Of(session).SeeksRole |= RoleSeekers.IsRoleQuestion(command, request);
+        RaftSession.Get(session).UsesRoleDiscovery |= RoleDiscoveryClients.IsRoleQuery(command, request);
 
         // Also forward new connections, because pools keep connecting to the former leader. For example, redis-py returns to its configured
         // address when the MOVING period ends.
-        GroupSession.Of(session).IsEscorted |= command.Name == MaintenanceNotifications.Name && _graceEndsAt > 0;
-        return seekers.TryAnswerReadOnly(session, command, request, reply);
+        RaftSession.Get(session).IsForwardedAfterTransfer |= command.Name == MaintenanceNotifications.Name && _graceEndsAt > 0;
+        return discovery.TryReplyReadOnly(session, command, request, reply);
     }
 
     /// <summary>
     /// Starts moving clients to the leader before this node shuts down. If this node is the leader, clients are moved after the leadership
     /// transfer.
     /// </summary>
-    public void BeginEnding()
+    public void BeginShutdown()
     {
-        _isEnding = true;
-        if (_givesUpAt is null && Successor is not null)
+        _isStopping = true;
+        if (_transferDeadline is null && Successor is not null)
         {
             BeginGrace();
             Step();
@@ -84,42 +84,42 @@ internal sealed class MaintenanceWindow(
     public void Step()
     {
         var now = server.State.RealNow;
-        if (_givesUpAt is null && handover.IsOn)
+        if (_transferDeadline is null && transfer.IsInProgress)
         {
-            _givesUpAt = now + _settings.LeaderlessMilliseconds;
+            _transferDeadline = now + _settings.LeaderlessMilliseconds;
             notifications.SendFailingOver(_settings.LeaderlessMilliseconds);
         }
-        else if (_givesUpAt is not null && !handover.IsOn && (group.HasReadyMaster || _givesUpAt <= now))
+        else if (_transferDeadline is not null && !transfer.IsInProgress && (group.HasReadyMaster || _transferDeadline <= now))
         {
-            EndHandover();
+            EndTransfer();
         }
 
-        seekers.Step(mayPrompt: now < _graceEndsAt);
-        if (now < _graceEndsAt && (_isEnding || !_settings.IsProxy) && Successor is { } leader)
+        discovery.Step(canPrompt: now < _graceEndsAt);
+        if (now < _graceEndsAt && (_isStopping || !_settings.IsProxy) && Successor is { } leader)
         {
-            notifications.SendMoving(leader, _graceEndsAt - now, _isEnding);
+            notifications.SendMoving(leader, _graceEndsAt - now, _isStopping);
         }
     }
 
     public void Forget(Session session)
     {
         notifications.Forget(session);
-        seekers.Forget(session);
+        discovery.Forget(session);
     }
 
     /// <summary>
     /// Returns whether a client's requests must be forwarded after a leadership transfer. This includes connections from other nodes, which
     /// may be forwarding a client's requests after an earlier transfer.
     /// </summary>
-    private bool NeedsEscort(Session session) =>
-        notifications.Has(session) || GroupSession.Of(session) is { SeeksRole: true, RedirectedAt: 0 }
-        || (!_settings.IsProxy && GroupSession.Of(session).Forwarding == Forwarding.Once);
+    private bool NeedsForwarding(Session session) =>
+        notifications.Has(session) || RaftSession.Get(session) is { UsesRoleDiscovery: true, RedirectedAt: 0 }
+        || (!_settings.IsProxy && RaftSession.Get(session).Forwarding == Forwarding.Once);
 
-    private void EndHandover()
+    private void EndTransfer()
     {
-        _givesUpAt = null;
+        _transferDeadline = null;
         notifications.SendFailedOver();
-        _waiting.ForEach(session => server.Holds.Release(session, Hold.Group));
+        _waiting.ForEach(session => server.Holds.Release(session, Hold.Raft));
         _waiting.Clear();
         if (Successor is null)
         {
@@ -127,12 +127,12 @@ internal sealed class MaintenanceWindow(
         }
 
         BeginGrace();
-        foreach (var session in server.Sessions.All.Where(NeedsEscort))
+        foreach (var session in server.Sessions.All.Where(NeedsForwarding))
         {
-            GroupSession.Of(session).IsEscorted = true;
-            if (GroupSession.Of(session).SeeksRole)
+            RaftSession.Get(session).IsForwardedAfterTransfer = true;
+            if (RaftSession.Get(session).UsesRoleDiscovery)
             {
-                seekers.Add(session);
+                discovery.Add(session);
             }
         }
     }

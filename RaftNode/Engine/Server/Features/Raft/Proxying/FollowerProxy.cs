@@ -12,10 +12,10 @@ namespace RaftNode.Server.Features.Raft.Proxying;
 /// <remarks>
 /// A transaction is queued locally until EXEC, so that no part of it is lost if the leader fails. WATCH is handled by the leader.
 /// </remarks>
-internal sealed class FollowerProxy(ProxyConnections connections, GroupView group, ServerContext server)
+internal sealed class FollowerProxy(ProxyConnections connections, RaftView group, ServerContext server)
 {
-    private readonly GroupSettings _settings = server.Configuration.Group;
-    private readonly Outputs _outputs = server.Outputs;
+    private readonly RaftHostSettings _settings = server.Configuration.Raft;
+    private readonly OutputBuffers _outputs = server.Outputs;
     private readonly StoreState _state = server.State;
     private long _leaderSeenAt;
 
@@ -24,24 +24,24 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     /// <summary>Gets whether requests should wait because there is currently no leader but one is likely to be elected soon.</summary>
     public bool AwaitsLeader =>
-        _settings.IsProxy && group is { IsServing: false, Phase: GroupPhase.Up } && !HasLeader
+        _settings.IsProxy && group is { IsServing: false, Phase: RaftPhase.Up } && !HasLeader
             && _state.RealNow - _leaderSeenAt < _settings.LeaderlessMilliseconds;
 
     /// <summary>Returns whether this node can forward the given client's command to the leader.</summary>
-    public bool Serves(Session session, Command command) =>
+    public bool CanForward(Session session, Command command) =>
         (_settings.IsProxy || ForwardsWithoutProxy(session, command))
-            && GroupSession.Of(session).Forwarding != Forwarding.No
-            && group is { IsServing: false, Phase: GroupPhase.Up } && (HasLeader || AwaitsLeader);
+            && RaftSession.Get(session).Forwarding != Forwarding.No
+            && group is { IsServing: false, Phase: RaftPhase.Up } && (HasLeader || AwaitsLeader);
 
-    /// <summary>Returns whether a command must be forwarded to the leader. Assumes that <see cref="Serves"/> returned true.</summary>
+    /// <summary>Returns whether a command must be forwarded to the leader. Assumes that <see cref="CanForward"/> returned true.</summary>
     public static bool IsForLeader(Session session, Command command, bool needsLeadersData) => session.Transaction is null
         ? needsLeadersData || command.Name is "watch" or WaitCommand.Name or WaitAofRequest.Name
-        : command.Name == Transaction.ExecName && (needsLeadersData || GroupSession.Of(session).Proxy is { Watches: true });
+        : command.Name == Transaction.ExecName && (needsLeadersData || RaftSession.Get(session).Proxy is { Watches: true });
 
     /// <summary>Closes a client's proxy connection if it has failed, so that the next request reconnects to the leader.</summary>
     public void DropFailedConnection(Session session)
     {
-        if (GroupSession.Of(session).Proxy is { Problem: not null } connection)
+        if (RaftSession.Get(session).Proxy is { Error: not null } connection)
         {
             connections.Statistics.FailedRequests++;
             connection.Close();
@@ -62,7 +62,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// </summary>
     public void CloseIfUnneeded(ProxyConnection connection, Command command)
     {
-        if (group.IsServing || connection.Problem is not null || (connection.Watches && command.Name is "discard" or "unwatch" or "reset"))
+        if (group.IsServing || connection.Error is not null || (connection.Watches && command.Name is "discard" or "unwatch" or "reset"))
         {
             connection.Close();
         }
@@ -72,20 +72,20 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// <returns><see langword="false"/> if the client was suspended until its proxy connection can accept the request.</returns>
     public bool TryForward(Session session, Command command, in RespRequest request, RespWriter reply)
     {
-        var (client, leader) = (GroupSession.Of(session), group.Leader!);
+        var (client, leader) = (RaftSession.Get(session), group.Leader!);
         var tls = server.Settings.PrefersTls ? server.Settings.TlsContext : null;
-        if (client.Proxy is { } earlier && !earlier.Suits(leader, needsTls: tls is not null))
+        if (client.Proxy is { } earlier && !earlier.CanReuse(leader, needsTls: tls is not null))
         {
-            if (!earlier.IsQuiet)
+            if (!earlier.IsIdle)
             {
-                earlier.HoldClient(untilOwed: 0);
+                earlier.HoldClient(maxPending: 0);
                 return false;
             }
 
             earlier.Close();
         }
 
-        var connection = client.Proxy ??= connections.Open(session, leader, group.AddressOf(leader, tls is not null), tls);
+        var connection = client.Proxy ??= connections.Open(session, leader, group.GetAddress(leader, tls is not null), tls);
         connections.Schedule(connection);
         if (!connection.TryPrepare())
         {
@@ -93,12 +93,12 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         }
 
         // Discard the confirmed read index, because later reads on this follower must observe this write.
-        (client.IsReadRefused, client.ConfirmedReads) = (false, default);
+        (client.IsReadRejected, client.ConfirmedReads) = (false, default);
         if (session.Transaction is { } transaction)
         {
             Forward(session, connection, transaction, reply);
         }
-        else if (!TryRefuse(session, connection, reply))
+        else if (!TryReject(session, connection, reply))
         {
             Forward(session, connection, command, request);
         }
@@ -113,12 +113,12 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// itself.
     /// </remarks>
     private static bool ForwardsWithoutProxy(Session session, Command command) =>
-        GroupSession.Of(session) is { Proxy: null or { Problem: null } } client
-            && (client.IsEscorted || command.Flags.Has(CommandFlags.ChangesRole) || (Publishes(command) && session.Transaction is null));
+        RaftSession.Get(session) is { Proxy: null or { Error: null } } client
+            && (client.IsForwardedAfterTransfer || command.Flags.Has(CommandFlags.ChangesRole) || (Publishes(command) && session.Transaction is null));
 
     private static bool Publishes(Command command) => command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub);
 
-    private static ReplyUse UseOfReply(Session session) => session.Replies == ReplyMode.On ? ReplyUse.Client : ReplyUse.None;
+    private static ReplyUse GetReplyUse(Session session) => session.Replies == ReplyMode.On ? ReplyUse.Client : ReplyUse.None;
 
     /// <summary>Returns whether a command applies to this node or connection and therefore can't be executed by the leader.</summary>
     private static bool IsLocal(Command command) => !command.UsesData && command.Name is not ("echo" or "ping" or "time");
@@ -127,22 +127,22 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// Returns a function that counts this node's subscribers to a channel. The count is added to the leader's PUBLISH reply, because
     /// clients often publish and subscribe on the same node.
     /// </summary>
-    private Func<int> SubscribersOf(byte[] channel, bool isOfShard) => () => server.Services.Publisher.CountSubscribers(channel, isOfShard);
+    private Func<int> CreateSubscriberCounter(byte[] channel, bool isSharded) => () => server.Services.Publisher.CountSubscribers(channel, isSharded);
 
     private void Forward(Session session, ProxyConnection connection, Command command, in RespRequest request)
     {
         var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || command.Name == WaitCommand.Name
-            || request.Bytes >= _settings.LongRequestBytes;
-        var subscribers = Publishes(command) ? SubscribersOf(request[1].ToArray(), isOfShard: command.Name == "spublish") : null;
-        var answered = server.Tracking.IsOn ? server.Tracking.NoteForwarded(session, server.Services.Commands, [request]) : null;
-        connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, subscribers, answered);
-        NoteAsked(connection, watches: connection.Watches || command.Name == "watch");
+            || request.Bytes >= _settings.LargeRequestBytes;
+        var subscribers = Publishes(command) ? CreateSubscriberCounter(request[1].ToArray(), isSharded: command.Name == "spublish") : null;
+        var onReplied = server.Tracking.IsEnabled ? server.Tracking.TrackForwarded(session, server.Services.Commands, [request]) : null;
+        connection.Exchange.Enqueue(request, GetReplyUse(session), mayTakeLong, session.Span?.Id, subscribers, onReplied);
+        RecordRequest(connection, watches: connection.Watches || command.Name == "watch");
     }
 
     private void Forward(Session session, ProxyConnection connection, Transaction transaction, RespWriter reply)
     {
         // Treat keys that were watched while this node was the leader as modified, because they may have changed on the new leader.
-        var hasChanged = session.Kept<KeyWatch>().IsBroken || session.Kept<KeyWatch>().IsOn;
+        var hasChanged = session.GetState<KeyWatch>().IsBroken || session.GetState<KeyWatch>().IsActive;
         session.EndTransaction();
         if (transaction.HasFailed)
         {
@@ -151,47 +151,47 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         else if (transaction.Requests.Select(request => server.Services.Commands.Find(request)!).FirstOrDefault(IsLocal) is { } own)
         {
             _outputs.Fail(
-                reply, Errors.BytesOf($"EXECABORT Transaction discarded because of: '{own.Name}' applies to this node or connection, "
+                reply, Errors.GetBytes($"EXECABORT Transaction discarded because of: '{own.Name}' applies to this node or connection, "
                 + "but the transaction runs on the leader"));
         }
         else if (hasChanged)
         {
             reply.WriteNullArray();
         }
-        else if (!TryRefuse(session, connection, reply))
+        else if (!TryReject(session, connection, reply))
         {
-            connection.Exchange.Ask(
-                transaction.Requests, UseOfReply(session), transaction.Bytes >= _settings.LongRequestBytes, session.Span?.Id,
-                server.Tracking.NoteForwarded(session, server.Services.Commands, transaction.Requests));
-            NoteAsked(connection, watches: false);
+            connection.Exchange.Enqueue(
+                transaction.Requests, GetReplyUse(session), transaction.Bytes >= _settings.LargeRequestBytes, session.Span?.Id,
+                server.Tracking.TrackForwarded(session, server.Services.Commands, transaction.Requests));
+            RecordRequest(connection, watches: false);
         }
 
         // Close the proxy connection. Otherwise, the leader would keep watching keys for a transaction that has already ended on this node.
-        if (GroupSession.Of(session).Proxy is { Watches: true })
+        if (RaftSession.Get(session).Proxy is { Watches: true })
         {
             connection.Close();
-            session.Kept<KeyWatch>().IsBroken = false;
+            session.GetState<KeyWatch>().IsBroken = false;
         }
     }
 
-    private void NoteAsked(ProxyConnection connection, bool watches)
+    private void RecordRequest(ProxyConnection connection, bool watches)
     {
         connections.Statistics.Requests++;
         connection.Watches = watches;
-        connection.NoteAsked();
+        connection.StartReplyTimer();
     }
 
     /// <summary>Replies with an error if the proxy connection has failed. The next request reconnects to the leader.</summary>
-    private bool TryRefuse(Session session, ProxyConnection connection, RespWriter reply)
+    private bool TryReject(Session session, ProxyConnection connection, RespWriter reply)
     {
-        if (connection.Problem is not { } problem)
+        if (connection.Error is not { } error)
         {
             return false;
         }
 
         DropFailedConnection(session);
         _outputs.Fail(
-            reply, Errors.BytesOf($"NOTLEADER Failed to proxy command: cannot reach the leader at {connection.Address}: {problem}"));
+            reply, Errors.GetBytes($"NOTLEADER Failed to proxy command: cannot reach the leader at {connection.Address}: {error}"));
         return true;
     }
 }

@@ -16,7 +16,7 @@ namespace RaftNode.Server.Features.Raft.Proxying;
 internal sealed class ProxyConnection(Session session, Member leader, ServerCore server, ProxyStatistics statistics)
 {
     /// <summary>The maximum number of pending replies per client. This is about as many as the leader sends in one round trip.</summary>
-    private const int MaxOwed = 4096;
+    private const int MaxPendingReplies = 4096;
 
     /// <summary>
     /// The maximum number of unsent bytes before the client is suspended. This bounds memory use when the leader is slow.
@@ -24,15 +24,15 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     private const int MaxUnsentBytes = 1 << 20;
 
     /// <summary>The maximum number of bytes sent for one client per event loop iteration, so that other clients aren't starved.</summary>
-    private const int MaxRoundBytes = 1 << 20;
+    private const int MaxBytesPerIteration = 1 << 20;
 
     /// <summary>
     /// The number of election timeouts to wait for replies from a deposed leader. By then, it has stepped down and sent its last replies.
     /// </summary>
     private const int ElectionTimeouts = 2;
 
-    private readonly GroupSettings _settings = server.Configuration.Group;
-    private readonly int _token = IGroup.FirstToken + session.Token;
+    private readonly RaftHostSettings _settings = server.Configuration.Raft;
+    private readonly int _token = IRaftService.FirstToken + session.Token;
     private readonly string _user = session.User.Name;
     private INetworkSocket? _socket;
     private Readiness _watched = Readiness.Read;
@@ -40,13 +40,13 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     private bool _isBlocked;
 
     /// <summary>The time when the wait for the next reply started, in Unix milliseconds.</summary>
-    private long _waitsSince = server.State.RealNow;
+    private long _waitingSince = server.State.RealNow;
 
     /// <summary>The pending reply count at which the client is resumed, or null if this connection hasn't suspended the client.</summary>
     private int? _resumesAt;
 
     public ProxyExchange Exchange { get; } = new(
-        () => server.Outputs.WriterOf(session), server.Outputs.Fail, isLast: GroupSession.Of(session).Forwarding == Forwarding.Once);
+        () => server.Outputs.GetWriter(session), server.Outputs.Fail, isLastHop: RaftSession.Get(session).Forwarding == Forwarding.Once);
 
     /// <summary>Gets the leader's address, with the TLS or plaintext port that this connection uses.</summary>
     public required HostAndPort Address { get; init; }
@@ -61,23 +61,23 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     public bool IsOpen { get; private set; } = true;
 
     /// <summary>Gets the reason why the leader can't be reached, or null. The client's waiting request fails with this error.</summary>
-    public string? Problem { get; private set; }
+    public string? Error { get; private set; }
 
     /// <summary>Gets whether the connection has failed, or is connected and has no pending replies.</summary>
-    public bool IsQuiet => Problem is not null || (_isConnected && Exchange.OwedCount == 0);
+    public bool IsIdle => Error is not null || (_isConnected && Exchange.PendingCount == 0);
 
     /// <summary>Gets or sets whether the client has an active WATCH on the leader.</summary>
     public bool Watches { get; set; }
 
     /// <summary>Gets whether reading from the leader is paused because the client isn't reading its replies.</summary>
-    private bool Rests => !_watched.HasFlag(Readiness.Read);
+    private bool IsReadPaused => !_watched.HasFlag(Readiness.Read);
 
     private long Now => server.State.RealNow;
 
     /// <summary>
     /// Returns whether the connection can be reused, which requires the same leader, the same ACL user, and TLS if TLS is needed.
     /// </summary>
-    public bool Suits(Member member, bool needsTls) => LeadsTo(member) && (Tls is not null || !needsTls) && _user == session.User.Name;
+    public bool CanReuse(Member member, bool needsTls) => IsConnectedTo(member) && (Tls is not null || !needsTls) && _user == session.User.Name;
 
     /// <summary>Advances connection setup until the protocol version and database match the client's.</summary>
     /// <returns>
@@ -86,29 +86,29 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     public bool TryPrepare()
     {
         var isPrepared = _isConnected && Exchange.IsPreparedFor(session.Version, session.Database);
-        if (Problem is not null || (isPrepared && Exchange.OwedCount < MaxOwed && Exchange.Unsent.Length <= MaxUnsentBytes))
+        if (Error is not null || (isPrepared && Exchange.PendingCount < MaxPendingReplies && Exchange.Unsent.Length <= MaxUnsentBytes))
         {
             return true;
         }
 
         if (_isConnected && !isPrepared)
         {
-            Exchange.Prepare(session.Version, session.Database, server.Settings.MemberCredentials, _user);
-            NoteAsked();
+            Exchange.Prepare(session.Version, session.Database, server.Settings.NodeCredentials, _user);
+            StartReplyTimer();
         }
 
-        HoldClient(untilOwed: isPrepared ? MaxOwed / 2 : 0);
+        HoldClient(maxPending: isPrepared ? MaxPendingReplies / 2 : 0);
         return false;
     }
 
     /// <summary>Starts the reply timeout for a request that was just queued, unless an earlier reply is still pending.</summary>
-    public void NoteAsked() => _waitsSince = Exchange.OwedCount == 1 ? Now : _waitsSince;
+    public void StartReplyTimer() => _waitingSince = Exchange.PendingCount == 1 ? Now : _waitingSince;
 
-    /// <summary>Suspends the client until the number of pending replies is at most <paramref name="untilOwed"/>.</summary>
-    public void HoldClient(int untilOwed)
+    /// <summary>Suspends the client until the number of pending replies is at most <paramref name="maxPending"/>.</summary>
+    public void HoldClient(int maxPending)
     {
-        _resumesAt = untilOwed;
-        ClientHolds.Hold(session, Hold.Group);
+        _resumesAt = maxPending;
+        ClientHolds.Hold(session, Hold.Raft);
     }
 
     /// <summary>Sends the queued requests, or starts connecting. The leader's host name must already be resolved.</summary>
@@ -156,38 +156,38 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     /// <param name="latest">The ID of the last known leader and the time when it was first seen.</param>
     public void Tick(Member? current, (ulong Id, long Since) latest)
     {
-        if (Problem is not null)
+        if (Error is not null)
         {
-            if (!LeadsTo(current) || Now - _waitsSince > _settings.LeaderlessMilliseconds)
+            if (!IsConnectedTo(current) || Now - _waitingSince > _settings.LeaderlessMilliseconds)
             {
                 IsOpen = false;
                 Resume();
             }
         }
-        else if (Rests)
+        else if (IsReadPaused)
         {
-            _waitsSince = Now;
-            Watch();
+            _waitingSince = Now;
+            UpdatePoller();
         }
-        else if (!IsQuiet && IsLate(latest))
+        else if (!IsIdle && IsTimedOut(latest))
         {
             Fail("timed out waiting for a reply");
         }
     }
 
     /// <summary>Aborts the connection. The client receives an error for each pending reply and is resumed.</summary>
-    public void Fail(string problem)
+    public void Fail(string error)
     {
-        var wasPrepared = _isConnected && Exchange is { IsPreparing: false, Refusal: null };
-        var (unknown, notAsked) = Exchange.End();
+        var wasPrepared = _isConnected && Exchange is { IsPreparing: false, HandshakeError: null };
+        var (unknown, notSent) = Exchange.FailPending();
         statistics.FailedReplies += unknown;
-        statistics.FailedRequests += notAsked;
+        statistics.FailedRequests += notSent;
         Close();
         if (!wasPrepared)
         {
             // The client's request hasn't been forwarded yet. Store the error so that the request can fail with it.
-            Problem = problem;
-            GroupSession.Of(session).Proxy = this;
+            Error = error;
+            RaftSession.Get(session).Proxy = this;
 
             // An unreachable leader may be down, so keep waiting for a new one. If the proxy is disabled, clients find the leader
             // themselves.
@@ -211,47 +211,47 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         }
 
         IsOpen = false;
-        GroupSession.Of(session).Proxy = null;
+        RaftSession.Get(session).Proxy = null;
 
         // Changes to the watched keys can no longer be detected, so invalidate the client's WATCH.
-        session.Kept<KeyWatch>().IsBroken |= Watches;
+        session.GetState<KeyWatch>().IsBroken |= Watches;
     }
 
-    private bool LeadsTo(Member? member) => member?.Id == leader.Id && member.Client == leader.Client;
+    private bool IsConnectedTo(Member? member) => member?.Id == leader.Id && member.Client == leader.Client;
 
-    private bool IsLate((ulong Id, long Since) latest) => latest.Id != 0 && latest.Id != leader.Id
-        ? !_isConnected || Now - Math.Max(_waitsSince, latest.Since) > ElectionTimeouts * _settings.ElectionMilliseconds
-        : !Exchange.MayTakeLong && Now - _waitsSince > _settings.ProxyMilliseconds;
+    private bool IsTimedOut((ulong Id, long Since) latest) => latest.Id != 0 && latest.Id != leader.Id
+        ? !_isConnected || Now - Math.Max(_waitingSince, latest.Since) > ElectionTimeouts * _settings.ElectionMilliseconds
+        : !Exchange.MayTakeLong && Now - _waitingSince > _settings.ProxyMilliseconds;
 
     private void Connect(NameResolver resolver)
     {
         try
         {
-            var socket = server.Machine.Network.Connecting(new IPEndPoint(resolver.TakeAddress(Addresses), Address.Port));
-            socket = Tls is null ? socket : new TlsSocket(socket, Tls, TlsRole.DialsMember, Address.Host);
+            var socket = server.Machine.Network.BeginConnect(new IPEndPoint(resolver.TakeAddress(Addresses), Address.Port));
+            socket = Tls is null ? socket : new TlsSocket(socket, Tls, TlsRole.DialsNode, Address.Host);
 
             // Blocking commands such as BLPOP have no reply timeout, so only TCP keepalives can detect a dead leader.
             socket.KeepAlive(Math.Max(1, _settings.ProxyMilliseconds / 1000));
             (_socket, _isBlocked) = (socket, true);
             server.Poller.Add(socket, _token);
-            Watch();
+            UpdatePoller();
         }
-        catch (IOException problem)
+        catch (IOException error)
         {
-            Fail(problem.Message);
+            Fail(error.Message);
         }
     }
 
     private void FinishConnecting(INetworkSocket socket, Readiness readiness)
     {
-        if (socket.ConnectProblem() is { } problem)
+        if (socket.GetConnectError() is { } error)
         {
-            Fail(problem.Message);
+            Fail(error.Message);
         }
         else if (readiness.HasFlag(Readiness.Write))
         {
             (_isConnected, _isBlocked) = (true, false);
-            Watch();
+            UpdatePoller();
             Resume();
         }
     }
@@ -261,10 +261,10 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     {
         for (var total = 0; !_isBlocked && !Exchange.Unsent.IsEmpty;)
         {
-            var sent = total < MaxRoundBytes ? socket.Send(Exchange.Unsent) : 0;
+            var sent = total < MaxBytesPerIteration ? socket.Send(Exchange.Unsent) : 0;
             if (sent < 0)
             {
-                Fail(socket.TlsProblem ?? "the connection is broken");
+                Fail(socket.TlsError ?? "the connection is broken");
                 return;
             }
 
@@ -273,30 +273,30 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
             _isBlocked = sent == 0;
 
             // Progress in sending shows that the leader is alive, so restart the timeout.
-            _waitsSince = sent > 0 ? Now : _waitsSince;
+            _waitingSince = sent > 0 ? Now : _waitingSince;
         }
 
-        Watch();
+        UpdatePoller();
         ResumeWhenDue();
     }
 
     private void Receive(INetworkSocket socket, Span<byte> buffer)
     {
         var count = socket.Receive(buffer);
-        if (count == 0 && IsQuiet)
+        if (count == 0 && IsIdle)
         {
             Close();
         }
         else if (count >= 0)
         {
-            _waitsSince = Now;
-            if ((count == 0 ? socket.TlsProblem ?? "the leader closed the connection" : TakeIn(buffer[..count])) is { } problem)
+            _waitingSince = Now;
+            if ((count == 0 ? socket.TlsError ?? "the leader closed the connection" : ProcessInput(buffer[..count])) is { } error)
             {
-                Fail(problem);
+                Fail(error);
                 return;
             }
 
-            Watch();
+            UpdatePoller();
             ResumeWhenDue();
         }
     }
@@ -304,12 +304,12 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     /// <summary>
     /// Passes received bytes to the protocol handler. Returns an error message if the connection must be closed, or null otherwise.
     /// </summary>
-    private string? TakeIn(ReadOnlySpan<byte> bytes)
+    private string? ProcessInput(ReadOnlySpan<byte> bytes)
     {
         try
         {
             Exchange.Feed(bytes);
-            return Exchange.Refusal;
+            return Exchange.HandshakeError;
         }
         catch (RespProtocolException malformed)
         {
@@ -319,7 +319,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
 
     private void ResumeWhenDue()
     {
-        if (_resumesAt >= Exchange.OwedCount && Exchange.Unsent.Length <= MaxUnsentBytes)
+        if (_resumesAt >= Exchange.PendingCount && Exchange.Unsent.Length <= MaxUnsentBytes)
         {
             Resume();
         }
@@ -330,14 +330,14 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
         if (_resumesAt is not null)
         {
             _resumesAt = null;
-            server.Holds.Release(session, Hold.Group);
+            server.Holds.Release(session, Hold.Raft);
         }
     }
 
     /// <summary>
     /// Updates the events that the poller watches on the socket. Reading is paused while the client's output buffer is full.
     /// </summary>
-    private void Watch()
+    private void UpdatePoller()
     {
         // A suspended client may not read any replies until it has sent its whole pipeline, so keep buffering for it if the budget allows.
         var isSlow = session.IsWriteBlocked && session.OutputBytes > server.Budget.ClientBytes(server.Sessions.Count)

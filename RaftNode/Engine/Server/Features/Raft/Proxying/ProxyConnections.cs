@@ -18,13 +18,13 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
 
     private readonly NameResolver _resolver = new(server.Poller.Wake);
     private readonly List<ProxyConnection> _open = [];
-    private readonly HashSet<ProxyConnection> _due = [];
+    private readonly HashSet<ProxyConnection> _scheduled = [];
     private byte[]? _buffer;
     private (ulong Id, long Since) _latestLeader;
 
     public ProxyStatistics Statistics { get; } = new();
 
-    public int Owed => _open.Sum(static connection => connection.IsOpen ? connection.Exchange.OwedCount : 0);
+    public int PendingCount => _open.Sum(static connection => connection.IsOpen ? connection.Exchange.PendingCount : 0);
 
     public ProxyConnection Open(Session session, Member leader, HostAndPort address, TlsContext? tls)
     {
@@ -33,13 +33,13 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
     }
 
     /// <summary>Schedules a connection to connect or send its requests at the end of the current event loop iteration.</summary>
-    public void Schedule(ProxyConnection connection) => _due.Add(connection);
+    public void Schedule(ProxyConnection connection) => _scheduled.Add(connection);
 
     public void Serve(int token, Readiness readiness)
     {
-        if (server.Sessions[token - IGroup.FirstToken] is { } session)
+        if (server.Sessions[token - IRaftService.FirstToken] is { } session)
         {
-            GroupSession.Of(session).Proxy?.Serve(readiness, _buffer ??= new byte[ReceiveBytes]);
+            RaftSession.Get(session).Proxy?.Serve(readiness, _buffer ??= new byte[ReceiveBytes]);
         }
     }
 
@@ -52,9 +52,9 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
             Tick(leader);
         }
 
-        if (_due.Count > 0)
+        if (_scheduled.Count > 0)
         {
-            _due.RemoveWhere(TryStep);
+            _scheduled.RemoveWhere(TryStep);
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
     /// </summary>
     private bool TryStep(ProxyConnection connection)
     {
-        if (connection is not { IsOpen: true, Problem: null })
+        if (connection is not { IsOpen: true, Error: null })
         {
             return true;
         }

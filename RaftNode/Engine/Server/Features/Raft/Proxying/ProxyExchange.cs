@@ -13,36 +13,36 @@ namespace RaftNode.Server.Features.Raft.Proxying;
 /// </summary>
 /// <param name="client">Returns the writer for the client's replies.</param>
 /// <param name="fail">Writes a locally generated error to the client.</param>
-/// <param name="isLast">Whether this is the last hop, so that the receiving node must not forward the requests again.</param>
-internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, ReadOnlySpan<byte>> fail, bool isLast)
+/// <param name="isLastHop">Whether this is the last hop, so that the receiving node must not forward the requests again.</param>
+internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, ReadOnlySpan<byte>> fail, bool isLastHop)
 {
-    private readonly Queue<OwedReply> _owed = new();
+    private readonly Queue<PendingReply> _pending = new();
     private readonly RespSplitter _splitter = new();
     private readonly RespWriter _requests = new(RespVersion.Resp2);
-    private RespWriter? _part;
+    private RespWriter? _partialReply;
     private RespVersion? _version;
     private int _database;
-    private int _hidden;
+    private int _skipped;
     private int _sent;
-    private long _sentInAll;
+    private long _totalSent;
 
-    private static ReadOnlySpan<byte> NoReply => "TIMEOUT no reply from leader: the command may or may not have been applied"u8;
+    private static ReadOnlySpan<byte> NoReplyError => "TIMEOUT no reply from leader: the command may or may not have been applied"u8;
 
-    private static ReadOnlySpan<byte> NotAsked =>
+    private static ReadOnlySpan<byte> NotSentError =>
         "NOTLEADER Failed to proxy command: the connection to the leader closed before the command was sent"u8;
 
-    public int OwedCount => _owed.Count;
+    public int PendingCount => _pending.Count;
 
     /// <summary>Gets whether the replies to the handshake commands sent by <see cref="Prepare"/> are still pending.</summary>
-    public bool IsPreparing => _owed.TryPeek(out var next) && next.Use == ReplyUse.Own;
+    public bool IsPreparing => _pending.TryPeek(out var next) && next.Use == ReplyUse.Handshake;
 
     /// <summary>Gets whether the next reply is exempt from the timeout, such as the reply to BLPOP.</summary>
-    public bool MayTakeLong => _owed.TryPeek(out var next) && next.MayTakeLong;
+    public bool MayTakeLong => _pending.TryPeek(out var next) && next.MayTakeLong;
 
-    public bool OwesWhatMayTakeLong => _owed.Any(static owed => owed.MayTakeLong);
+    public bool HasSlowRequest => _pending.Any(static pending => pending.MayTakeLong);
 
     /// <summary>Gets the error that the leader returned during the handshake, or null if there was none.</summary>
-    public string? Refusal { get; private set; }
+    public string? HandshakeError { get; private set; }
 
     public ReadOnlySpan<byte> Unsent => _requests.Written.Span[_sent..];
 
@@ -51,7 +51,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     public void Sent(int count)
     {
         _sent += count;
-        _sentInAll += count;
+        _totalSent += count;
         if (_sent == _requests.WrittenCount)
         {
             _requests.Clear();
@@ -75,42 +75,42 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     {
         if (_version is null)
         {
-            AskForSelf("HELLO", NumberOf(version), "AUTH", member.User, member.Password);
+            EnqueueHandshake("HELLO", FormatVersion(version), "AUTH", member.User, member.Password);
 
             // Allow one more hop, because a former leader knows its successor. The limit prevents a loop between two nodes that each
             // consider the other the leader.
-            AskForSelf("RAFT.PROXY", isLast ? "NO" : "ONCE");
+            EnqueueHandshake("RAFT.PROXY", isLastHop ? "NO" : "ONCE");
         }
         else if (_version != version)
         {
-            AskForSelf("HELLO", NumberOf(version));
+            EnqueueHandshake("HELLO", FormatVersion(version));
         }
 
         if (_database != database)
         {
-            AskForSelf("SELECT", $"{database}");
+            EnqueueHandshake("SELECT", $"{database}");
         }
 
         // The leader checks ACL permissions for the commands that scripts call, so it needs the client's user.
         if (_version is null && ByteText.Decode(AclText.Encode(user)) is var name && name != member.User)
         {
-            AskForSelf("RAFT.AS", name);
+            EnqueueHandshake("RAFT.AS", name);
         }
 
         (_version, _database) = (version, database);
     }
 
-    /// <summary>Queues a request to be forwarded to the leader. See <see cref="OwedReply"/> for the meaning of the parameters.</summary>
-    public void Ask(
-        in RespRequest request, ReplyUse use, bool mayTakeLong, string? trace, Func<int>? addend = null, Action? answered = null)
+    /// <summary>Queues a request to be forwarded to the leader. See <see cref="PendingReply"/> for the meaning of the parameters.</summary>
+    public void Enqueue(
+        in RespRequest request, ReplyUse use, bool mayTakeLong, string? trace, Func<int>? localCount = null, Action? onReplied = null)
     {
-        var hidden = WriteTrace(trace);
+        var skipCount = WriteTrace(trace);
         Write(request);
-        Owe(use, hidden, mayTakeLong, addend, answered);
+        ExpectReply(use, skipCount, mayTakeLong, localCount, onReplied);
     }
 
     /// <summary>Queues a transaction to be forwarded to the leader, wrapped in MULTI and EXEC.</summary>
-    public void Ask(IReadOnlyList<RespRequest> requests, ReplyUse use, bool mayTakeLong, string? trace, Action? answered = null)
+    public void Enqueue(IReadOnlyList<RespRequest> requests, ReplyUse use, bool mayTakeLong, string? trace, Action? onReplied = null)
     {
         Write("MULTI");
         foreach (var request in requests)
@@ -118,9 +118,9 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
             Write(request);
         }
 
-        var hidden = requests.Count + 1 + WriteTrace(trace);
+        var skipCount = requests.Count + 1 + WriteTrace(trace);
         Write("EXEC");
-        Owe(use, hidden, mayTakeLong, answered: answered);
+        ExpectReply(use, skipCount, mayTakeLong, onReplied: onReplied);
     }
 
     /// <summary>Processes bytes received from the leader.</summary>
@@ -129,89 +129,89 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     {
         while (!bytes.IsEmpty)
         {
-            var piece = bytes;
-            var isWhole = _splitter.TryEnd(ref bytes);
-            piece = piece[..^bytes.Length];
-            if (_part is null && isWhole)
+            var chunk = bytes;
+            var isComplete = _splitter.TryEnd(ref bytes);
+            chunk = chunk[..^bytes.Length];
+            if (_partialReply is null && isComplete)
             {
-                Take(piece);
+                HandleReply(chunk);
                 continue;
             }
 
-            _part ??= new RespWriter();
-            _part.WriteRaw(piece);
-            if (_part.IsOverflowed)
+            _partialReply ??= new RespWriter();
+            _partialReply.WriteRaw(chunk);
+            if (_partialReply.IsOverflowed)
             {
-                throw new RespProtocolException("A reply exceeds 2 GB", _part.WrittenCount);
+                throw new RespProtocolException("A reply exceeds 2 GB", _partialReply.WrittenCount);
             }
 
-            if (isWhole)
+            if (isComplete)
             {
-                Take(_part.Written.Span);
-                _part = null;
+                HandleReply(_partialReply.Written.Span);
+                _partialReply = null;
             }
         }
     }
 
     /// <summary>Fails all pending requests with errors after the connection has closed.</summary>
     /// <returns>The number of requests that may have been executed, and the number that were definitely not executed.</returns>
-    public (int Unknown, int NotAsked) End()
+    public (int Unknown, int NotAsked) FailPending()
     {
-        var (unknown, notAsked) = (0, 0);
-        while (_owed.TryDequeue(out var owed))
+        var (unknown, notSent) = (0, 0);
+        while (_pending.TryDequeue(out var pending))
         {
-            if (owed.Use == ReplyUse.Own)
+            if (pending.Use == ReplyUse.Handshake)
             {
                 continue;
             }
 
-            var wasSent = owed.RequestEnd <= _sentInAll;
-            (unknown, notAsked) = wasSent ? (unknown + 1, notAsked) : (unknown, notAsked + 1);
-            if (owed.Use == ReplyUse.Client)
+            var wasSent = pending.RequestEnd <= _totalSent;
+            (unknown, notSent) = wasSent ? (unknown + 1, notSent) : (unknown, notSent + 1);
+            if (pending.Use == ReplyUse.Client)
             {
-                fail(client(), wasSent ? NoReply : NotAsked);
+                fail(client(), wasSent ? NoReplyError : NotSentError);
             }
 
-            owed.Answered?.Invoke();
+            pending.OnReplied?.Invoke();
         }
 
-        return (unknown, notAsked);
+        return (unknown, notSent);
     }
 
-    private static string NumberOf(RespVersion version) => version == RespVersion.Resp3 ? "3" : "2";
+    private static string FormatVersion(RespVersion version) => version == RespVersion.Resp3 ? "3" : "2";
 
-    private void Take(ReadOnlySpan<byte> reply)
+    private void HandleReply(ReadOnlySpan<byte> reply)
     {
-        if (!_owed.TryPeek(out var owed))
+        if (!_pending.TryPeek(out var pending))
         {
             throw new RespProtocolException("Received a reply with no matching request", 0);
         }
 
-        if (_hidden < owed.HiddenBefore)
+        if (_skipped < pending.SkipCount)
         {
-            _hidden++;
+            _skipped++;
             return;
         }
 
-        _hidden = 0;
-        _owed.Dequeue();
-        if (owed.Use == ReplyUse.Client)
+        _skipped = 0;
+        _pending.Dequeue();
+        if (pending.Use == ReplyUse.Client)
         {
-            if (owed.Addend is { } addend && reply is [(byte)':', .. var number, (byte)'\r', (byte)'\n'])
+            if (pending.LocalCount is { } localCount && reply is [(byte)':', .. var number, (byte)'\r', (byte)'\n'])
             {
-                client().WriteInteger(long.Parse(number, CultureInfo.InvariantCulture) + addend());
+                client().WriteInteger(long.Parse(number, CultureInfo.InvariantCulture) + localCount());
             }
             else
             {
                 client().WriteRaw(reply);
             }
         }
-        else if (owed.Use == ReplyUse.Own && reply is [(byte)'-', .. var error])
+        else if (pending.Use == ReplyUse.Handshake && reply is [(byte)'-', .. var error])
         {
-            Refusal ??= Encoding.UTF8.GetString(error).TrimEnd();
+            HandshakeError ??= Encoding.UTF8.GetString(error).TrimEnd();
         }
 
-        owed.Answered?.Invoke();
+        pending.OnReplied?.Invoke();
     }
 
     /// <summary>
@@ -229,14 +229,14 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         return 1;
     }
 
-    private void AskForSelf(params ReadOnlySpan<string> words)
+    private void EnqueueHandshake(params ReadOnlySpan<string> words)
     {
         Write(words);
-        Owe(ReplyUse.Own, hiddenBefore: 0, mayTakeLong: false);
+        ExpectReply(ReplyUse.Handshake, skipCount: 0, mayTakeLong: false);
     }
 
-    private void Owe(ReplyUse use, int hiddenBefore, bool mayTakeLong, Func<int>? addend = null, Action? answered = null) =>
-        _owed.Enqueue(new OwedReply(use, hiddenBefore, mayTakeLong, _sentInAll + Unsent.Length) { Addend = addend, Answered = answered });
+    private void ExpectReply(ReplyUse use, int skipCount, bool mayTakeLong, Func<int>? localCount = null, Action? onReplied = null) =>
+        _pending.Enqueue(new PendingReply(use, skipCount, mayTakeLong, _totalSent + Unsent.Length) { LocalCount = localCount, OnReplied = onReplied });
 
     private void Write(params ReadOnlySpan<string> words)
     {

@@ -15,18 +15,18 @@ internal sealed class ImportGuard(ServerContext server, ImportRecord record, Fun
     private const string Loading = "LOADING Redis is loading the dataset in memory: the master's snapshot is only partially loaded";
     private const string NoLink = "NOMASTERLINK Can't SYNC while not connected with my master";
 
-    public override string? ProblemOf(Session session, Command command, in RespRequest request)
+    public override string? Check(Session session, Command command, in RespRequest request)
     {
         // A follower's state may be stale, so it checks only the commands that it is about to run itself. For RAFT.ONCE, the wrapped
         // command is checked instead, unless it has already been executed.
-        if (session.IsOfLog || command.InnerAt > 0
+        if (session.IsReplay || command.InnerCommandIndex > 0
             || server.Services.Dispatcher.Route is Route.Leader or Route.WaitForLeader or Route.WaitForReadIndex)
         {
             return null;
         }
 
-        var flags = Transaction.FlagsOf(session, command);
-        if (flags.Has(CommandFlags.Write) && server.Services.Group.Lifecycle.Node?.Lead is not null)
+        var flags = Transaction.GetFlags(session, command);
+        if (flags.Has(CommandFlags.Write) && server.Services.Raft.Lifecycle.Node?.Leadership is not null)
         {
             return ReadOnly;
         }
@@ -36,12 +36,12 @@ internal sealed class ImportGuard(ServerContext server, ImportRecord record, Fun
             return Loading;
         }
 
-        return command.Name is "sync" or "psync" && !MayServeReplicas ? NoLink : null;
+        return command.Name is "sync" or "psync" && !CanServeReplicas ? NoLink : null;
     }
 
     /// <summary>
     /// Gets whether the group can serve SYNC and PSYNC during an import. This check also prevents a group from replicating from itself
     /// through another address.
     /// </summary>
-    private bool MayServeReplicas => isStreaming() || record.State is { IsLoading: false, Master.Port: 0 };
+    private bool CanServeReplicas => isStreaming() || record.State is { IsLoading: false, Master.Port: 0 };
 }

@@ -9,7 +9,7 @@ namespace RaftNode.Server.Features.Replication.Import;
 /// <remarks>
 /// The leader adds a state change to the pending effects, so the data and its replication offset are committed in the same entry.
 /// </remarks>
-internal sealed class ImportRecord(ServerCore server) : IGroupField
+internal sealed class ImportRecord(ServerCore server) : IRaftField
 {
     /// <summary>Gets the import state that matches the current data. On the leader, this state may not be committed yet.</summary>
     public ImportState State { get; private set; } = ImportState.None;
@@ -38,9 +38,9 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
     /// <summary>
     /// Gets the snapshot field that stores <see cref="ImportState.OriginText"/>. That field must be loaded after the main import field.
     /// </summary>
-    public IGroupField Origin => new OriginField(this);
+    public IRaftField Origin => new OriginField(this);
 
-    public Command Row => new("raft.import", -2, CommandFlags.Admin | CommandFlags.NoScript, KeySpecification.None, Replay)
+    public Command Definition => new("raft.import", -2, CommandFlags.Admin | CommandFlags.NoScript, KeySpecification.None, Replay)
     {
         Summary = "An internal command that records the import's master address and replication offset in the log",
         Since = "7.0.0", Complexity = "O(1)", Arguments = "state-or-offset:string [database:integer [source:string]]",
@@ -60,7 +60,7 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
             AddOffset(arguments: 4).WriteBulkString(Encoding.ASCII.GetBytes(source));
         }
 
-        server.Propagation.Hasten();
+        server.Propagation.MarkUrgent();
     }
 
     public void Advance(long bytes, int database)
@@ -117,7 +117,7 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
 
     private void Replay(CommandContext context)
     {
-        if (!((Session)context.Client).IsOfLog)
+        if (!((Session)context.Client).IsReplay)
         {
             context.Fail("ERR RAFT.IMPORT is an internal command: use REPLICAOF"u8);
         }
@@ -132,7 +132,7 @@ internal sealed class ImportRecord(ServerCore server) : IGroupField
         }
     }
 
-    private sealed class OriginField(ImportRecord record) : IGroupField
+    private sealed class OriginField(ImportRecord record) : IRaftField
     {
         public string Name => "raft-import-origin";
 

@@ -17,7 +17,7 @@ internal sealed class ImportSettings
         No,
     }
 
-    public Setting Row =>
+    public Setting Definition =>
         Setting.Choice("raft.import-tls", [("auto", Tls.Auto), ("yes", Tls.Yes), ("no", Tls.No)], () => _tls, value => _tls = value);
 
     public bool UsesTls(ServerSettings server) => _tls == Tls.Auto ? server.Tls.Replication : _tls == Tls.Yes;

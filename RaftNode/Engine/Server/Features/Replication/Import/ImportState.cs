@@ -14,8 +14,8 @@ namespace RaftNode.Server.Features.Replication.Import;
 internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
 {
     private const string Version = "1";
-    private const int Words = 8;
-    private const string NewerVersion = "the REPLICAOF state was written by a newer version. Upgrade this node";
+    private const int FieldCount = 8;
+    private const string NewerVersionError = "the REPLICAOF state was written by a newer version. Upgrade this node";
 
     public static ImportState None { get; } = new(0, Master: null);
 
@@ -56,7 +56,7 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
 
     /// <summary>Parses a state that was serialized by <see cref="Text"/>.</summary>
     /// <exception cref="FormatException">The text uses an unsupported format version.</exception>
-    public static ImportState Parse(string text) => text.Split(' ', Words) switch
+    public static ImportState Parse(string text) => text.Split(' ', FieldCount) switch
     {
         [""] or [Version, "none"] => None,
         [Version, var group, ("whole" or "loading") and var data, var id, var offset, var database, var port, var host] =>
@@ -66,7 +66,7 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
                 Database = (int)Number(database),
                 IsLoading = data == "loading",
             },
-        _ => throw new FormatException(NewerVersion),
+        _ => throw new FormatException(NewerVersionError),
     };
 
     /// <summary>Returns a copy of this state with the values parsed from an <see cref="OriginText"/> string.</summary>
@@ -76,7 +76,7 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
         [""] => this with { Source = null, EndedAt = null },
         [Version, "source", var source] => this with { Source = source },
         [Version, "ended", var id, var offset] => this with { EndedAt = new ReplicationPosition(id, Number(offset)) },
-        _ => throw new FormatException(NewerVersion),
+        _ => throw new FormatException(NewerVersionError),
     };
 
     public ImportState At(long offset, int database) =>

@@ -13,7 +13,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
 
     public ReplicationPosition? Position => record.State.Position;
 
-    public ReplicaCopy? Copy => ReplicaCopy.Of(server, Position, record.State.Source);
+    public ReplicaCopy? Copy => ReplicaCopy.Create(server, Position, record.State.Source);
 
     /// <summary>
     /// Gets the committed offset to acknowledge to the master. Returns 0 if that offset has a different replication ID, because an offset
@@ -22,7 +22,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
     public long AcknowledgedOffset => window.Committed.Position is { } committed && committed.Id == Position?.Id ? committed.Offset : 0;
 
     public bool IsReady =>
-        server.Services.Group.MayRemove && !server.State.IsPaused && window.HasRoom && _staged is not { IsWritten: false };
+        server.Services.Raft.CanEvict && !server.State.IsPaused && window.HasCapacity && _staged is not { IsWritten: false };
 
     /// <summary>Gets the fraction of the snapshot that has been written to the Raft log, from 0 to 1.</summary>
     public double Progress => _staged?.Progress ?? (Position is null ? 0 : 1);
@@ -56,7 +56,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
             {
                 unit.Begin(batch, isTransaction: false);
                 _executor.Execute(unit);
-                window.Take(batch.Count);
+                window.AddBytes(batch.Count);
                 yield return (long)(staged.Progress * length);
             }
 
@@ -74,12 +74,12 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
     {
         var changes = server.State.Changes;
         _executor.Database = record.State.Database;
-        server.Propagation.IsGathering = true;
+        server.Propagation.IsBatching = true;
         try
         {
             _executor.Execute(unit);
             record.Advance(unit.Bytes.Length, _executor.Database);
-            window.Take(unit.Bytes.Length);
+            window.AddBytes(unit.Bytes.Length);
         }
         catch (NotAppliedException) when (server.State.Changes != changes)
         {
@@ -90,7 +90,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
         }
         finally
         {
-            server.Propagation.IsGathering = false;
+            server.Propagation.IsBatching = false;
             server.Propagation.Complete();
         }
     }

@@ -11,7 +11,7 @@ internal sealed class ImportWindow
 
     private readonly Queue<(long Index, ImportState State, long Bytes)> _proposed = new();
     private (ImportState? State, long Bytes) _last;
-    private long _takenBytes;
+    private long _executedBytes;
     private long _committedBytes;
 
     public ImportState Committed { get; private set; } = ImportState.None;
@@ -21,19 +21,19 @@ internal sealed class ImportWindow
     /// </summary>
     public bool IsCurrent { get; private set; }
 
-    public bool HasRoom => _takenBytes - _committedBytes < MaxBytes;
+    public bool HasCapacity => _executedBytes - _committedBytes < MaxBytes;
 
-    public void Take(long bytes) => _takenBytes += bytes;
+    public void AddBytes(long bytes) => _executedBytes += bytes;
 
     /// <summary>
     /// Records that the log up to <paramref name="index"/> contains the given import state and all bytes received so far.
     /// </summary>
     public void Propose(long index, ImportState state)
     {
-        if (_last != (state, _takenBytes))
+        if (_last != (state, _executedBytes))
         {
-            _last = (state, _takenBytes);
-            _proposed.Enqueue((index, state, _takenBytes));
+            _last = (state, _executedBytes);
+            _proposed.Enqueue((index, state, _executedBytes));
         }
     }
 
@@ -51,6 +51,6 @@ internal sealed class ImportWindow
     {
         _proposed.Clear();
         IsCurrent = false;
-        (Committed, _last, _committedBytes) = (committed, default, _takenBytes);
+        (Committed, _last, _committedBytes) = (committed, default, _executedBytes);
     }
 }

@@ -26,9 +26,9 @@ internal sealed class StagedSnapshot : IDisposable
     {
         // If the process is killed, the server deletes leftover files with this name pattern at the next startup.
         var name = $"temp-{Environment.ProcessId}-{Guid.NewGuid():N}.rdb";
-        _file = DataFiles.CreateTemporary(Path.Combine(configuration.Snapshots.Folder, name), BufferBytes);
+        _file = DataFiles.CreateTemporary(Path.Combine(configuration.Snapshots.DirectoryPath, name), BufferBytes);
         _reader = new BinaryReader(_file);
-        var requests = new SnapshotRequests(new BinaryWriter(_file), configuration, _cancellation.Token);
+        var requests = new SnapshotConverter(new BinaryWriter(_file), configuration, _cancellation.Token);
         _writing = Task.Factory.StartNew(
             () => Write(requests, snapshot), _cancellation.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
@@ -38,7 +38,7 @@ internal sealed class StagedSnapshot : IDisposable
     /// <summary>Gets the fraction of the file that has been read, from 0 to 1.</summary>
     public double Progress { get; private set; }
 
-    /// <summary>Returns the result of <see cref="SnapshotRequests.Convert"/>, or rethrows its exception.</summary>
+    /// <summary>Returns the result of <see cref="SnapshotConverter.Convert"/>, or rethrows its exception.</summary>
     public IReadOnlyDictionary<string, string> EndWriting() => _writing.GetAwaiter().GetResult();
 
     /// <summary>Reads the command batches from the file. Each batch is valid only until the next one is read.</summary>
@@ -68,7 +68,7 @@ internal sealed class StagedSnapshot : IDisposable
             TaskScheduler.Default);
     }
 
-    private IReadOnlyDictionary<string, string> Write(SnapshotRequests requests, Stream snapshot)
+    private IReadOnlyDictionary<string, string> Write(SnapshotConverter requests, Stream snapshot)
     {
         var auxiliary = requests.Convert(snapshot);
         _length = _file.Position;

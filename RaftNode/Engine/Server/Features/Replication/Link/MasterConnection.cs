@@ -26,10 +26,10 @@ internal sealed class MasterConnection
         _server = server;
         Units = new UnitReader(Input);
         var tls = usesTls ? server.Settings.TlsContext ?? ReadCertificates(server) : null;
-        var socket = server.Machine.Network.Connecting(address);
+        var socket = server.Machine.Network.BeginConnect(address);
 
         // A Raft group connects to a master only to import its data. A standalone replica treats its master as a peer, as in Redis.
-        var role = server.Configuration.Group.IsOn ? TlsRole.DialsSource : TlsRole.DialsMember;
+        var role = server.Configuration.Raft.IsEnabled ? TlsRole.DialsSource : TlsRole.DialsNode;
         Session = server.Sessions.Add(tls is null ? socket : new TlsSocket(socket, tls, role, host), server.State.Now);
         Session.MasterLink = serve;
         server.Poller.Add(Session.Socket, Session.Token);
@@ -50,9 +50,9 @@ internal sealed class MasterConnection
     /// </summary>
     public bool Receive()
     {
-        var room = Input.Reserve();
+        var buffer = Input.Reserve();
         var (total, count) = (0, -1);
-        while (total < room.Length && (count = Session.Socket.Receive(room[total..])) > 0)
+        while (total < buffer.Length && (count = Session.Socket.Receive(buffer[total..])) > 0)
         {
             total += count;
         }
@@ -107,7 +107,7 @@ internal sealed class MasterConnection
 
     /// <summary>Loads the TLS certificates on demand, because a server without <c>tls-port</c> doesn't load them at startup.</summary>
     private static TlsContext ReadCertificates(ServerContext server) =>
-        new(new TlsFiles(server.Settings.Tls, Path.GetFullPath(server.Configuration.Snapshots.Folder)), server.Time.GetUtcNow());
+        new(new TlsFiles(server.Settings.Tls, Path.GetFullPath(server.Configuration.Snapshots.DirectoryPath)), server.Time.GetUtcNow());
 
     private void Watch(Readiness wanted)
     {

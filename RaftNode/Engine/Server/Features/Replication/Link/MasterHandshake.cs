@@ -7,7 +7,7 @@ namespace RaftNode.Server.Features.Replication.Link;
 /// <summary>Represents a master's reply to PSYNC.</summary>
 /// <param name="Position">The position at which the replication stream starts.</param>
 /// <param name="IsFull">Whether this is a full resynchronization, in which a snapshot precedes the stream.</param>
-internal sealed record SyncAnswer(ReplicationPosition Position, bool IsFull);
+internal sealed record PsyncReply(ReplicationPosition Position, bool IsFull);
 
 /// <summary>
 /// Implements the replica's side of the replication handshake. Produces one request at a time and interprets each reply, without doing any
@@ -59,7 +59,7 @@ internal sealed class MasterHandshake
 
     /// <summary>Processes a handshake reply. Returns the PSYNC result, or null if there is another <see cref="Request"/> to send.</summary>
     /// <exception cref="IOException">The master rejected the handshake.</exception>
-    public SyncAnswer? Take(string reply)
+    public PsyncReply? HandleReply(string reply)
     {
         var command = _requests.Dequeue()[0];
         if (command != "INFO")
@@ -80,7 +80,7 @@ internal sealed class MasterHandshake
         }
     }
 
-    private SyncAnswer? Interpret(string request, string[] words, string reply) => (request, words) switch
+    private PsyncReply? Interpret(string request, string[] words, string reply) => (request, words) switch
     {
         ("PSYNC", ["+CONTINUE"]) when _position is { } known => new(known, IsFull: false),
         ("PSYNC", ["+CONTINUE", var id]) when _position is { } known && IsId(id) => new(known with { Id = id }, IsFull: false),

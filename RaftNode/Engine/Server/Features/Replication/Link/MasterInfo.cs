@@ -40,9 +40,9 @@ internal sealed class MasterInfo
     /// <summary>Gets the last position of the previous replication history that is included in the master's data.</summary>
     public ReplicationPosition BranchPoint => new(Text("master_replid2") ?? "", Number(Text("second_repl_offset")) - 1);
 
-    public long Keys => SumOfDatabases("keys");
+    public long Keys => SumAcrossDatabases("keys");
 
-    public long ExpiringKeys => SumOfDatabases("expires");
+    public long ExpiringKeys => SumAcrossDatabases("expires");
 
     /// <summary>Parses an INFO reply and adds its fields.</summary>
     public void Add(string reply)
@@ -59,7 +59,7 @@ internal sealed class MasterInfo
     private static long Number(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     /// <summary>Sums one value across the INFO keyspace lines, which have the form <c>db0:keys=1,expires=0</c>.</summary>
-    private long SumOfDatabases(string name) => _fields.Where(one => one.Key is ['d', 'b', >= '0' and <= '9', ..])
+    private long SumAcrossDatabases(string name) => _fields.Where(one => one.Key is ['d', 'b', >= '0' and <= '9', ..])
         .Sum(one => Number(one.Value.Split('=', ',').SkipWhile(word => word != name).ElementAtOrDefault(1)));
 
     private string? Text(string name) => _fields.GetValueOrDefault(name);

@@ -9,7 +9,7 @@ internal sealed class MasterInput
     /// <summary>
     /// The default buffer size, which limits the bytes read per event loop iteration. Applying this much data blocks clients for 1 to 2 ms.
     /// </summary>
-    private const int UsualBytes = 128 * 1024;
+    private const int DefaultBufferBytes = 128 * 1024;
 
     /// <summary>
     /// The maximum length of a line, in bytes. This is longer than any handshake reply line, including the protected mode error.
@@ -37,7 +37,7 @@ internal sealed class MasterInput
             throw new NotAppliedException("a command or transaction exceeds 2 GB");
         }
 
-        var size = unread.Count < UsualBytes ? UsualBytes
+        var size = unread.Count < DefaultBufferBytes ? DefaultBufferBytes
             : unread.Count < _buffer.Length ? _buffer.Length
             : (int)Math.Min(2L * unread.Count, Array.MaxLength);
         _buffer = size == _buffer.Length ? _buffer : GC.AllocateUninitializedArray<byte>(size);
@@ -52,10 +52,10 @@ internal sealed class MasterInput
 
     /// <summary>Reads the next handshake reply, or returns null if it is incomplete. A bulk string is returned with its header.</summary>
     /// <exception cref="IOException">The reply is too long.</exception>
-    public string? TakeReply()
+    public string? ReadReply()
     {
         var start = _start;
-        var line = TakeLine();
+        var line = ReadLine();
         if (line is not ['$', .. var digits] || !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var length))
         {
             return line;
@@ -79,7 +79,7 @@ internal sealed class MasterInput
 
     /// <summary>Reads the next line, or returns null if it is incomplete. Empty lines are keepalives and are skipped.</summary>
     /// <exception cref="IOException">The line is too long.</exception>
-    public string? TakeLine()
+    public string? ReadLine()
     {
         while (Unread.AsSpan(0, Math.Min(Unread.Count, MaxLineBytes)).IndexOf((byte)'\n') is >= 0 and var length)
         {

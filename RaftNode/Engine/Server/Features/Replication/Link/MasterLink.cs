@@ -14,10 +14,10 @@ namespace RaftNode.Server.Features.Replication.Link;
 internal sealed class MasterLink : IDisposable
 {
     /// <summary>The amount by which the reconnect delay increases after each consecutive failure.</summary>
-    private static readonly TimeSpan RestStep = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan BackoffStep = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The maximum number of reconnect delay increments. This caps the delay at one second, as in Redis.</summary>
-    private const int MaxRestSteps = 20;
+    private const int MaxBackoffSteps = 20;
 
     private readonly ServerContext _server;
     private readonly ReplicaSettings _settings;
@@ -50,7 +50,7 @@ internal sealed class MasterLink : IDisposable
     public LinkPhase Phase { get; private set; }
 
     /// <summary>Gets a single-line description of why the link is down, or null if there is no error.</summary>
-    public string? Problem { get; private set; }
+    public string? Error { get; private set; }
 
     /// <summary>Gets whether the link stopped because the master's snapshot could have overwritten newer data.</summary>
     public bool IsProtectingData { get; private set; }
@@ -66,11 +66,11 @@ internal sealed class MasterLink : IDisposable
     {
         get
         {
-            var (isUp, silence) = (Phase == LinkPhase.Streaming, (long)(_sync?.Silence.TotalSeconds ?? 0));
+            var (isUp, idleSeconds) = (Phase == LinkPhase.Streaming, (long)(_sync?.IdleTime.TotalSeconds ?? 0));
             yield return ("master_host", Master?.Host ?? "");
             yield return ("master_port", Master?.Port ?? 0);
             yield return ("master_link_status", isUp ? "up" : "down");
-            yield return ("master_last_io_seconds_ago", isUp ? silence : -1);
+            yield return ("master_last_io_seconds_ago", isUp ? idleSeconds : -1);
             yield return ("master_sync_in_progress", _sync?.Transfer is null ? 0 : 1);
             if (_sync?.Transfer is { TotalBytes: var total, ReadBytes: var read })
             {
@@ -78,7 +78,7 @@ internal sealed class MasterLink : IDisposable
                 yield return ("master_sync_read_bytes", read);
                 yield return ("master_sync_left_bytes", total < 0 ? -1 : total - read);
                 yield return ("master_sync_perc", (total > 0 ? 100.0 * read / total : 0).ToString("F2", CultureInfo.InvariantCulture));
-                yield return ("master_sync_last_io_seconds_ago", silence);
+                yield return ("master_sync_last_io_seconds_ago", idleSeconds);
             }
 
             if (!isUp)
@@ -87,7 +87,7 @@ internal sealed class MasterLink : IDisposable
                 yield return ("master_link_down_since_seconds", seconds);
                 yield return ("master_link_stopped", Phase == LinkPhase.Stopped ? 1 : 0);
                 yield return ("master_link_data_protected", IsProtectingData ? 1 : 0);
-                yield return ("master_link_error", Problem ?? "");
+                yield return ("master_link_error", Error ?? "");
             }
         }
     }
@@ -109,12 +109,12 @@ internal sealed class MasterLink : IDisposable
     public void Stop()
     {
         Disconnect(LinkPhase.Off);
-        (Master, Problem, _failover, _lostAt, _failures) = (null, null, null, null, 0);
+        (Master, Error, _failover, _lostAt, _failures) = (null, null, null, null, 0);
         IsProtectingData = false;
     }
 
     /// <summary>Schedules the link to run in the current or next event loop iteration.</summary>
-    public void Wake() => _alarm.At = Phase is LinkPhase.Off or LinkPhase.Stopped ? null : 0;
+    public void Wake() => _alarm.DueAt = Phase is LinkPhase.Off or LinkPhase.Stopped ? null : 0;
 
     public void Dispose()
     {
@@ -132,8 +132,8 @@ internal sealed class MasterLink : IDisposable
 
     private void Step(Readiness readiness)
     {
-        _alarm.At = null;
-        if (_server.IsOver)
+        _alarm.DueAt = null;
+        if (_server.IsStopped)
         {
             return;
         }
@@ -142,7 +142,7 @@ internal sealed class MasterLink : IDisposable
         {
             ConnectIfDue();
             _sync?.Step(readiness);
-            if (_sync?.Silence.TotalSeconds > _settings.TimeoutSeconds)
+            if (_sync?.IdleTime.TotalSeconds > _settings.TimeoutSeconds)
             {
                 Fail($"the master sent no data for {_settings.TimeoutSeconds} seconds (repl-timeout)", LinkPhase.Waiting);
             }
@@ -156,21 +156,21 @@ internal sealed class MasterLink : IDisposable
             IsProtectingData = true;
             Fail(rejection.Message, LinkPhase.Stopped);
         }
-        catch (Exception problem) when (problem is NotAppliedException or RdbException or RespProtocolException)
+        catch (Exception error) when (error is NotAppliedException or RdbException or RespProtocolException)
         {
             Fail(
-                $"the master's {(Phase == LinkPhase.Streaming ? "stream" : "snapshot")} cannot be applied: {problem.Message}",
+                $"the master's {(Phase == LinkPhase.Streaming ? "stream" : "snapshot")} cannot be applied: {error.Message}",
                 LinkPhase.Stopped);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Fail(problem.Message, LinkPhase.Waiting);
+            Fail(error.Message, LinkPhase.Waiting);
         }
     }
 
     private void ConnectIfDue()
     {
-        if (Phase != LinkPhase.Waiting || _server.Time.GetElapsedTime(_failedAt) < RestStep * Math.Min(_failures, MaxRestSteps))
+        if (Phase != LinkPhase.Waiting || _server.Time.GetElapsedTime(_failedAt) < BackoffStep * Math.Min(_failures, MaxBackoffSteps))
         {
             return;
         }
@@ -191,7 +191,7 @@ internal sealed class MasterLink : IDisposable
 
         if (_addresses is not { IsCompletedSuccessfully: true, Result: { Length: > 0 } found })
         {
-            throw new IOException(NameResolver.ProblemOf(_addresses));
+            throw new IOException(NameResolver.GetError(_addresses));
         }
 
         // Try IPv4 first. A failover gets only one attempt, and servers are more likely to listen on IPv4 than on IPv6.
@@ -203,27 +203,27 @@ internal sealed class MasterLink : IDisposable
         Enter(LinkPhase.Connecting);
     }
 
-    private void Fail(string problem, LinkPhase next)
+    private void Fail(string error, LinkPhase next)
     {
-        problem = problem.ReplaceLineEndings(" ").TrimEnd();
+        error = error.ReplaceLineEndings(" ").TrimEnd();
         if (IsProtectingData)
         {
-            _server.Log.MasterSnapshotRejected($"{Master}", problem);
+            _server.Log.MasterSnapshotRejected($"{Master}", error);
         }
         else if (next == LinkPhase.Stopped)
         {
-            _server.Log.MasterLinkStopped($"{Master}", problem);
+            _server.Log.MasterLinkStopped($"{Master}", error);
         }
-        else if (problem != Problem)
+        else if (error != Error)
         {
-            _server.Log.MasterLinkDown($"{Master}", problem);
+            _server.Log.MasterLinkDown($"{Master}", error);
         }
 
-        (Problem, _failedAt) = (problem, _server.Time.GetTimestamp());
+        (Error, _failedAt) = (error, _server.Time.GetTimestamp());
         _lostAt = Phase == LinkPhase.Streaming ? _failedAt : _lostAt;
         _failures++;
         Disconnect(next);
-        EndFailover(problem);
+        EndFailover(error);
     }
 
     private void Disconnect(LinkPhase next)
@@ -238,19 +238,19 @@ internal sealed class MasterLink : IDisposable
         Phase = phase;
         if (phase == LinkPhase.Streaming)
         {
-            (Problem, _failures) = (null, 0);
+            (Error, _failures) = (null, 0);
         }
 
         PhaseChanged?.Invoke();
         if (phase is LinkPhase.Transfer or LinkPhase.Streaming)
         {
-            EndFailover(problem: null);
+            EndFailover(error: null);
         }
     }
 
-    private void EndFailover(string? problem)
+    private void EndFailover(string? error)
     {
         (var failover, _failover) = (_failover, null);
-        failover?.Invoke(problem);
+        failover?.Invoke(error);
     }
 }

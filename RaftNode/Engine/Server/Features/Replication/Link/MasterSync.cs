@@ -21,11 +21,11 @@ internal sealed class MasterSync(
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly TimeProvider _time = server.Time;
-    private readonly Acknowledgements _acknowledgements = new();
+    private readonly AckScheduler _acknowledgements = new();
     private readonly SyncedOffset _synced = new();
     private LinkPhase _phase = LinkPhase.Connecting;
     private IEnumerator<long>? _load;
-    private long _heardAt = server.Time.GetTimestamp();
+    private long _lastReceivedAt = server.Time.GetTimestamp();
     private long _enteredAt;
     private long _keptAliveAt;
 
@@ -33,7 +33,7 @@ internal sealed class MasterSync(
     public SnapshotTransfer? Transfer { get; private set; }
 
     /// <summary>Gets how long the link has been waiting for data from the master without receiving any.</summary>
-    public TimeSpan Silence => _time.GetElapsedTime(_heardAt);
+    public TimeSpan IdleTime => _time.GetElapsedTime(_lastReceivedAt);
 
     public int UnreadBytes => connection.Input.Unread.Count;
 
@@ -46,34 +46,34 @@ internal sealed class MasterSync(
     {
         if (_phase == LinkPhase.Connecting && readiness != Readiness.None)
         {
-            Greet();
+            BeginHandshake();
         }
 
         // Read from the socket before the timeout is checked, because a slow command may have stalled this server rather than the master.
-        if (_phase != LinkPhase.Connecting && !connection.Session.IsClosed && (Listens || readiness.HasFlag(Readiness.Read))
+        if (_phase != LinkPhase.Connecting && !connection.Session.IsClosed && (IsReading || readiness.HasFlag(Readiness.Read))
             && connection.Receive())
         {
-            _heardAt = _time.GetTimestamp();
+            _lastReceivedAt = _time.GetTimestamp();
         }
 
-        Shake();
+        ContinueHandshake();
         ReceiveSnapshot();
         Load();
         ApplyStream();
-        _heardAt = Listens ? _heardAt : _time.GetTimestamp();
+        _lastReceivedAt = IsReading ? _lastReceivedAt : _time.GetTimestamp();
 
         // Finish loading a fully received snapshot even if the connection has closed. The next connection resumes from the snapshot's
         // offset.
         if (connection.Session.IsClosed && _phase is not (LinkPhase.Loading or LinkPhase.Off))
         {
-            throw new IOException(connection.Session.Socket.TlsProblem ?? (_phase == LinkPhase.Handshake
+            throw new IOException(connection.Session.Socket.TlsError ?? (_phase == LinkPhase.Handshake
                 ? "the master closed the connection during the handshake: check the port and tls-replication"
                 : "the connection was closed"));
         }
 
         if (_phase != LinkPhase.Connecting)
         {
-            connection.Flush(Listens);
+            connection.Flush(IsReading);
         }
     }
 
@@ -84,24 +84,24 @@ internal sealed class MasterSync(
         DropSnapshot();
     }
 
-    private bool Listens => _phase != LinkPhase.Loading && (_phase != LinkPhase.Streaming || target.IsReady);
+    private bool IsReading => _phase != LinkPhase.Loading && (_phase != LinkPhase.Streaming || target.IsReady);
 
-    private void Greet()
+    private void BeginHandshake()
     {
-        if (connection.Session.Socket.ConnectProblem() is { } problem)
+        if (connection.Session.Socket.GetConnectError() is { } error)
         {
-            throw new IOException(problem.Message);
+            throw new IOException(error.Message);
         }
 
         connection.Send(handshake.Request);
         Enter(LinkPhase.Handshake);
     }
 
-    private void Shake()
+    private void ContinueHandshake()
     {
-        while (_phase == LinkPhase.Handshake && connection.Input.TakeReply() is { } reply)
+        while (_phase == LinkPhase.Handshake && connection.Input.ReadReply() is { } reply)
         {
-            switch (handshake.Take(reply))
+            switch (handshake.HandleReply(reply))
             {
                 case null:
                     connection.Send(handshake.Request);
@@ -125,7 +125,7 @@ internal sealed class MasterSync(
     /// Creates the file that receives the snapshot. It is named like a temporary snapshot, so the next startup deletes it after a crash.
     /// </summary>
     private FileStream CreateFile() => new(
-        Path.Combine(server.Configuration.Snapshots.Folder, $"temp-{Environment.ProcessId}-{server.Identity.RunId}.rdb"),
+        Path.Combine(server.Configuration.Snapshots.DirectoryPath, $"temp-{Environment.ProcessId}-{server.Identity.RunId}.rdb"),
         FileMode.Create, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
 
     private void ReceiveSnapshot()
@@ -166,7 +166,7 @@ internal sealed class MasterSync(
 
     private void ApplyStream()
     {
-        while (_phase == LinkPhase.Streaming && target.IsReady && connection.Units.Take() is { } unit)
+        while (_phase == LinkPhase.Streaming && target.IsReady && connection.Units.Read() is { } unit)
         {
             target.Apply(unit);
         }
@@ -176,10 +176,10 @@ internal sealed class MasterSync(
             return;
         }
 
-        if (connection.Units.IsAckAsked)
+        if (connection.Units.IsAckRequested)
         {
-            connection.Units.IsAckAsked = false;
-            _acknowledgements.Ask(target.Position?.Offset ?? 0);
+            connection.Units.IsAckRequested = false;
+            _acknowledgements.Request(target.Position?.Offset ?? 0);
         }
 
         if (_acknowledgements.TryReport(target.AcknowledgedOffset, _time.GetElapsedTime(_enteredAt)))
@@ -189,7 +189,7 @@ internal sealed class MasterSync(
 
             // A Raft group acknowledges only offsets that a majority has already fsynced.
             var offset = target.AcknowledgedOffset;
-            var synced = server.Configuration.Group.IsOn ? offset : _synced.Advance(offset, server.Services.Storage.Log);
+            var synced = server.Configuration.Raft.IsEnabled ? offset : _synced.Advance(offset, server.Services.Storage.Log);
             connection.Send(synced is null ? ["REPLCONF", "ACK", $"{offset}"] : ["REPLCONF", "ACK", $"{offset}", "FACK", $"{synced}"]);
         }
     }
@@ -207,7 +207,7 @@ internal sealed class MasterSync(
         if (_phase != LinkPhase.Off)
         {
             _phase = phase;
-            _enteredAt = _heardAt = _time.GetTimestamp();
+            _enteredAt = _lastReceivedAt = _time.GetTimestamp();
             entered(phase);
         }
     }

@@ -9,9 +9,9 @@ namespace RaftNode.Server.Features.Replication.Link;
 /// <param name="follow">Changes the master and writes the reply. The address is null for REPLICAOF NO ONE.</param>
 internal sealed class ReplicaOfCommand(Action<CommandContext, HostAndPort?> follow)
 {
-    public IEnumerable<Command> Rows => [Row("replicaof", "5.0.0"), Row("slaveof", "1.0.0")];
+    public IEnumerable<Command> Definitions => [Define("replicaof", "5.0.0"), Define("slaveof", "1.0.0")];
 
-    private Command Row(string name, string since) =>
+    private Command Define(string name, string since) =>
         new(name, 3, CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.NoAsyncLoading,
             KeySpecification.None, Execute)
         {
@@ -21,9 +21,9 @@ internal sealed class ReplicaOfCommand(Action<CommandContext, HostAndPort?> foll
 
     private void Execute(CommandContext context)
     {
-        if (MasterAddress.Parse(Encoding.UTF8.GetString(context[1]), Encoding.UTF8.GetString(context[2]), out var master) is { } problem)
+        if (MasterAddress.Parse(Encoding.UTF8.GetString(context[1]), Encoding.UTF8.GetString(context[2]), out var master) is { } error)
         {
-            context.Fail($"ERR {problem}");
+            context.Fail($"ERR {error}");
         }
         else
         {

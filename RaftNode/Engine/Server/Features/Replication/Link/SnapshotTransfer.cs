@@ -27,7 +27,7 @@ internal sealed class SnapshotTransfer(Stream file, ReplicationPosition position
     /// <exception cref="IOException">The master sent something other than a snapshot, or the stream can't be written.</exception>
     public bool TryComplete(MasterInput input)
     {
-        if (_mark is null && TotalBytes < 0 && !TryBegin(input.TakeLine()))
+        if (_mark is null && TotalBytes < 0 && !TryBegin(input.ReadLine()))
         {
             return false;
         }

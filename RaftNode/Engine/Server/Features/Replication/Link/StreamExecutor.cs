@@ -14,7 +14,7 @@ internal sealed class StreamExecutor(ServerContext server)
 {
     private readonly RespWriter _reply = new();
 
-    public Session Session { get; } = Session.OfLog();
+    public Session Session { get; } = Session.CreateForReplay();
 
     /// <summary>Gets or sets the database currently selected by the replication stream.</summary>
     public int Database { get => Session.Database; set => Session.Database = value; }
@@ -34,13 +34,13 @@ internal sealed class StreamExecutor(ServerContext server)
     {
         while (unit.TryRead(out var request))
         {
-            CheckKnown(request);
+            Validate(request);
         }
 
         unit.Rewind();
-        var wasGathering = server.Propagation.IsGathering;
-        server.Propagation.IsGathering = true;
-        server.State.ShowEnded();
+        var wasGathering = server.Propagation.IsBatching;
+        server.Propagation.IsBatching = true;
+        server.State.UnhideExpired();
         server.Meter.BeginBatch();
         try
         {
@@ -52,18 +52,18 @@ internal sealed class StreamExecutor(ServerContext server)
         }
         finally
         {
-            server.Propagation.IsGathering = wasGathering;
+            server.Propagation.IsBatching = wasGathering;
             server.Propagation.Complete();
         }
     }
 
-    private static string NameOf(in RespRequest request) => Errors.Repeated(request[0]).ToUpperInvariant();
+    private static string GetName(in RespRequest request) => Errors.Quote(request[0]).ToUpperInvariant();
 
     /// <summary>
     /// Returns whether a command is allowed in the replication stream. A master can modify data but can't run administrative commands on
     /// this server.
     /// </summary>
-    private static bool IsOfStream(Command command) =>
+    private static bool IsAllowedInStream(Command command) =>
         (command.IsWrite && !ReferenceEquals(command.Group, CommandGroup.Cluster))
         || command.Name is "select" or "publish" or "spublish" or "pfcount"
         || ReferenceEquals(command.Group, CommandGroup.Scripting);
@@ -71,14 +71,14 @@ internal sealed class StreamExecutor(ServerContext server)
     /// <summary>
     /// Validates a command's name and database numbers, so that these errors are detected before any command in the transaction runs.
     /// </summary>
-    private void CheckKnown(in RespRequest request)
+    private void Validate(in RespRequest request)
     {
-        var isKnown = server.Services.Commands.Whole.Find(request) is { } command
-            ? IsOfStream(command)
-            : NewerCommands.Find(request[0]) is not null;
+        var isKnown = server.Services.Commands.Full.Find(request) is { } command
+            ? IsAllowedInStream(command)
+            : CompatibilityCommands.Find(request[0]) is not null;
         if (!isKnown)
         {
-            throw new NotAppliedException($"{NameOf(request)} is not a supported write command");
+            throw new NotAppliedException($"{GetName(request)} is not a supported write command");
         }
 
         var (first, last) = StreamUnit.Is(request, "SELECT"u8) ? (1, 1)
@@ -114,11 +114,11 @@ internal sealed class StreamExecutor(ServerContext server)
         var error = server.Services.Dispatcher.Replay(Session, request, _reply)
             ?? (_reply.Written.Span is [(byte)'-', .. var text] ? Encoding.UTF8.GetString(text).TrimEnd() : null);
         if (error is not null
-            && !NewerCommands.TryExecute(request, new ReplayedData(server.Propagation, server.Services.Dispatcher, Session)))
+            && !CompatibilityCommands.TryExecute(request, new ReplayContext(server.Propagation, server.Services.Dispatcher, Session)))
         {
             // Don't report the "unknown command" error, because it would include application data.
-            var cause = server.Services.Commands.Whole.Find(request) is null ? "unexpected options or key types" : error;
-            throw new NotAppliedException($"{NameOf(request)} failed in database {Database}: {cause}");
+            var cause = server.Services.Commands.Full.Find(request) is null ? "unexpected options or key types" : error;
+            throw new NotAppliedException($"{GetName(request)} failed in database {Database}: {cause}");
         }
     }
 }

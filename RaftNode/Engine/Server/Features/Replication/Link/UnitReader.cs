@@ -14,18 +14,18 @@ internal sealed class UnitReader(MasterInput input)
     private bool _isTransaction;
 
     /// <summary>Gets or sets whether REPLCONF GETACK has been received. The link resets the flag after handling it.</summary>
-    public bool IsAckAsked { get; set; }
+    public bool IsAckRequested { get; set; }
 
     /// <summary>Returns the next command or transaction, or null if it hasn't been fully received.</summary>
     /// <exception cref="RespProtocolException">The input isn't a valid RESP command.</exception>
-    public StreamUnit? Take()
+    public StreamUnit? Read()
     {
         var unread = input.Unread;
         while (_reader.TryRead(unread.Array!, unread.Offset + _length, unread.Offset + unread.Count, out var request, out var next))
         {
             _length = next - unread.Offset;
             _isTransaction |= StreamUnit.Is(request, "MULTI"u8);
-            IsAckAsked |= StreamUnit.Is(request, "REPLCONF"u8) && request.Count > 1 && Ascii.EqualsIgnoreCase(request[1], "GETACK"u8);
+            IsAckRequested |= StreamUnit.Is(request, "REPLCONF"u8) && request.Count > 1 && Ascii.EqualsIgnoreCase(request[1], "GETACK"u8);
             if (!_isTransaction || StreamUnit.Is(request, "EXEC"u8))
             {
                 _unit.Begin(unread[.._length], _isTransaction);

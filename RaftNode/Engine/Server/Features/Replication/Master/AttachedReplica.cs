@@ -13,7 +13,7 @@ namespace RaftNode.Server.Features.Replication.Master;
 /// <param name="usesOffsets">Whether the replica sent PSYNC. A client that sent SYNC doesn't acknowledge offsets.</param>
 internal sealed class AttachedReplica(ServerContext server, Session session, bool usesOffsets)
 {
-    private long _heardAt = server.Time.GetTimestamp();
+    private long _lastActiveAt = server.Time.GetTimestamp();
     private long _receivedBytes;
     private long? _snapshotSent;
     private bool _isAnnounced;
@@ -21,9 +21,9 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
 
     public Session Session => session;
 
-    public ReplicaOptions Options { get; } = session.Kept<ReplicaOptions>();
+    public ReplicaOptions Options { get; } = session.GetState<ReplicaOptions>();
 
-    public string Host { get; } = HostOf(session);
+    public string Host { get; } = GetHost(session);
 
     public string Name => $"{Host}:{Options.Port}";
 
@@ -42,19 +42,19 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     public long? Synced { get; set; }
 
     /// <summary>Gets whether the replica is receiving the replication stream.</summary>
-    public bool IsOnline => Sent is not null && Snapshot is null && !Options.WantsSnapshotOnly && !IsEnded;
+    public bool IsOnline => Sent is not null && Snapshot is null && !Options.WantsSnapshotOnly && !IsClosing;
 
     /// <summary>Gets whether the replica's connection is closed or about to be closed.</summary>
-    public bool IsEnded => session.IsClosed || session.IsKilled || session.ClosesAfterReply;
+    public bool IsClosing => session.IsClosed || session.IsKilled || session.ClosesAfterReply;
 
     /// <summary>Gets the replica's state as reported by INFO.</summary>
     public string State => IsOnline ? "online" : _snapshotSent is null ? "wait_bgsave" : "send_bulk";
 
     /// <summary>Gets the time since the replica last sent data or accepted a chunk of its snapshot.</summary>
-    public TimeSpan Silence => server.Time.GetElapsedTime(_heardAt);
+    public TimeSpan IdleTime => server.Time.GetElapsedTime(_lastActiveAt);
 
-    /// <summary>Gets whether the replica is expected to be active, so that a long <see cref="Silence"/> counts as a timeout.</summary>
-    public bool OwesSignOfLife => IsOnline ? usesOffsets : _snapshotSent is not null;
+    /// <summary>Gets whether the replica is expected to be active, so that a long <see cref="IdleTime"/> counts as a timeout.</summary>
+    public bool CanTimeOut => IsOnline ? usesOffsets : _snapshotSent is not null;
 
     /// <summary>
     /// Gets or sets the timestamp at which the replica exceeded the soft output buffer limit, or null if it is within the limit.
@@ -67,20 +67,20 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     public bool IsLoading =>
         usesOffsets && !Options.WantsSnapshotOnly && _snapshotSent is not null && Acknowledged is null && !_isDisconnected;
 
-    private bool HasRoom => session.OutputBytes == 0 && !IsEnded;
+    private bool CanSend => session.OutputBytes == 0 && !IsClosing;
 
     /// <summary>Returns the host that the client announced with REPLCONF, or its IP address if it didn't announce one.</summary>
-    public static string HostOf(Session client)
+    public static string GetHost(Session client)
     {
         var address = client.Socket.RemoteAddress;
-        return client.Kept<ReplicaOptions>().Host ?? address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
+        return client.GetState<ReplicaOptions>().Host ?? address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
     }
 
     /// <summary>
     /// Returns whether the replica has yet to acknowledge the given offset. Returns false for tools that only read the snapshot or stream,
     /// because they never acknowledge.
     /// </summary>
-    public bool Owes(long offset) => usesOffsets && !Options.WantsSnapshotOnly && !IsEnded && (Acknowledged ?? -1) < offset;
+    public bool IsBehind(long offset) => usesOffsets && !Options.WantsSnapshotOnly && !IsClosing && (Acknowledged ?? -1) < offset;
 
     public void Continue(long offset) => Sent = offset;
 
@@ -93,18 +93,18 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     /// <summary>
     /// Resets the idle timer if any bytes were received from the replica. While loading a snapshot, a replica sends only newlines.
     /// </summary>
-    public void Listen()
+    public void RecordActivity()
     {
         if (session.Reader.ReceivedBytesInAll != _receivedBytes)
         {
-            (_receivedBytes, _heardAt) = (session.Reader.ReceivedBytesInAll, server.Time.GetTimestamp());
+            (_receivedBytes, _lastActiveAt) = (session.Reader.ReceivedBytesInAll, server.Time.GetTimestamp());
         }
     }
 
     /// <summary>Sends a newline keepalive so that the replica doesn't time out while waiting for its snapshot.</summary>
-    public void Reassure()
+    public void SendKeepAlive()
     {
-        if (!IsOnline && _snapshotSent is null && HasRoom)
+        if (!IsOnline && _snapshotSent is null && CanSend)
         {
             Send("\n"u8);
         }
@@ -117,16 +117,16 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     /// <param name="history">The replication history that contains the stream.</param>
     /// <param name="committedOffset">The offset up to which the stream can be sent.</param>
     /// <param name="committedIndex">The Raft commit index.</param>
-    public bool TrySendPiece(ReplicationHistory history, long committedOffset, long committedIndex)
+    public bool TrySendChunk(ReplicationHistory history, long committedOffset, long committedIndex)
     {
-        if (!HasRoom || Sent is not { } sent)
+        if (!CanSend || Sent is not { } sent)
         {
             return false;
         }
 
         if (Snapshot is { } snapshot)
         {
-            return TrySendPiece(snapshot, history.Id, committedIndex);
+            return TrySendChunk(snapshot, history.Id, committedIndex);
         }
 
         if (sent >= committedOffset)
@@ -134,9 +134,9 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
             return false;
         }
 
-        var piece = history.Backlog!.Read(sent, committedOffset);
-        Sent += piece.Length;
-        Send(piece);
+        var chunk = history.Backlog!.Read(sent, committedOffset);
+        Sent += chunk.Length;
+        Send(chunk);
         return true;
     }
 
@@ -151,17 +151,17 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         }
     }
 
-    private bool TrySendPiece(SyncSnapshot snapshot, string id, long committedIndex)
+    private bool TrySendChunk(SyncSnapshot snapshot, string id, long committedIndex)
     {
         if (usesOffsets && !_isAnnounced)
         {
             _isAnnounced = true;
             SendLine($"+FULLRESYNC {id} {snapshot.Offset}");
         }
-        else if (snapshot.Problem is { } problem)
+        else if (snapshot.Error is { } error)
         {
-            SendLine($"-ERR {problem}");
-            Disconnect(problem);
+            SendLine($"-ERR {error}");
+            Disconnect(error);
         }
         else if (snapshot.Length is not { } length || snapshot.LogIndex > committedIndex)
         {
@@ -174,29 +174,29 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         }
         else if (position < length)
         {
-            SendPart(snapshot, position, (int)Math.Min(Backlog.BlockBytes, length - position));
+            SendSnapshotChunk(snapshot, position, (int)Math.Min(Backlog.BlockBytes, length - position));
         }
         else
         {
             EndSnapshot(length);
         }
 
-        _heardAt = server.Time.GetTimestamp();
+        _lastActiveAt = server.Time.GetTimestamp();
         return true;
     }
 
-    private void SendPart(SyncSnapshot snapshot, long position, int count)
+    private void SendSnapshotChunk(SyncSnapshot snapshot, long position, int count)
     {
-        Span<byte> piece = stackalloc byte[count];
+        Span<byte> chunk = stackalloc byte[count];
         try
         {
-            snapshot.Read(position, piece);
+            snapshot.Read(position, chunk);
             _snapshotSent += count;
-            Send(piece);
+            Send(chunk);
         }
-        catch (IOException problem)
+        catch (IOException error)
         {
-            Disconnect($"failed to read the snapshot: {problem.Message}");
+            Disconnect($"failed to read the snapshot: {error.Message}");
         }
     }
 
@@ -215,7 +215,7 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     private void Send(ReadOnlySpan<byte> bytes)
     {
         server.Statistics.ReplicaOutputBytes += bytes.Length;
-        server.Outputs.WriterOf(session).WriteRaw(bytes);
+        server.Outputs.GetWriter(session).WriteRaw(bytes);
         server.Services.Sockets.Send(session);
     }
 }

@@ -10,23 +10,23 @@ internal static class CommandVersions
     /// <summary>The index of the payload argument of RESTORE.</summary>
     private const int PayloadIndex = 3;
 
-    public static int Of(Effects effects, int index)
+    public static int GetRequired(Effects effects, int index)
     {
-        var name = effects.NameOf(index);
+        var name = effects.GetCommandName(index);
 
         // Switch on the first letter to quickly rule out most commands, including SET.
         return (name[0] | 0x20) switch
         {
-            'h' when Is(name, "HPEXPIREAT"u8) || Is(name, "HPERSIST"u8) => RdbFormat.VersionWithTimes,
+            'h' when Is(name, "HPEXPIREAT"u8) || Is(name, "HPERSIST"u8) => RdbFormat.VersionWithFieldTtl,
             'x' when Is(name, "XIDMPRECORD"u8) || Is(name, "XCFGSET"u8) => RdbFormat.VersionWithProducers,
             'x' when Is(name, "XTRIM"u8) && effects[index].EndsWith("\nACKED\r\n"u8) => RdbFormat.VersionWithProducers,
             'x' when Is(name, "XNACK"u8) => RdbFormat.VersionWithReleasedEntries,
-            'b' when Is(name, "BITOP"u8) && !IsOldBitOperation(Argument(Whole(effects, index), 1)) => RdbFormat.VersionWithProducers,
+            'b' when Is(name, "BITOP"u8) && !IsOldBitOperation(Argument(GetFullRequest(effects, index), 1)) => RdbFormat.VersionWithProducers,
 
             // A payload that was replicated in chunks wasn't converted, so it doesn't have a newer version.
             'r' when Is(name, "RESTORE"u8) => Math.Clamp(
-                DumpPayload.VersionOf(effects.NamedOf(index).Part.Length > 0 ? default : Argument(effects[index], PayloadIndex)),
-                RdbFormat.Version, RdbFormat.NewestOfRedis),
+                DumpPayload.GetVersion(effects.GetReference(index).Part.Length > 0 ? default : Argument(effects[index], PayloadIndex)),
+                RdbFormat.Version, RdbFormat.LatestRedisVersion),
             _ => RdbFormat.Version,
         };
     }
@@ -37,12 +37,12 @@ internal static class CommandVersions
         Is(name, "AND"u8) || Is(name, "OR"u8) || Is(name, "XOR"u8) || Is(name, "NOT"u8);
 
     /// <summary>Returns the complete RESP encoding of a command, including any part that was replicated in chunks.</summary>
-    private static ReadOnlySpan<byte> Whole(Effects effects, int index)
+    private static ReadOnlySpan<byte> GetFullRequest(Effects effects, int index)
     {
-        var (part, at) = effects.NamedOf(index);
+        var (part, at) = effects.GetReference(index);
         return part.Length == 0
             ? effects[index]
-            : (byte[])[.. effects[index][..at], .. effects.SentAhead!.BytesOf(part), .. effects[index][at..]];
+            : (byte[])[.. effects[index][..at], .. effects.SentAhead!.GetBytes(part), .. effects[index][at..]];
     }
 
     private static ReadOnlySpan<byte> Argument(ReadOnlySpan<byte> request, int position)
@@ -50,13 +50,13 @@ internal static class CommandVersions
         var rest = AfterLine(request);
         for (; position > 0 && !rest.IsEmpty; position--)
         {
-            Take(ref rest);
+            ReadBulkString(ref rest);
         }
 
-        return rest.IsEmpty ? default : Take(ref rest);
+        return rest.IsEmpty ? default : ReadBulkString(ref rest);
     }
 
-    private static ReadOnlySpan<byte> Take(scoped ref ReadOnlySpan<byte> strings)
+    private static ReadOnlySpan<byte> ReadBulkString(scoped ref ReadOnlySpan<byte> strings)
     {
         var length = int.Parse(strings[1..strings.IndexOf((byte)'\r')], provider: null);
         var content = AfterLine(strings);

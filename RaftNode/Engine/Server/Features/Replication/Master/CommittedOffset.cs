@@ -19,7 +19,7 @@ internal sealed class CommittedOffset(long start)
     /// <summary>Advances the committed offset. The stream's end offset and the log progress must be captured at the same time.</summary>
     public void Advance(long end, LogProgress log)
     {
-        if (log.Executed is { } index && end > _marked)
+        if (log.Applied is { } index && end > _marked)
         {
             _marks.Enqueue((index, end));
             _marked = end;

@@ -8,7 +8,7 @@ internal sealed class Downstream(ReplicationHistory history, StoreState state) :
 {
     public ReplicationPosition Position => new(history.Id, history.Offset);
 
-    public bool HasHistory => history.IsKept;
+    public bool HasHistory => history.HasBacklog;
 
     public bool IsFailingOver => state.IsFailingOver;
 

@@ -17,7 +17,7 @@ internal sealed class Failover(
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Stale;
 
     private FailoverRequest? _request;
-    private long _begunAt;
+    private long _startedAt;
     private bool _isSwitching;
 
     /// <summary>
@@ -28,7 +28,7 @@ internal sealed class Failover(
     /// <summary>Whether the replica accepted PSYNC FAILOVER, or null if it hasn't replied yet.</summary>
     private bool? _isAccepted;
 
-    public Command Row => new("failover", -1, Flags, KeySpecification.None, Answer)
+    public Command Definition => new("failover", -1, Flags, KeySpecification.None, Execute)
     {
         Summary = "Start a coordinated failover to a replica without losing writes", Since = "6.2.0", Complexity = "O(1)",
         Arguments = "[TO (host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]",
@@ -59,7 +59,7 @@ internal sealed class Failover(
         }
     }
 
-    private void Answer(CommandContext context)
+    private void Execute(CommandContext context)
     {
         if (upstream is null)
         {
@@ -67,7 +67,7 @@ internal sealed class Failover(
         }
         else if (context.Count == 2 && context.Is(1, "ABORT"u8))
         {
-            AnswerAbort(context);
+            ExecuteAbort(context);
         }
         else if (FailoverRequest.Read(context) is { } request)
         {
@@ -75,7 +75,7 @@ internal sealed class Failover(
         }
     }
 
-    private void AnswerAbort(CommandContext context)
+    private void ExecuteAbort(CommandContext context)
     {
         if (_request is null || _isAccepted == true)
         {
@@ -89,19 +89,19 @@ internal sealed class Failover(
 
     private void Begin(CommandContext context, FailoverRequest request)
     {
-        if (ProblemOf(request) is { } problem)
+        if (Validate(request) is { } error)
         {
-            context.Fail(problem);
+            context.Fail(error);
             return;
         }
 
-        (_request, _begunAt, _finalOffset, _isAccepted) = (request, time.GetTimestamp(), null, null);
+        (_request, _startedAt, _finalOffset, _isAccepted) = (request, time.GetTimestamp(), null, null);
         state.IsFailingOver = true;
         guard.Update();
         context.Reply.WriteOk();
     }
 
-    private string? ProblemOf(FailoverRequest request) => request switch
+    private string? Validate(FailoverRequest request) => request switch
     {
         _ when _request is not null => "ERR FAILOVER already in progress.",
         _ when history.IsRelaying => "ERR FAILOVER is not valid when server is a replica.",
@@ -129,7 +129,7 @@ internal sealed class Failover(
         {
             Switch(replica.Host, (int)replica.Options.Port);
         }
-        else if (time.GetElapsedTime(_begunAt).TotalMilliseconds >= request.Milliseconds)
+        else if (time.GetElapsedTime(_startedAt).TotalMilliseconds >= request.Milliseconds)
         {
             if (request is { IsForced: true, Target: var (host, port) })
             {
@@ -146,7 +146,7 @@ internal sealed class Failover(
     {
         _isSwitching = true;
         log.FailingOver(host, port);
-        upstream!.Follow(new HostAndPort(host, port), problem => _isAccepted = problem is null);
+        upstream!.Follow(new HostAndPort(host, port), error => _isAccepted = error is null);
     }
 
     private void Abort(string reason)

@@ -24,7 +24,7 @@ internal sealed class MasterGuard(
     /// <summary>Updates the guard from the current settings, server state and replicas.</summary>
     public void Update()
     {
-        IsOn = settings.NeedsReplicas || state.AwaitsReplicas;
+        IsEnabled = settings.NeedsReplicas || state.AwaitsReplicas;
         CountReplicas();
         if (!state.AwaitsReplicas)
         {
@@ -37,18 +37,18 @@ internal sealed class MasterGuard(
         GoodReplicas = 0;
         foreach (var replica in feed.Replicas)
         {
-            GoodReplicas += replica.IsOnline && (long)replica.Silence.TotalSeconds <= settings.MaxLagSeconds ? 1 : 0;
+            GoodReplicas += replica.IsOnline && (long)replica.IdleTime.TotalSeconds <= settings.MaxLagSeconds ? 1 : 0;
         }
     }
 
-    public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
-        settings.NeedsReplicas ? RefusalOf(session, Transaction.FlagsOf(session, command)) : null;
+    public override string? Check(Session session, Command command, in RespRequest request) =>
+        settings.NeedsReplicas ? CheckMinReplicas(session, Transaction.GetFlags(session, command)) : null;
 
-    public override string? ProblemOfScript(Session session, CommandFlags flags) =>
-        settings.NeedsReplicas ? RefusalOf(session, flags) : null;
+    public override string? CheckScript(Session session, CommandFlags flags) =>
+        settings.NeedsReplicas ? CheckMinReplicas(session, flags) : null;
 
-    public override bool Delays(Session session, Command command, in RespRequest request) =>
-        state.AwaitsReplicas && CommandUse.MayChangeData(Transaction.FlagsOf(session, command));
+    public override bool ShouldDelay(Session session, Command command, in RespRequest request) =>
+        state.AwaitsReplicas && CommandUse.MayChangeData(Transaction.GetFlags(session, command));
 
     public override void HoldClient(Session session)
     {
@@ -69,8 +69,8 @@ internal sealed class MasterGuard(
         _held.Clear();
     }
 
-    private string? RefusalOf(Session session, CommandFlags flags) =>
-        GoodReplicas < settings.MinReplicas && flags.Has(CommandFlags.Write) && !history.IsRelaying && !session.IsOfLog
+    private string? CheckMinReplicas(Session session, CommandFlags flags) =>
+        GoodReplicas < settings.MinReplicas && flags.Has(CommandFlags.Write) && !history.IsRelaying && !session.IsReplay
             ? "NOREPLICAS Not enough good replicas to write."
             : null;
 }

@@ -5,7 +5,7 @@ namespace RaftNode.Server.Features.Replication.Master;
 /// <summary>Holds the replication settings that apply to a master.</summary>
 internal sealed class MasterSettings
 {
-    public const string NoMinimumInGroup =
+    public const string MinReplicasUnsupportedError =
         "min-replicas-to-write must be 0 in a Raft group, which already commits each write on a majority of nodes";
 
     public long BacklogBytes { get; private set; } = 1 << 20;
@@ -33,25 +33,25 @@ internal sealed class MasterSettings
     /// <summary>Gets or sets a callback that is invoked when <see cref="NeedsReplicas"/> may have changed.</summary>
     public Action MinimumChanged { get; set; } = static () => { };
 
-    public IEnumerable<Setting> Rows(ServerConfiguration configuration)
+    public IEnumerable<Setting> GetDefinitions(ServerConfiguration configuration)
     {
         var minimum = Setting.Number("min-replicas-to-write", () => MinReplicas, value => Require(value, MaxLagSeconds), 0, int.MaxValue);
         return
         [
             minimum with
             {
-                ParseWords = words => configuration.Group.IsOn && words is not ["0"]
-                    ? throw new SettingException(NoMinimumInGroup)
+                ParseWords = words => configuration.Raft.IsEnabled && words is not ["0"]
+                    ? throw new SettingException(MinReplicasUnsupportedError)
                     : minimum.ParseWords(words),
             },
-            .. TuningRows().Select(static row => row with { WasIgnored = true }),
+            .. GetTuningDefinitions().Select(static setting => setting with { WasIgnored = true }),
         ];
     }
 
-    private Setting[] TuningRows() =>
+    private Setting[] GetTuningDefinitions() =>
     [
         Setting.Number("min-replicas-max-lag", () => MaxLagSeconds, value => Require(MinReplicas, value), 0, int.MaxValue),
-        Setting.Memory("repl-backlog-size", () => BacklogBytes, value => BacklogBytes = value, least: 1),
+        Setting.Memory("repl-backlog-size", () => BacklogBytes, value => BacklogBytes = value, min: 1),
         Setting.Number("repl-backlog-ttl", () => BacklogSeconds, value => BacklogSeconds = value, 0, long.MaxValue),
         Setting.Number("repl-ping-replica-period", () => PingSeconds, value => PingSeconds = value, 1, int.MaxValue),
         Setting.Number("shutdown-timeout", () => ShutdownSeconds, value => ShutdownSeconds = value, 0, int.MaxValue),

@@ -17,24 +17,24 @@ internal static class MasterSide
     {
         if (upstream is null && settings.MinReplicas > 0)
         {
-            throw new ConfigurationException(MasterSettings.NoMinimumInGroup);
+            throw new ConfigurationException(MasterSettings.MinReplicasUnsupportedError);
         }
 
         var feed = new ReplicaFeed(server, history, settings, upstream);
-        var watch = new ReplicaWatch(server, history, settings, link, feed);
+        var watch = new ReplicaMonitor(server, history, settings, link, feed);
         var guard = new MasterGuard(server.State, server.Holds, history, settings, feed);
         var failover = new Failover(server.State, server.Time, server.Log, history, upstream, feed, guard);
         var waits = new ReplicaWaits(server, history, feed);
         var report = new MasterReport(history, settings, upstream, feed, guard, failover);
         settings.MinimumChanged = guard.Update;
-        var rows = CommandGroup.Server.Of(
-            new SyncCommands(server.State, server.Statistics, server.Log, history, upstream, feed).Rows,
-            [new ReplconfCommand(feed).Row, failover.Row]);
+        var commands = CommandGroup.Server.Of(
+            new SyncCommands(server.State, server.Statistics, server.Log, history, upstream, feed).Definitions,
+            [new ReplconfCommand(feed).Definition, failover.Definition]);
         return new FeatureParts
         {
             Commands = upstream is null
-                ? rows
-                : [.. rows, .. CommandGroup.Server.Of([report.Role]), .. CommandGroup.Generic.Of(waits.Rows)],
+                ? commands
+                : [.. commands, .. CommandGroup.Server.Of([report.Role]), .. CommandGroup.Generic.Of(waits.Definitions)],
             Debugging = [ChangeId(server, history)],
             Info = [report.Section],
             Guard = guard,
@@ -43,7 +43,7 @@ internal static class MasterSide
             Close = feed.Close,
             Alarm = feed.Alarm,
             Tick = watch.Tick,
-            EndRound = () =>
+            EndIteration = () =>
             {
                 waits.EndRound();
                 failover.EndRound();

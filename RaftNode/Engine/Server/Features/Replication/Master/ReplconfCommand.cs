@@ -16,7 +16,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
     private const CommandFlags Flags =
         CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.AllowBusy;
 
-    public Command Row => new("replconf", -1, Flags, KeySpecification.None, Configure)
+    public Command Definition => new("replconf", -1, Flags, KeySpecification.None, Configure)
     {
         Summary = "An internal command that a replica uses to configure replication and acknowledge its offset",
         Since = "3.0.0", Complexity = "O(1)",
@@ -25,7 +25,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
     private static void Set(CommandContext context, int name, ReplicaOptions options)
     {
         var value = name + 1;
-        switch (Errors.Repeated(context[name]).ToLowerInvariant())
+        switch (Errors.Quote(context[name]).ToLowerInvariant())
         {
             case "listening-port":
                 options.Port = context.TryReadInteger(value, out var port) ? port : options.Port;
@@ -37,7 +37,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
                 context.Fail($"ERR REPLCONF ip-address must be an IP address or host name of at most {MaxHostBytes} bytes");
                 break;
             case "capa":
-                options.KnowsSecondId |= context.Is(value, "psync2"u8);
+                options.SupportsPsync2 |= context.Is(value, "psync2"u8);
                 options.AcceptsAll |= context.Is(value, "field-expiry"u8);
                 options.IsRedis8 |= context.Is(value, "rdb-channel-repl"u8);
                 break;
@@ -48,13 +48,13 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
                 options.WantsFunctionsOnly = true;
                 break;
             case "rdb-filter-only":
-                context.Fail($"ERR Unsupported rdb-filter-only option: {Errors.Repeated(context[value])}");
+                context.Fail($"ERR Unsupported rdb-filter-only option: {Errors.Quote(context[value])}");
                 break;
             case "version":
-                options.ValkeyVersion = Version.TryParse(Errors.Repeated(context[value]), out var version) ? version : null;
+                options.ValkeyVersion = Version.TryParse(Errors.Quote(context[value]), out var version) ? version : null;
                 break;
             default:
-                context.Fail($"ERR Unrecognized REPLCONF option: {Errors.Repeated(context[name])}");
+                context.Fail($"ERR Unrecognized REPLCONF option: {Errors.Quote(context[name])}");
                 break;
         }
     }
@@ -77,7 +77,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
             {
                 if (replica.Acknowledged is null)
                 {
-                    feed.Compatibility.NoteOnline(replica);
+                    feed.Compatibility.RecordOnline(replica);
                 }
 
                 replica.Acknowledged = offset;
@@ -88,7 +88,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
         {
             for (var i = 1; i < context.Count && !context.HasFailed; i += 2)
             {
-                Set(context, i, session.Kept<ReplicaOptions>());
+                Set(context, i, session.GetState<ReplicaOptions>());
             }
 
             if (!context.HasFailed)

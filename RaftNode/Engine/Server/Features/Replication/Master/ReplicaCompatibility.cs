@@ -27,40 +27,40 @@ internal sealed class ReplicaCompatibility(ServerCore server)
     private readonly Dictionary<(string Host, long Port), Record> _records = [];
 
     /// <summary>Gets the replicas that recently failed to synchronize, with the reason for each failure.</summary>
-    public IEnumerable<(string Host, long Port, string Problem)> Problems => _records
-        .Where(one => one.Value.Problem is not null && IsRecent(one.Value.SeenAt))
-        .Select(static one => (one.Key.Host, one.Key.Port, one.Value.Problem!));
+    public IEnumerable<(string Host, long Port, string Problem)> Errors => _records
+        .Where(one => one.Value.Error is not null && IsRecent(one.Value.SeenAt))
+        .Select(static one => (one.Key.Host, one.Key.Port, one.Value.Error!));
 
     /// <summary>
     /// Chooses the RDB version for a replica's snapshot. Reports an error and returns false if no version that the replica supports can
     /// represent the data.
     /// </summary>
-    public bool TryChooseVersion(string host, ReplicaOptions options, out int version, out string problem)
+    public bool TryChooseVersion(string host, ReplicaOptions options, out int version, out string error)
     {
-        (version, problem) = (options.WantsFunctionsOnly ? RdbFormat.Version : RdbVersions.Of(server.Databases), "");
-        if (options.WantsFunctionsOnly || options.AnnouncedVersion == RdbFormat.NewestOfRedis)
+        (version, error) = (options.WantsFunctionsOnly ? RdbFormat.Version : RdbVersions.GetRequired(server.Databases), "");
+        if (options.WantsFunctionsOnly || options.AnnouncedVersion == RdbFormat.LatestRedisVersion)
         {
             return true;
         }
 
-        var record = RecordOf(host, options);
+        var record = GetRecord(host, options);
         var newest = options.ValkeyVersion is not null ? options.AnnouncedVersion
             : record.RejectedVersion > options.AnnouncedVersion && IsRecent(record.RejectedAt) ? record.RejectedVersion - 1
-            : RdbFormat.NewestOfRedis;
+            : RdbFormat.LatestRedisVersion;
         if (RdbVersions.FindUnsupported(server.Databases, server.State, newest) is var (database, entry, needed))
         {
             var replica = options.ValkeyVersion is { } valkey
                 ? $"is Valkey {valkey}"
                 : $"failed to load a snapshot of RDB version {record.RejectedVersion}";
-            Report(host, options, problem = SyncProblems.OfKey(database, entry.Key, needed, replica), isRefused: true);
+            Report(host, options, error = SyncErrors.UnsupportedKey(database, entry.Key, needed, replica), isRejected: true);
             return false;
         }
 
         // If a Redis 8 replica was disconnected before an unsupported write, offer it the newer RDB version. Loading it proves support for
         // that write.
-        version = Math.Min(Math.Max(version, options.IsRedis8 ? record.WantedVersion : 0), newest);
-        version = version < RdbFormat.VersionWithTimes ? RdbFormat.Version
-            : options.ValkeyVersion is not null ? RdbFormat.FirstOfValkey
+        version = Math.Min(Math.Max(version, options.IsRedis8 ? record.RequiredVersion : 0), newest);
+        version = version < RdbFormat.VersionWithFieldTtl ? RdbFormat.Version
+            : options.ValkeyVersion is not null ? RdbFormat.FirstValkeyVersion
             : version;
         return true;
     }
@@ -69,23 +69,23 @@ internal sealed class ReplicaCompatibility(ServerCore server)
     public int LoadedVersion(string host, ReplicaOptions options) => _records.GetValueOrDefault((host, options.Port))?.LoadedVersion ?? 0;
 
     /// <summary>Records that a replica was disconnected because the next write requires the given RDB version.</summary>
-    public void NoteUnsupported(AttachedReplica replica, int version) => RecordOf(replica.Host, replica.Options).WantedVersion = version;
+    public void RecordUnsupported(AttachedReplica replica, int version) => GetRecord(replica.Host, replica.Options).RequiredVersion = version;
 
     /// <summary>Records a replica's first acknowledgment, which confirms that it has loaded its data.</summary>
-    public void NoteOnline(AttachedReplica replica)
+    public void RecordOnline(AttachedReplica replica)
     {
-        var record = RecordOf(replica.Host, replica.Options);
-        (record.LoadedVersion, record.FailedLoads, record.Problem) = (replica.Options.SnapshotVersion, 0, null);
+        var record = GetRecord(replica.Host, replica.Options);
+        (record.LoadedVersion, record.FailedLoads, record.Error) = (replica.Options.SnapshotVersion, 0, null);
     }
 
     /// <summary>Records that a replica disconnected without loading its snapshot.</summary>
-    public void NoteFailedLoad(AttachedReplica replica)
+    public void RecordFailedLoad(AttachedReplica replica)
     {
-        var (record, version) = (RecordOf(replica.Host, replica.Options), replica.Options.SnapshotVersion);
+        var (record, version) = (GetRecord(replica.Host, replica.Options), replica.Options.SnapshotVersion);
         if (++record.FailedLoads >= MaxFailedLoads)
         {
-            (record.RejectedVersion, record.RejectedAt, record.WantedVersion) = (version, record.SeenAt, 0);
-            Report(replica.Host, replica.Options, SyncProblems.OfSnapshot(version, record.FailedLoads), isRefused: false);
+            (record.RejectedVersion, record.RejectedAt, record.RequiredVersion) = (version, record.SeenAt, 0);
+            Report(replica.Host, replica.Options, SyncErrors.SnapshotNotLoaded(version, record.FailedLoads), isRejected: false);
         }
     }
 
@@ -94,19 +94,19 @@ internal sealed class ReplicaCompatibility(ServerCore server)
     /// <summary>
     /// Records and logs a synchronization error. Repeated errors of the same kind are throttled, because a replica retries every second.
     /// </summary>
-    private void Report(string host, ReplicaOptions options, string problem, bool isRefused)
+    private void Report(string host, ReplicaOptions options, string error, bool isRejected)
     {
-        var record = RecordOf(host, options);
-        if (record.Problem is null || record.IsRefused != isRefused || !IsRecent(record.LoggedAt))
+        var record = GetRecord(host, options);
+        if (record.Error is null || record.IsRejected != isRejected || !IsRecent(record.LoggedAt))
         {
             record.LoggedAt = record.SeenAt;
-            server.Log.ReplicaCannotSync($"{host}:{options.Port}", problem);
+            server.Log.ReplicaCannotSync($"{host}:{options.Port}", error);
         }
 
-        (record.Problem, record.IsRefused) = (problem, isRefused);
+        (record.Error, record.IsRejected) = (error, isRejected);
     }
 
-    private Record RecordOf(string host, ReplicaOptions options)
+    private Record GetRecord(string host, ReplicaOptions options)
     {
         if (!_records.TryGetValue((host, options.Port), out var record))
         {
@@ -128,7 +128,7 @@ internal sealed class ReplicaCompatibility(ServerCore server)
 
         public int LoadedVersion { get; set; }
 
-        public int WantedVersion { get; set; }
+        public int RequiredVersion { get; set; }
 
         public int FailedLoads { get; set; }
 
@@ -136,9 +136,9 @@ internal sealed class ReplicaCompatibility(ServerCore server)
 
         public long RejectedAt { get; set; }
 
-        public string? Problem { get; set; }
+        public string? Error { get; set; }
 
-        public bool IsRefused { get; set; }
+        public bool IsRejected { get; set; }
 
         public long LoggedAt { get; set; }
     }

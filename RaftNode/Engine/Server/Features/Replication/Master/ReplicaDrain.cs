@@ -8,21 +8,21 @@ namespace RaftNode.Server.Features.Replication.Master;
 internal sealed class ReplicaDrain(
     StoreState state, TimeProvider time, ILogger log, MasterSettings settings, ReplicaFeed feed, MasterGuard guard) : IReplicaDrain
 {
-    private long _begunAt;
+    private long _startedAt;
 
-    public bool IsOver => !Lagging.Any() || time.GetElapsedTime(_begunAt).TotalSeconds >= settings.ShutdownSeconds;
+    public bool IsComplete => !Lagging.Any() || time.GetElapsedTime(_startedAt).TotalSeconds >= settings.ShutdownSeconds;
 
-    private IEnumerable<AttachedReplica> Lagging => feed.Replicas.Where(one => feed.IsRecording && one.Owes(feed.Recorder.ChangedOffset));
+    private IEnumerable<AttachedReplica> Lagging => feed.Replicas.Where(one => feed.IsRecording && one.IsBehind(feed.Recorder.ChangedOffset));
 
     public bool TryBegin()
     {
-        _begunAt = time.GetTimestamp();
-        if (IsOver)
+        _startedAt = time.GetTimestamp();
+        if (IsComplete)
         {
             return false;
         }
 
-        if (feed.MayPrompt)
+        if (feed.CanPing)
         {
             feed.Recorder.RequestAcknowledgements();
         }

@@ -13,7 +13,7 @@ internal sealed class ReplicaFeed
     /// The maximum number of catch-up chunks (1 MB in total) sent to a replica per event loop iteration. This delays clients by about a
     /// millisecond.
     /// </summary>
-    private const int CatchUpPieces = 64;
+    private const int CatchUpChunks = 64;
 
     private readonly ServerContext _server;
     private readonly ReplicationHistory _history;
@@ -28,7 +28,7 @@ internal sealed class ReplicaFeed
         (_server, _history, _settings, _upstream) = (server, history, settings, upstream);
         Recorder = new StreamRecorder(history, Alarm);
         Compatibility = new ReplicaCompatibility(server);
-        history.Changed += FollowHistory;
+        history.Changed += OnHistoryChanged;
         server.Propagation.DataReplaced += () =>
         {
             if (IsRecording)
@@ -52,10 +52,10 @@ internal sealed class ReplicaFeed
     /// Gets whether PING and REPLCONF GETACK can be added to the replication stream. The offset must stay fixed during a pause or failover
     /// so that replicas can reach it.
     /// </summary>
-    public bool MayPrompt => IsRecording && !_server.State.IsPaused && !_server.State.IsFailingOver;
+    public bool CanPing => IsRecording && !_server.State.IsPaused && !_server.State.IsFailingOver;
 
     /// <summary>Gets whether this server's data is up to date, so that it is safe for a replica to synchronize from it.</summary>
-    public bool IsCurrent => _server.Services.Group.Progress.IsCurrent && (!_history.IsRelaying || _upstream!.IsLinkUp);
+    public bool IsCurrent => _server.Services.Raft.Progress.IsCurrent && (!_history.IsRelaying || _upstream!.IsLinkUp);
 
     /// <summary>
     /// Gets the connected replicas, in the order they attached. The array is replaced whenever a replica is added or removed.
@@ -82,7 +82,7 @@ internal sealed class ReplicaFeed
         {
             if (gone.IsLoading)
             {
-                Compatibility.NoteFailedLoad(gone);
+                Compatibility.RecordFailedLoad(gone);
             }
 
             // Close the connection. After RESET it is still open, and may have received only part of a replicated command.
@@ -94,20 +94,20 @@ internal sealed class ReplicaFeed
     }
 
     /// <summary>Returns whether a replica supports every command in the replication stream after the given offset.</summary>
-    public bool IsUnderstood(ReplicaOptions options, long offset) =>
+    public bool SupportsStream(ReplicaOptions options, long offset) =>
         !IsRecording || options.SupportedVersion >= Recorder.VersionAfter(offset);
 
     public void EndRound()
     {
-        Alarm.At = null;
+        Alarm.DueAt = null;
         if (IsRecording && Recorder.HasGap)
         {
             _history.Discard();
         }
 
-        if (Replicas.Length > 0 || _history.IsKept)
+        if (Replicas.Length > 0 || _history.HasBacklog)
         {
-            Send(_server.Services.Group.Progress);
+            Send(_server.Services.Raft.Progress);
         }
 
         if (_snapshots.Count > 0)
@@ -122,7 +122,7 @@ internal sealed class ReplicaFeed
     {
         foreach (var replica in Replicas)
         {
-            if (replica is { Sent: null, IsEnded: false } && log.Executed is { } index && IsCurrent)
+            if (replica is { Sent: null, IsClosing: false } && log.Applied is { } index && IsCurrent)
             {
                 BeginSnapshot(replica, index);
             }
@@ -133,8 +133,8 @@ internal sealed class ReplicaFeed
         var needed = Math.Min(_committed.Value, _history.Offset - _settings.BacklogBytes);
         foreach (var replica in Replicas)
         {
-            Send(replica, log, CatchUpPieces + ((_committed.Value - before) / Backlog.BlockBytes));
-            if (replica is { Sent: { } sent, IsEnded: false, Options.WantsSnapshotOnly: false })
+            Send(replica, log, CatchUpChunks + ((_committed.Value - before) / Backlog.BlockBytes));
+            if (replica is { Sent: { } sent, IsClosing: false, Options.WantsSnapshotOnly: false })
             {
                 needed = Math.Min(needed, sent);
                 replica.Session.StreamBytes = Math.Max(0, _committed.Value - sent);
@@ -145,21 +145,21 @@ internal sealed class ReplicaFeed
         CountMemory();
     }
 
-    private void Send(AttachedReplica replica, LogProgress log, long pieces)
+    private void Send(AttachedReplica replica, LogProgress log, long chunks)
     {
-        replica.Listen();
-        if (replica is { Sent: { } sent, IsEnded: false } && !IsUnderstood(replica.Options, sent))
+        replica.RecordActivity();
+        if (replica is { Sent: { } sent, IsClosing: false } && !SupportsStream(replica.Options, sent))
         {
             // Disconnect the replica. An older server would discard any transaction with an unsupported command but still acknowledge it.
-            Compatibility.NoteUnsupported(replica, Recorder.VersionAfter(sent));
-            replica.Disconnect(SyncProblems.OfCommand(Recorder.VersionAfter(sent)));
+            Compatibility.RecordUnsupported(replica, Recorder.VersionAfter(sent));
+            replica.Disconnect(SyncErrors.UnsupportedCommand(Recorder.VersionAfter(sent)));
         }
 
-        while (replica.TrySendPiece(_history, _committed.Value, log.Committed))
+        while (replica.TrySendChunk(_history, _committed.Value, log.Committed))
         {
-            if (--pieces == 0)
+            if (--chunks == 0)
             {
-                Alarm.At = 0;
+                Alarm.DueAt = 0;
                 return;
             }
         }
@@ -171,7 +171,7 @@ internal sealed class ReplicaFeed
     /// </summary>
     private void BeginSnapshot(AttachedReplica replica, long logIndex)
     {
-        if (!_history.IsKept)
+        if (!_history.HasBacklog)
         {
             _history.Reset(ReplicationHistory.NewId(), _history.Offset);
         }
@@ -183,9 +183,9 @@ internal sealed class ReplicaFeed
         }
 
         // Choose the version again, because the data may have changed since the replica's PSYNC was accepted.
-        if (!Compatibility.TryChooseVersion(replica.Host, replica.Options, out var version, out var problem))
+        if (!Compatibility.TryChooseVersion(replica.Host, replica.Options, out var version, out var error))
         {
-            replica.Disconnect(problem);
+            replica.Disconnect(error);
             return;
         }
 
@@ -203,7 +203,7 @@ internal sealed class ReplicaFeed
 
     private bool TryDisposeUnused(SyncSnapshot snapshot)
     {
-        var isUnused = !Array.Exists(Replicas, replica => replica.Snapshot == snapshot && !replica.IsEnded);
+        var isUnused = !Array.Exists(Replicas, replica => replica.Snapshot == snapshot && !replica.IsClosing);
         if (isUnused)
         {
             snapshot.Dispose();
@@ -215,11 +215,11 @@ internal sealed class ReplicaFeed
     private void CountMemory()
     {
         var bytes = _history.Backlog?.MemoryBytes ?? 0;
-        var ofReplicas = Replicas.Length > 0 ? Math.Max(0, bytes - _settings.BacklogBytes) : 0;
-        (_server.Memory.BacklogBytes, _server.Memory.ReplicaBytes) = (bytes - ofReplicas, ofReplicas);
+        var replicaBytes = Replicas.Length > 0 ? Math.Max(0, bytes - _settings.BacklogBytes) : 0;
+        (_server.Memory.BacklogBytes, _server.Memory.ReplicaBytes) = (bytes - replicaBytes, replicaBytes);
     }
 
-    private void FollowHistory()
+    private void OnHistoryChanged()
     {
         if (_stream != (_history.Id, _history.Backlog))
         {
@@ -233,15 +233,15 @@ internal sealed class ReplicaFeed
         }
 
         var wasRecording = IsRecording;
-        _server.Propagation.CarriesMessages = IsRecording = _history is { IsKept: true, IsRelaying: false };
+        _server.Propagation.ForwardsMessages = IsRecording = _history is { HasBacklog: true, IsRelaying: false };
         if (IsRecording && !wasRecording)
         {
             Recorder.Begin();
-            _server.Propagation.Follow(Recorder);
+            _server.Propagation.Subscribe(Recorder);
         }
         else if (!IsRecording)
         {
-            _server.Propagation.Unfollow(Recorder);
+            _server.Propagation.Unsubscribe(Recorder);
         }
     }
 }

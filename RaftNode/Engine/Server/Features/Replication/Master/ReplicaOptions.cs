@@ -12,7 +12,7 @@ internal sealed class ReplicaOptions
     public long Port { get; set; }
 
     /// <summary>Gets or sets whether the replica supports PSYNC2, which allows a new replication ID in the +CONTINUE reply.</summary>
-    public bool KnowsSecondId { get; set; }
+    public bool SupportsPsync2 { get; set; }
 
     /// <summary>
     /// Gets or sets whether the replica supports everything that this server writes. This is true for RaftNode and for tools that don't
@@ -33,8 +33,8 @@ internal sealed class ReplicaOptions
 
     /// <summary>Gets the newest Redis RDB version whose features the replica supports, based on its handshake.</summary>
     public int AnnouncedVersion =>
-        AcceptsAll || WantsSnapshotOnly ? RdbFormat.NewestOfRedis
-        : IsRedis8 || ValkeyVersion?.Major >= FirstValkeyWithFieldExpiry ? RdbFormat.VersionWithTimes
+        AcceptsAll || WantsSnapshotOnly ? RdbFormat.LatestRedisVersion
+        : IsRedis8 || ValkeyVersion?.Major >= FirstValkeyWithFieldExpiry ? RdbFormat.VersionWithFieldTtl
         : RdbFormat.Version;
 
     /// <summary>
@@ -42,7 +42,7 @@ internal sealed class ReplicaOptions
     /// snapshot never reads the stream that follows.
     /// </summary>
     public int SupportedVersion =>
-        SnapshotVersion < RdbFormat.FirstOfValkey ? Math.Max(AnnouncedVersion, SnapshotVersion) : AnnouncedVersion;
+        SnapshotVersion < RdbFormat.FirstValkeyVersion ? Math.Max(AnnouncedVersion, SnapshotVersion) : AnnouncedVersion;
 
     /// <summary>
     /// Gets or sets whether the client requested only a snapshot and no replication stream, as <c>redis-cli --rdb</c> does.

@@ -11,7 +11,7 @@ internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory hist
     private readonly List<Waiting> _waiting = [];
     private bool _needsAcknowledgements;
 
-    public IEnumerable<Command> Rows => [ReplicationRows.Wait(Wait), WaitAofRequest.Row(WaitAof)];
+    public IEnumerable<Command> Definitions => [ReplicationDefinitions.Wait(Wait), WaitAofRequest.Define(WaitAof)];
 
     private long ChangedOffset => feed.IsRecording ? feed.Recorder.ChangedOffset : 0;
 
@@ -26,8 +26,8 @@ internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory hist
             return;
         }
 
-        _waiting.RemoveAll(TryAnswer);
-        if (_needsAcknowledgements && feed.MayPrompt)
+        _waiting.RemoveAll(TryUnblock);
+        if (_needsAcknowledgements && feed.CanPing)
         {
             _needsAcknowledgements = false;
             feed.Recorder.RequestAcknowledgements();
@@ -74,22 +74,22 @@ internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory hist
             (server.Services.Storage.Log.Synced >= appended, feed.Replicas.Count(replica => replica.IsOnline && replica.Synced >= offset));
     }
 
-    private void Await(CommandContext context, long deadline, Func<bool> isOver, Action<RespWriter> answer)
+    private void Await(CommandContext context, long deadline, Func<bool> isDone, Action<RespWriter> writeReply)
     {
-        if (isOver() || !context.MayBlock)
+        if (isDone() || !context.MayBlock)
         {
-            answer(context.Reply);
+            writeReply(context.Reply);
             return;
         }
 
         var session = (Session)context.Client;
-        context.Block(deadline, answer);
-        _waiting.Add(new Waiting(session, session.Blocked!, isOver));
+        context.Block(deadline, writeReply);
+        _waiting.Add(new Waiting(session, session.Blocked!, isDone));
         _needsAcknowledgements = true;
     }
 
-    private bool TryAnswer(Waiting wait) => !ReferenceEquals(wait.Session.Blocked, wait.Request)
-        || (wait.IsOver() && server.Blocked.TryUnblock(wait.Session, withError: false));
+    private bool TryUnblock(Waiting wait) => !ReferenceEquals(wait.Session.Blocked, wait.Request)
+        || (wait.IsDone() && server.Blocked.TryUnblock(wait.Session, withError: false));
 
-    private readonly record struct Waiting(Session Session, BlockedRequest Request, Func<bool> IsOver);
+    private readonly record struct Waiting(Session Session, BlockedRequest Request, Func<bool> IsDone);
 }

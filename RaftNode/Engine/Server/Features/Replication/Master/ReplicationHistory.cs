@@ -17,14 +17,14 @@ internal sealed class ReplicationHistory
 
     public string Id { get; private set; } = NewId();
 
-    /// <summary>Gets the previous replication ID, which is valid for offsets before <see cref="FormerOffset"/>.</summary>
-    public string FormerId { get; private set; } = NoId;
+    /// <summary>Gets the previous replication ID, which is valid for offsets before <see cref="PreviousOffset"/>.</summary>
+    public string PreviousId { get; private set; } = NoId;
 
     /// <summary>
-    /// Gets the first offset that isn't covered by <see cref="FormerId"/>, or -1 if there is no previous ID. The offset is one-based, as in
+    /// Gets the first offset that isn't covered by <see cref="PreviousId"/>, or -1 if there is no previous ID. The offset is one-based, as in
     /// PSYNC.
     /// </summary>
-    public long FormerOffset { get; private set; } = -1;
+    public long PreviousOffset { get; private set; } = -1;
 
     /// <summary>Gets the current replication offset, which is the total length of the stream in bytes.</summary>
     public long Offset => Backlog?.End ?? _offsetWithoutBacklog;
@@ -46,7 +46,7 @@ internal sealed class ReplicationHistory
     public Backlog? Backlog { get; private set; }
 
     /// <summary>Gets whether writes are being recorded, so that the replication ID and offset identify the current data.</summary>
-    public bool IsKept => Backlog is not null;
+    public bool HasBacklog => Backlog is not null;
 
     /// <summary>Gets or sets a callback that is invoked when the replication ID, the backlog or the source of the stream changes.</summary>
     public Action Changed { get; set; } = static () => { };
@@ -59,7 +59,7 @@ internal sealed class ReplicationHistory
     /// <summary>
     /// Generates a new replication ID, which forces all replicas to do a full resynchronization. This doesn't start or stop recording.
     /// </summary>
-    public void ChangeId() => Replace(NewId(), IsKept ? new Backlog(Offset) : null);
+    public void ChangeId() => Replace(NewId(), HasBacklog ? new Backlog(Offset) : null);
 
     /// <summary>
     /// Stops recording and frees the backlog, which forces all replicas to do a full resynchronization. This is required when data changes
@@ -74,7 +74,7 @@ internal sealed class ReplicationHistory
     /// <summary>Switches to a new replication ID and keeps the current one as the previous ID, such as after a promotion.</summary>
     public void Shift(string id)
     {
-        (FormerId, FormerOffset, Id) = (Id, Offset + 1, id);
+        (PreviousId, PreviousOffset, Id) = (Id, Offset + 1, id);
         Changed();
     }
 
@@ -84,14 +84,14 @@ internal sealed class ReplicationHistory
     /// <summary>
     /// Returns whether a replica with the given replication ID and offset can do a partial resynchronization from the backlog.
     /// </summary>
-    public bool Continues(string id, long offset) =>
+    public bool CanContinue(string id, long offset) =>
         Backlog is { } backlog && offset >= backlog.Start && offset <= backlog.End
         && (id.Equals(Id, StringComparison.OrdinalIgnoreCase)
-            || (id.Equals(FormerId, StringComparison.OrdinalIgnoreCase) && offset < FormerOffset));
+            || (id.Equals(PreviousId, StringComparison.OrdinalIgnoreCase) && offset < PreviousOffset));
 
     private void Replace(string id, Backlog? backlog)
     {
-        (Id, FormerId, FormerOffset, Backlog) = (id, NoId, -1, backlog);
+        (Id, PreviousId, PreviousOffset, Backlog) = (id, NoId, -1, backlog);
         Changed();
     }
 }

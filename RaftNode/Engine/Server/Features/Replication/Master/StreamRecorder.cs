@@ -8,14 +8,14 @@ namespace RaftNode.Server.Features.Replication.Master;
 /// <summary>Writes this server's own changes to the replication stream as Redis commands.</summary>
 /// <param name="history">The replication history to append to.</param>
 /// <param name="sending">The alarm to set when there is new data to send.</param>
-internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) : IEffectFollower
+internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) : IEffectConsumer
 {
     private readonly RespWriter _select = new(RespVersion.Resp2);
 
     /// <summary>
     /// For each RDB version, the offset just past the last command that requires that version. See <see cref="CommandVersions"/>.
     /// </summary>
-    private readonly long[] _versionOffsets = new long[RdbFormat.NewestOfRedis + 1];
+    private readonly long[] _versionOffsets = new long[RdbFormat.LatestRedisVersion + 1];
     private int? _database;
 
     /// <summary>Gets the offset just past the last write. The stream contains only PING and REPLCONF GETACK after this offset.</summary>
@@ -37,7 +37,7 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
     /// <summary>Returns the RDB version whose features a replica must support to execute the stream after the given offset.</summary>
     public int VersionAfter(long offset)
     {
-        var version = RdbFormat.NewestOfRedis;
+        var version = RdbFormat.LatestRedisVersion;
         while (version > RdbFormat.Version && _versionOffsets[version] <= offset)
         {
             version--;
@@ -49,13 +49,13 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
     /// <summary>Forces a SELECT before the next write, for a replica that starts reading at the current offset.</summary>
     public void SelectAgain() => _database = null;
 
-    public void Take(Effects effects)
+    public void Consume(Effects effects)
     {
         HasGap |= effects.IsOverflowed;
         var count = 0;
         for (var i = 0; i < effects.Count && !HasGap; i++)
         {
-            count += IsOfGroup(effects.NameOf(i)) ? 0 : 1;
+            count += IsRaftOnly(effects.GetCommandName(i)) ? 0 : 1;
         }
 
         if (count == 0)
@@ -65,7 +65,7 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
 
         if (count > 1)
         {
-            Select(effects.DatabaseOf(0));
+            Select(effects.GetDatabase(0));
             history.Append("*1\r\n$5\r\nMULTI\r\n"u8);
         }
 
@@ -80,7 +80,7 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
         }
 
         ChangedOffset = history.Offset;
-        sending.At = 0;
+        sending.DueAt = 0;
     }
 
     public void Ping() => history.Append("*1\r\n$4\r\nPING\r\n"u8);
@@ -91,27 +91,27 @@ internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) 
     /// Returns whether a command is replicated only within the Raft group. This includes SCRIPT, because Redis doesn't treat cached scripts
     /// as data.
     /// </summary>
-    private static bool IsOfGroup(ReadOnlySpan<byte> name) =>
+    private static bool IsRaftOnly(ReadOnlySpan<byte> name) =>
         (name is [_, _, _, _, (byte)'.', ..] && Ascii.EqualsIgnoreCase(name[..4], "RAFT"u8)) || Ascii.EqualsIgnoreCase(name, "SCRIPT"u8);
 
     private void Write(Effects effects, int index)
     {
-        var name = effects.NameOf(index);
-        if (IsOfGroup(name))
+        var name = effects.GetCommandName(index);
+        if (IsRaftOnly(name))
         {
             return;
         }
 
-        Select(effects.DatabaseOf(index));
-        var (part, at) = effects.NamedOf(index);
+        Select(effects.GetDatabase(index));
+        var (part, at) = effects.GetReference(index);
         if (part.Length > 0)
         {
             history.Append(effects[index][..at]);
-            history.Append(effects.SentAhead!.BytesOf(part));
+            history.Append(effects.SentAhead!.GetBytes(part));
         }
 
         history.Append(effects[index][at..]);
-        _versionOffsets[CommandVersions.Of(effects, index)] = history.Offset;
+        _versionOffsets[CommandVersions.GetRequired(effects, index)] = history.Offset;
     }
 
     private void Select(int database)

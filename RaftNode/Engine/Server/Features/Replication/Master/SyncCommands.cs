@@ -15,67 +15,67 @@ internal sealed class SyncCommands(
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoAsyncLoading | CommandFlags.NoMulti;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("psync", -3, Flags, KeySpecification.None, ContinueOrCopy)
+        new("psync", -3, Flags, KeySpecification.None, Psync)
         {
             Summary = "Start replication with a partial or full resynchronization", Since = "2.8.0",
             Complexity = "O(1), plus O(N) in the background for a snapshot, where N is the total number of keys",
             Arguments = "replicationid:string offset:integer",
             Difference = "Any node in a Raft group can serve this command. Only committed writes are sent.",
         },
-        new("sync", 1, Flags, KeySpecification.None, Copy)
+        new("sync", 1, Flags, KeySpecification.None, FullSync)
         {
             Summary = "Start replication with a full resynchronization", Since = "1.0.0",
             Complexity = "O(1), plus O(N) in the background for a snapshot, where N is the total number of keys",
         },
     ];
 
-    private void Copy(CommandContext context)
+    private void FullSync(CommandContext context)
     {
         if (TryAdmit(context))
         {
             // SYNC is now used only by tools that display commands without executing them, so assume that the client supports everything.
-            ((Session)context.Client).Kept<ReplicaOptions>().AcceptsAll = true;
-            Copy(context, usesOffsets: false, "the replica requested it");
+            ((Session)context.Client).GetState<ReplicaOptions>().AcceptsAll = true;
+            FullSync(context, usesOffsets: false, "the replica requested it");
         }
     }
 
-    private void ContinueOrCopy(CommandContext context)
+    private void Psync(CommandContext context)
     {
-        var (session, id) = ((Session)context.Client, Errors.Repeated(context[1]));
+        var (session, id) = ((Session)context.Client, Errors.Quote(context[1]));
         var isFailover = context.Count > 3 && context.Is(3, "FAILOVER"u8);
         if (!context.TryReadInteger(2, out var next) || (isFailover && !TryTakeOver(context, id)) || !TryAdmit(context))
         {
             return;
         }
 
-        var (options, offset) = (session.Kept<ReplicaOptions>(), Math.Max(0, next) - 1);
-        options.SnapshotVersion = feed.Compatibility.LoadedVersion(AttachedReplica.HostOf(session), options);
-        if (options.WantsSnapshotOnly || !history.Continues(id, offset) || !feed.IsUnderstood(options, offset))
+        var (options, offset) = (session.GetState<ReplicaOptions>(), Math.Max(0, next) - 1);
+        options.SnapshotVersion = feed.Compatibility.LoadedVersion(AttachedReplica.GetHost(session), options);
+        if (options.WantsSnapshotOnly || !history.CanContinue(id, offset) || !feed.SupportsStream(options, offset))
         {
-            Copy(context, usesOffsets: true, id == "?" ? "the replica requested it"
+            FullSync(context, usesOffsets: true, id == "?" ? "the replica requested it"
                 : id == history.Id && offset < history.Backlog?.Start ? "the replica is further behind than repl-backlog-size allows"
                 : "the replica cannot resume this server's replication stream");
-            statistics.RefusedPartialSyncs += id == "?" || context.HasFailed ? 0 : 1;
+            statistics.RejectedPartialSyncs += id == "?" || context.HasFailed ? 0 : 1;
             return;
         }
 
-        context.Reply.WriteSimpleString(Encoding.ASCII.GetBytes(options.KnowsSecondId ? $"CONTINUE {history.Id}" : "CONTINUE"));
+        context.Reply.WriteSimpleString(Encoding.ASCII.GetBytes(options.SupportsPsync2 ? $"CONTINUE {history.Id}" : "CONTINUE"));
         var replica = feed.Attach(session, usesOffsets: true);
         replica.Continue(offset);
         statistics.PartialSyncs++;
         log.ReplicaContinues(replica.Name, history.Offset - offset);
     }
 
-    private void Copy(CommandContext context, bool usesOffsets, string reason)
+    private void FullSync(CommandContext context, bool usesOffsets, string reason)
     {
         var session = (Session)context.Client;
-        if (!feed.Compatibility.TryChooseVersion(AttachedReplica.HostOf(session), session.Kept<ReplicaOptions>(), out _, out var problem))
+        if (!feed.Compatibility.TryChooseVersion(AttachedReplica.GetHost(session), session.GetState<ReplicaOptions>(), out _, out var error))
         {
             // With the NOMASTERLINK prefix, a replica logs the error, keeps its data and retries. Any other error would make it fall back
             // to SYNC.
-            context.Fail($"NOMASTERLINK Can't SYNC: {problem}");
+            context.Fail($"NOMASTERLINK Can't SYNC: {error}");
             return;
         }
 

@@ -23,16 +23,16 @@ internal sealed class SyncSnapshot : IDisposable
     public SyncSnapshot(ServerCore server, ReplicationHistory history, int streamDatabase, long logIndex, bool hasKeys, int version)
     {
         (_server, Offset, LogIndex, Version) = (server, history.Offset, logIndex, version);
-        var facts = RdbAuxiliaryFields.Of(server.State, isAofBase: false);
+        var fields = RdbAuxiliaryFields.Create(server.State, isAofBase: false);
         if (!hasKeys)
         {
             _content = new MemoryStream();
-            RdbSaver.Save(_content, [], server.State, server.Configuration.Rdb, facts, hasScripts: false);
+            RdbSaver.Save(_content, [], server.State, server.Configuration.Rdb, fields, hasScripts: false);
             Length = _content.Length;
             return;
         }
 
-        var folder = server.Configuration.Snapshots.Folder;
+        var directory = server.Configuration.Snapshots.DirectoryPath;
         (string, string)[] position =
         [
             ("repl-stream-db", streamDatabase.ToString(CultureInfo.InvariantCulture)),
@@ -40,7 +40,7 @@ internal sealed class SyncSnapshot : IDisposable
             ("repl-offset", Offset.ToString(CultureInfo.InvariantCulture)),
         ];
         _isBeingTaken = true;
-        server.Snapshots.Begin(() => CreateFile(folder), [.. facts, .. position], End, hasScripts: false, version);
+        server.Snapshots.Begin(() => CreateFile(directory), [.. fields, .. position], End, hasScripts: false, version);
     }
 
     /// <summary>Gets the replication offset at which the snapshot was taken.</summary>
@@ -56,7 +56,7 @@ internal sealed class SyncSnapshot : IDisposable
     public long? Length { get; private set; }
 
     /// <summary>Gets the reason why the snapshot failed, or null if it hasn't failed.</summary>
-    public string? Problem { get; private set; }
+    public string? Error { get; private set; }
 
     /// <summary>Fills a buffer with bytes from the completed snapshot, starting at the given position.</summary>
     /// <exception cref="IOException">The file can't be read.</exception>
@@ -81,9 +81,9 @@ internal sealed class SyncSnapshot : IDisposable
     }
 
     /// <summary>Creates the temporary snapshot file and unlinks it immediately, so that a crash doesn't leave it behind.</summary>
-    private Target CreateFile(string folder)
+    private Target CreateFile(string directory)
     {
-        var path = Path.Combine(folder, $"temp-sync-{Guid.NewGuid():N}");
+        var path = Path.Combine(directory, $"temp-sync-{Guid.NewGuid():N}");
         var file = new AppendFile(path);
         try
         {
@@ -91,19 +91,19 @@ internal sealed class SyncSnapshot : IDisposable
             File.Delete(path);
             return new Target(file);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             file.Dispose();
             DataFiles.Delete(path);
-            throw new IOException(FileErrors.Describe(problem), problem);
+            throw new IOException(FileErrors.Describe(error), error);
         }
     }
 
     private void End(SnapshotResult result)
     {
         _isBeingTaken = false;
-        Length = result.IsWhole ? _content!.Length : null;
-        Problem = result.Problem is { } problem ? $"failed to write the snapshot to the master's disk: {FileErrors.Describe(problem)}"
+        Length = result.IsSuccess ? _content!.Length : null;
+        Error = result.Error is { } error ? $"failed to write the snapshot to the master's disk: {FileErrors.Describe(error)}"
             : result.IsAborted ? "the snapshot was aborted"
             : null;
         _server.Poller.Wake();

@@ -15,19 +15,19 @@ internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> data
     /// <summary>
     /// The number of keys checked per tick, in addition to one for each newly tracked key. This takes about a millisecond.
     /// </summary>
-    private const int KeysInTick = 2000;
+    private const int KeysPerTick = 2000;
 
     /// <summary>Maps each queued key to whether it was last modified by a local client rather than by the master.</summary>
     private readonly Dictionary<(int Database, string Key), bool> _isLocal = [];
     private readonly Queue<(int Database, string Key)> _queue = [];
     private int _added;
 
-    public void Turn(bool isOn)
+    public void SetEnabled(bool isEnabled)
     {
-        events.Unfollow(this);
-        if (isOn)
+        events.Unsubscribe(this);
+        if (isEnabled)
         {
-            events.Follow(this);
+            events.Subscribe(this);
         }
         else
         {
@@ -38,7 +38,7 @@ internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> data
 
     public void Tick()
     {
-        for (var left = state.MayChange ? Math.Min(_queue.Count, KeysInTick + _added) : 0; left > 0; left--)
+        for (var left = state.MayChange ? Math.Min(_queue.Count, KeysPerTick + _added) : 0; left > 0; left--)
         {
             // Looking up the key deletes it if it has expired.
             var name = _queue.Dequeue();
@@ -58,7 +58,7 @@ internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> data
 
     public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer)
     {
-        var (name, isLocal) = ((keyspace.Number, Encoding.Latin1.GetString(key)), changer is Session { IsOfLog: false });
+        var (name, isLocal) = ((keyspace.Number, Encoding.Latin1.GetString(key)), changer is Session { IsReplay: false });
         if (isLocal && _isLocal.TryAdd(name, true))
         {
             _queue.Enqueue(name);
@@ -74,7 +74,7 @@ internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> data
     {
     }
 
-    public void Changed(Keyspace keyspace, Keyspace? becomes)
+    public void Changed(Keyspace keyspace, Keyspace? replacement)
     {
         foreach (var name in _queue.Where(name => name.Database == keyspace.Number))
         {

@@ -13,7 +13,7 @@ namespace RaftNode.Server.Features.Replication.Replica;
 internal sealed class LocalTarget(ServerContext server, IDownstream downstream) : IReplicaTarget
 {
     /// <summary>The number of entries to load per step. A batch of this size takes about 0.1 ms.</summary>
-    private const int EntriesInStep = 256;
+    private const int EntriesPerStep = 256;
 
     private readonly StreamExecutor _executor = new(server);
     private readonly StoreState _state = server.State;
@@ -25,7 +25,7 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
 
     public ReplicationPosition? Position => downstream.HasHistory ? downstream.Position : null;
 
-    public ReplicaCopy? Copy => ReplicaCopy.Of(server, Position, Source);
+    public ReplicaCopy? Copy => ReplicaCopy.Create(server, Position, Source);
 
     public long AcknowledgedOffset => downstream.Position.Offset;
 
@@ -49,9 +49,9 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
             var loader = new RdbLoader(snapshot, loaded, _state, server.Configuration.Store, server.Configuration.Rdb)
             {
                 KeepsExpired = true,
-                Libraries = new ProgramTexts(),
+                Libraries = new ScriptSources(),
             };
-            while (LoadSome(loader))
+            while (LoadBatch(loader))
             {
                 yield return loader.Position;
             }
@@ -86,10 +86,10 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
         server.Services.Dispatcher.ServeReady();
     }
 
-    private bool LoadSome(RdbLoader loader)
+    private bool LoadBatch(RdbLoader loader)
     {
         using var replay = new ReplayScope(_state);
-        return loader.Load(EntriesInStep);
+        return loader.Load(EntriesPerStep);
     }
 
     private void Adopt(Keyspace[] loaded, RdbLoader loader)
@@ -97,8 +97,8 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
         server.Snapshots.Stop();
         foreach (var (database, replacement) in server.Databases.Zip(loaded))
         {
-            server.News.Changed(database, replacement);
-            server.Blocked.DatabaseBecomes(database, replacement);
+            server.KeyspaceEvents.Changed(database, replacement);
+            server.Blocked.DatabaseReplacing(database, replacement);
             _state.Changes += database.Count + (long)replacement.Count;
             database.Swap(replacement);
         }
@@ -112,7 +112,7 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
         // Clear the old keys before the next snapshot starts. Otherwise, that snapshot would have to examine each of them.
         Array.ForEach(loaded, old => old.Clear());
         server.Services.Storage.DataReplaced();
-        foreach (var adaptation in loader.Adaptations)
+        foreach (var adaptation in loader.Corrections)
         {
             server.Log.DataAdapted("The master's snapshot", adaptation);
         }

@@ -11,23 +11,23 @@ namespace RaftNode.Server.Features.Replication.Replica;
 /// <summary>Rejects commands that a replica can't serve. The guard is enabled while the server has a master.</summary>
 internal sealed class ReplicaGuard(ReplicaSettings settings, MasterLink link) : Guard
 {
-    public override string? ProblemOf(Session session, Command command, in RespRequest request)
+    public override string? Check(Session session, Command command, in RespRequest request)
     {
         var isPopulate = command.Name == "debug" && Ascii.EqualsIgnoreCase(request[1], "POPULATE"u8);
-        var flags = isPopulate ? CommandFlags.Write : Transaction.FlagsOf(session, command);
+        var flags = isPopulate ? CommandFlags.Write : Transaction.GetFlags(session, command);
 
         // EXEC itself is always allowed, but the queued commands may not be.
         var hasQueuedKeys = (flags & ~command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
-        return ProblemOfScript(session, hasQueuedKeys ? flags & CommandFlags.Write : flags);
+        return CheckScript(session, hasQueuedKeys ? flags & CommandFlags.Write : flags);
     }
 
     /// <summary>
     /// Returns the error for a command or script with the given flags, or null if it is allowed. Scripts replicated from the master are
     /// never rejected.
     /// </summary>
-    public override string? ProblemOfScript(Session session, CommandFlags flags)
+    public override string? CheckScript(Session session, CommandFlags flags)
     {
-        if (session.IsOfLog)
+        if (session.IsReplay)
         {
             return null;
         }

@@ -26,12 +26,12 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
         _target = new LocalTarget(server, downstream);
         _link = new MasterLink(server, settings, _target) { PhaseChanged = () => server.IsLoading = _link!.Phase == LinkPhase.Loading };
         _guard = new ReplicaGuard(settings, _link);
-        _expiry = new LocalExpiry(server.State, server.Databases, server.News);
+        _expiry = new LocalExpiry(server.State, server.Databases, server.KeyspaceEvents);
     }
 
     public FeatureParts Parts => _link.Parts with
     {
-        Commands = CommandGroup.Server.Of(new ReplicaOfCommand(Answer).Rows),
+        Commands = CommandGroup.Server.Of(new ReplicaOfCommand(ExecuteReplicaOf).Definitions),
         Guard = _guard,
         Open = Open,
         Tick = Tick,
@@ -55,7 +55,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
         ("replica_announced", _settings.IsAnnounced ? 1 : 0),
     ];
 
-    public RespValue Role => ReplicationRows.ReplicaRole(Master!.Value, LinkState, IsLinkUp ? _target.AcknowledgedOffset : -1);
+    public RespValue Role => ReplicationDefinitions.ReplicaRole(Master!.Value, LinkState, IsLinkUp ? _target.AcknowledgedOffset : -1);
 
     private string LinkState => _link.Phase switch
     {
@@ -101,9 +101,9 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
     {
         _settings.Master = Master;
         var follows = Master is not null;
-        _guard.IsOn = follows;
+        _guard.IsEnabled = follows;
         SetRole(mayBecomeReadOnly: false);
-        _expiry.Turn(follows && !_settings.IsReadOnly);
+        _expiry.SetEnabled(follows && !_settings.IsReadOnly);
     }
 
     public void Dispose() => _link.Dispose();
@@ -136,7 +136,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
         }
     }
 
-    private void Answer(CommandContext context, HostAndPort? master)
+    private void ExecuteReplicaOf(CommandContext context, HostAndPort? master)
     {
         if (_downstream.IsFailingOver)
         {

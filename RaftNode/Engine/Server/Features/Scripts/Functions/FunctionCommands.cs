@@ -12,8 +12,8 @@ namespace RaftNode.Server.Features.Scripts.Functions;
 /// <param name="libraries">The loaded function libraries.</param>
 /// <param name="engine">The engine that runs the functions.</param>
 /// <param name="settings">The RDB settings used to serialize libraries.</param>
-/// <param name="isOfGroup">Whether this server is in a Raft group, where the leader has the most recently loaded libraries.</param>
-internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine engine, RdbSettings settings, bool isOfGroup)
+/// <param name="isRaftEnabled">Whether this server is in a Raft group, where the leader has the most recently loaded libraries.</param>
+internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine engine, RdbSettings settings, bool isRaftEnabled)
 {
     private const CommandFlags WriteFlags = CommandFlags.NoScript | CommandFlags.Write;
     private const string RunArguments = "function:string numkeys:integer [key...] [arg...]";
@@ -46,19 +46,19 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         "    Print this help.",
     ];
 
-    private readonly CommandFlags _readFlags = CommandFlags.NoScript | (isOfGroup ? CommandFlags.ReadOnly : CommandFlags.None);
+    private readonly CommandFlags _readFlags = CommandFlags.NoScript | (isRaftEnabled ? CommandFlags.ReadOnly : CommandFlags.None);
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
-        new("fcall", -3, ScriptCommands.RunFlags, ScriptCommands.Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+        new("fcall", -3, ScriptCommands.RunFlags, ScriptCommands.GetKeySpecification(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
             context => Run(context, isReadOnly: false))
         {
             Summary = "Invoke a function", Since = "7.0.0",
             Complexity = "Depends on the function that is executed.", Arguments = RunArguments,
             Difference = ScriptCommands.Difference,
-            OnlyReads = OnlyReads,
+            IsReadOnlyRequest = IsReadOnlyRequest,
         },
-        new("fcall_ro", -3, ScriptCommands.ReadFlags, ScriptCommands.Keys(KeyUse.ReadOnly | KeyUse.Access),
+        new("fcall_ro", -3, ScriptCommands.ReadFlags, ScriptCommands.GetKeySpecification(KeyUse.ReadOnly | KeyUse.Access),
             context => Run(context, isReadOnly: true))
         {
             Summary = "Invoke a read-only function", Since = "7.0.0",
@@ -71,48 +71,48 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
             Categories = AclCategories.None,
             Subcommands =
             [
-                Row("delete", 3, WriteFlags, Delete) with
+                Define("delete", 3, WriteFlags, Delete) with
                 {
                     Summary = "Delete a library and its functions", Arguments = "library-name:string", Tips = OnAllShards,
                 },
-                Row("dump", 2, _readFlags, Dump) with
+                Define("dump", 2, _readFlags, Dump) with
                 {
                     Summary = "Dump all libraries into a serialized payload",
                     Complexity = "O(N) where N is the total size of the libraries",
                 },
-                Row("flush", -2, WriteFlags, Flush) with
+                Define("flush", -2, WriteFlags, Flush) with
                 {
                     Summary = "Delete all libraries", Complexity = "O(N) where N is the number of functions", Arguments = "[ASYNC | SYNC]",
                     Tips = OnAllShards,
                 },
-                Row("help", 2, CommandFlags.Loading | CommandFlags.Stale, static context => context.Reply.WriteHelp(HelpText)) with
+                Define("help", 2, CommandFlags.Loading | CommandFlags.Stale, static context => context.Reply.WriteHelp(HelpText)) with
                 {
                     Summary = "Show helpful text about the different subcommands",
                 },
-                Row(
+                Define(
                     "kill", 2, CommandFlags.NoScript | CommandFlags.AllowBusy,
                     static context => context.Fail("NOTBUSY No scripts in execution right now."u8)) with
                 {
                     Summary = "Kill the currently running function", Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
-                    Difference = ScriptCommands.DifferenceOfKill,
+                    Difference = ScriptCommands.KillDifference,
                 },
-                Row("list", -2, _readFlags, List) with
+                Define("list", -2, _readFlags, List) with
                 {
                     Summary = "List the libraries and their functions", Complexity = "O(N) where N is the number of functions",
                     Arguments = "[LIBRARYNAME library-name-pattern:string] [WITHCODE]", Tips = ["nondeterministic_output_order"],
                 },
-                Row("load", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Load) with
+                Define("load", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Load) with
                 {
                     Summary = "Load a library",
                     Complexity = "O(N) where N is the size of the library", Arguments = "[REPLACE] function-code:string",
                     Tips = OnAllShards,
                 },
-                Row("restore", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Restore) with
+                Define("restore", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Restore) with
                 {
                     Summary = "Restore libraries from a serialized payload", Complexity = "O(N) where N is the size of the payload",
                     Arguments = "serialized-value:string [FLUSH | APPEND | REPLACE]", Tips = OnAllShards,
                 },
-                Row("stats", 2, CommandFlags.NoScript | CommandFlags.AllowBusy, Stats) with
+                Define("stats", 2, CommandFlags.NoScript | CommandFlags.AllowBusy, Stats) with
                 {
                     Summary = "Get the number of libraries and functions",
                     Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
@@ -121,8 +121,8 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         },
     ];
 
-    private static Command Row(string name, int arity, CommandFlags flags, CommandMethod method) =>
-        new($"function|{name}", arity, flags, KeySpecification.None, method)
+    private static Command Define(string name, int arity, CommandFlags flags, CommandHandler handler) =>
+        new($"function|{name}", arity, flags, KeySpecification.None, handler)
     {
         Summary = "", Since = "7.0.0", Complexity = "O(1)",
     };
@@ -131,18 +131,18 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
     /// Returns whether an FCALL request is read-only. A call that is queued in a transaction counts as a write because the function could
     /// be replaced before EXEC.
     /// </summary>
-    private bool OnlyReads(in RespRequest request, bool isQueued) =>
+    private bool IsReadOnlyRequest(in RespRequest request, bool isQueued) =>
         !isQueued && libraries.All.FindFunction(request[1]) is { } function && function.Flags.HasFlag(ScriptFlags.NoWrites);
 
     private void Run(CommandContext context, bool isReadOnly)
     {
-        engine.Announce(context);
+        engine.NotifyMonitors(context);
         if (libraries.All.FindFunction(context[1]) is not { } function)
         {
             context.Fail("ERR Function not found"u8);
         }
         else if (context.TryReadInteger(FirstKey - 1, "ERR Bad number of keys provided"u8, out var keyCount)
-            && ScriptCommands.HasKeys(context, keyCount))
+            && ScriptCommands.CheckKeyCount(context, keyCount))
         {
             engine.Run(context, function, FirstKey, (int)keyCount, isReadOnly);
         }
@@ -168,7 +168,7 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
             var text = context[last].ToArray();
             if (context.State.IsReplaying)
             {
-                libraries.Keep(text);
+                libraries.AddReplayed(text);
                 return;
             }
 
@@ -210,7 +210,7 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
                         libraries.Clear();
                     }
 
-                    texts.ToList().ForEach(libraries.Keep);
+                    texts.ToList().ForEach(libraries.AddReplayed);
                 }
 
                 context.Reply.WriteOk();
@@ -307,13 +307,13 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
             change();
             context.LibrariesChanged();
         }
-        catch (ScriptException problem)
+        catch (ScriptException exception)
         {
-            context.Fail(problem.Message);
+            context.Fail(exception.Message);
         }
-        catch (RdbException problem)
+        catch (RdbException exception)
         {
-            context.Fail($"ERR {problem.Problem}");
+            context.Fail($"ERR {exception.Reason}");
         }
     }
 }

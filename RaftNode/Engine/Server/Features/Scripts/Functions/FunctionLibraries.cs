@@ -14,7 +14,7 @@ internal sealed class FunctionLibraries
     private const string ChunkName = "@user_function";
 
     private readonly ScriptEngine _engine;
-    private readonly ProgramTexts _texts;
+    private readonly ScriptSources _texts;
     private readonly ILogger _log;
     private readonly LibraryGlobals _globals;
     private readonly LibrarySet _all = new();
@@ -27,7 +27,7 @@ internal sealed class FunctionLibraries
     /// <param name="engine">The script engine that is dedicated to functions.</param>
     /// <param name="texts">The source code of the libraries, which is stored with the dataset.</param>
     /// <param name="log">The logger for libraries that fail to load.</param>
-    public FunctionLibraries(ScriptEngine engine, ProgramTexts texts, ILogger log)
+    public FunctionLibraries(ScriptEngine engine, ScriptSources texts, ILogger log)
     {
         (_engine, _texts, _log) = (engine, texts, log);
         _globals = new LibraryGlobals(engine.State, Register);
@@ -45,7 +45,7 @@ internal sealed class FunctionLibraries
                 _all.Clear();
                 foreach (var text in _texts.All)
                 {
-                    TakeKept(text);
+                    LoadStored(text);
                 }
 
                 _generation = _texts.Generation;
@@ -61,7 +61,7 @@ internal sealed class FunctionLibraries
     /// <exception cref="ScriptException">The library is invalid, or its name or a function name is already in use.</exception>
     public FunctionLibrary Load(byte[] text, bool replaces)
     {
-        DemandRoom(text.Length);
+        CheckSizeLimit(text.Length);
         var library = Create(text, All, replaces, hasLimit: true);
         Add([library]);
         return library;
@@ -71,11 +71,11 @@ internal sealed class FunctionLibraries
     /// Stores a library that is replayed from a log, replacing any library with the same name. The library was validated when it was first
     /// loaded, so its code doesn't run here until the libraries are next accessed.
     /// </summary>
-    public void Keep(byte[] text)
+    public void AddReplayed(byte[] text)
     {
-        if (NameOf(text) is { } name && TextOf(name) is { } former)
+        if (GetName(text) is { } name && FindSource(name) is { } existing)
         {
-            _texts.Remove(former);
+            _texts.Remove(existing);
         }
 
         _texts.Add(text);
@@ -88,7 +88,7 @@ internal sealed class FunctionLibraries
     /// <exception cref="ScriptException">A library is invalid, or a library or function name is already in use.</exception>
     public void Restore(IReadOnlyList<byte[]> texts, bool replaces, bool clears)
     {
-        DemandRoom(texts.Sum(static text => (long)text.Length));
+        CheckSizeLimit(texts.Sum(static text => (long)text.Length));
         var restored = new LibrarySet();
         foreach (var text in texts)
         {
@@ -99,9 +99,9 @@ internal sealed class FunctionLibraries
         {
             Clear();
         }
-        else if (!replaces && restored.Libraries.FirstOrDefault(library => All.Find(library.Name) is not null) is { } known)
+        else if (!replaces && restored.Libraries.FirstOrDefault(library => All.Find(library.Name) is not null) is { } existing)
         {
-            throw new ScriptException($"ERR Library {known.Name} already exists");
+            throw new ScriptException($"ERR Library {existing.Name} already exists");
         }
 
         Add(restored.Libraries);
@@ -111,7 +111,7 @@ internal sealed class FunctionLibraries
     public bool Remove(string name)
     {
         // Search the stored source code, because a library that this version can't load exists only there.
-        if (TextOf(name) is not { } text)
+        if (FindSource(name) is not { } text)
         {
             return false;
         }
@@ -133,13 +133,13 @@ internal sealed class FunctionLibraries
         _generation = _texts.Generation;
     }
 
-    private byte[]? TextOf(string name) => _texts.All.FirstOrDefault(text => NameOf(text) == name);
+    private byte[]? FindSource(string name) => _texts.All.FirstOrDefault(text => GetName(text) == name);
 
-    private static string? NameOf(byte[] text)
+    private static string? GetName(byte[] text)
     {
         try
         {
-            return LibraryHead.Read(text).Name;
+            return LibraryHeader.Read(text).Name;
         }
         catch (ScriptException)
         {
@@ -147,12 +147,12 @@ internal sealed class FunctionLibraries
         }
     }
 
-    private void DemandRoom(long bytes)
+    private void CheckSizeLimit(long bytes)
     {
-        if (_texts.Bytes + bytes > ProgramTexts.MaxBytes)
+        if (_texts.Bytes + bytes > ScriptSources.MaxBytes)
         {
             throw new ScriptException(
-                $"ERR the libraries would exceed {ProgramTexts.MaxBytes >> 20} MB. Use FUNCTION DELETE or FUNCTION FLUSH to free space");
+                $"ERR the libraries would exceed {ScriptSources.MaxBytes >> 20} MB. Use FUNCTION DELETE or FUNCTION FLUSH to free space");
         }
     }
 
@@ -177,38 +177,38 @@ internal sealed class FunctionLibraries
     /// Loads a library from its stored source code. If loading fails, the error is logged and the source is kept for a server version that
     /// supports it.
     /// </summary>
-    private void TakeKept(byte[] text)
+    private void LoadStored(byte[] text)
     {
         try
         {
             _all.Add([Create(text, _all, replaces: true, hasLimit: false)]);
         }
-        catch (ScriptException problem)
+        catch (ScriptException exception)
         {
-            _log.LibraryNotLoaded(problem.Message);
+            _log.LibraryNotLoaded(exception.Message);
         }
     }
 
     private FunctionLibrary Create(byte[] text, LibrarySet others, bool replaces, bool hasLimit)
     {
-        var head = LibraryHead.Read(text);
-        if (!LibraryHead.IsName(head.Name))
+        var header = LibraryHeader.Read(text);
+        if (!LibraryHeader.IsValidName(header.Name))
         {
-            throw new ScriptException($"ERR {LibraryHead.BadName}");
+            throw new ScriptException($"ERR {LibraryHeader.InvalidNameError}");
         }
 
-        if (!head.Engine.Equals("lua", StringComparison.OrdinalIgnoreCase))
+        if (!header.Engine.Equals("lua", StringComparison.OrdinalIgnoreCase))
         {
-            throw new ScriptException($"ERR Engine '{head.Engine}' not found");
+            throw new ScriptException($"ERR Engine '{header.Engine}' not found");
         }
 
-        if (!replaces && others.Find(head.Name) is not null)
+        if (!replaces && others.Find(header.Name) is not null)
         {
-            throw new ScriptException($"ERR Library '{head.Name}' already exists");
+            throw new ScriptException($"ERR Library '{header.Name}' already exists");
         }
 
-        var library = new FunctionLibrary(head.Name, text);
-        Run(library, Compile(text.AsMemory(head.End)), hasLimit);
+        var library = new FunctionLibrary(header.Name, text);
+        Run(library, Compile(text.AsMemory(header.End)), hasLimit);
         return library.Functions.Count > 0 ? library : throw new ScriptException("ERR No functions registered");
     }
 
@@ -218,9 +218,9 @@ internal sealed class FunctionLibraries
         {
             return FunctionCompiler.Compile(code, ChunkName);
         }
-        catch (LuaSyntaxException problem)
+        catch (LuaSyntaxException exception)
         {
-            throw new ScriptException($"ERR Error compiling function: {problem.Message}");
+            throw new ScriptException($"ERR Error compiling function: {exception.Message}");
         }
     }
 
@@ -243,17 +243,17 @@ internal sealed class FunctionLibraries
     {
         if (_loading is not { } library)
         {
-            throw FunctionRegistration.Problem("redis.register_function can only be called on FUNCTION LOAD command");
+            throw FunctionRegistration.CreateError("redis.register_function can only be called on FUNCTION LOAD command");
         }
 
         var function = FunctionRegistration.Read(call);
-        if (!LibraryHead.IsName(function.Name))
+        if (!LibraryHeader.IsValidName(function.Name))
         {
-            throw FunctionRegistration.Problem(LibraryHead.BadName);
+            throw FunctionRegistration.CreateError(LibraryHeader.InvalidNameError);
         }
 
         return library.Functions.TryAdd(function.Name, function)
             ? 0
-            : throw FunctionRegistration.Problem("Function already exists in the library");
+            : throw FunctionRegistration.CreateError("Function already exists in the library");
     }
 }

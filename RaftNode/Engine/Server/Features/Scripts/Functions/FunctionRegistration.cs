@@ -15,21 +15,21 @@ internal static class FunctionRegistration
     {
         1 => ReadNamed(call[0]),
         2 => new Function(
-            NameOf(call[0]) ?? throw Problem("first argument to redis.register_function must be a string"),
+            AsString(call[0]) ?? throw CreateError("first argument to redis.register_function must be a string"),
             null,
             ScriptFlags.Declared,
-            call[1].As<LuaFunction>() ?? throw Problem("second argument to redis.register_function must be a function")),
-        _ => throw Problem("wrong number of arguments to redis.register_function"),
+            call[1].As<LuaFunction>() ?? throw CreateError("second argument to redis.register_function must be a function")),
+        _ => throw CreateError("wrong number of arguments to redis.register_function"),
     };
 
     /// <summary>Creates the exception for an invalid function registration.</summary>
-    public static LuaException Problem(string text) => new(RedisLibrary.Error(text));
+    public static LuaException CreateError(string text) => new(RedisLibrary.Error(text));
 
     private static Function ReadNamed(in LuaValue value)
     {
         if (!value.Is<LuaTable>(out var table))
         {
-            throw Problem(
+            throw CreateError(
                 "calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).");
         }
 
@@ -40,47 +40,47 @@ internal static class FunctionRegistration
         LuaValue key = default;
         while (table.Next(ref key, out var argument) == true)
         {
-            var option = NameOf(key) ?? throw Problem("named argument key given to redis.register_function is not a string");
+            var option = AsString(key) ?? throw CreateError("named argument key given to redis.register_function is not a string");
             switch (option.ToLowerInvariant())
             {
                 case "function_name":
-                    name = NameOf(argument) ?? throw Problem("function_name argument given to redis.register_function must be a string");
+                    name = AsString(argument) ?? throw CreateError("function_name argument given to redis.register_function must be a string");
                     break;
                 case "description":
-                    description = LuaThread.TextOf(argument)
-                        ?? throw Problem("description argument given to redis.register_function must be a string");
+                    description = LuaThread.ToLuaString(argument)
+                        ?? throw CreateError("description argument given to redis.register_function must be a string");
                     break;
                 case "callback":
                     body = argument.As<LuaFunction>()
-                        ?? throw Problem("callback argument given to redis.register_function must be a function");
+                        ?? throw CreateError("callback argument given to redis.register_function must be a function");
                     break;
                 case "flags":
-                    flags = FlagsOf(
+                    flags = ParseFlags(
                         argument.As<LuaTable>()
-                            ?? throw Problem("flags argument to redis.register_function must be a table representing function flags"));
+                            ?? throw CreateError("flags argument to redis.register_function must be a table representing function flags"));
                     break;
                 default:
-                    throw Problem("unknown argument given to redis.register_function");
+                    throw CreateError("unknown argument given to redis.register_function");
             }
         }
 
         return new Function(
-            name ?? throw Problem("redis.register_function must get a function name argument"),
+            name ?? throw CreateError("redis.register_function must get a function name argument"),
             description,
             flags,
-            body ?? throw Problem("redis.register_function must get a callback argument"));
+            body ?? throw CreateError("redis.register_function must get a callback argument"));
     }
 
-    private static ScriptFlags FlagsOf(LuaTable table)
+    private static ScriptFlags ParseFlags(LuaTable table)
     {
         var flags = ScriptFlags.Declared;
         for (var i = 1; !table[i].IsNil; i++)
         {
-            flags |= (NameOf(table[i]) is { } name ? Shebang.FlagOf(name.ToLowerInvariant()) : null) ?? throw Problem("unknown flag given");
+            flags |= (AsString(table[i]) is { } name ? Shebang.FindFlag(name.ToLowerInvariant()) : null) ?? throw CreateError("unknown flag given");
         }
 
         return flags;
     }
 
-    private static string? NameOf(in LuaValue value) => LuaThread.TextOf(value)?.ToString();
+    private static string? AsString(in LuaValue value) => LuaThread.ToLuaString(value)?.ToString();
 }

@@ -17,22 +17,22 @@ public sealed class AofRewriterTests : IDisposable
     private readonly TestDatabases _data = new();
     private readonly ServerConfiguration _configuration = new();
     private readonly FileWorker _worker = new();
-    private readonly RewriteLimit _limit = new(TimeProvider.System);
-    private readonly AofFolder _folder;
-    private readonly BaseFiles _bases;
+    private readonly RewriteBackoff _limit = new(TimeProvider.System);
+    private readonly AofDirectory _folder;
+    private readonly AofBaseWriter _bases;
     private readonly AofAppender _appender;
-    private readonly SnapshotTaker _snapshots;
+    private readonly SnapshotRunner _snapshots;
     private readonly AofRewriter _rewriter;
-    private bool _isDiskBad;
+    private bool _isDiskFailing;
 
     public AofRewriterTests()
     {
         var log = NullLogger.Instance;
         var data = new DatabaseFile(_data.All, _data.State, _data.Settings, _data.RdbSettings, _configuration.Snapshots, TimeProvider.System, log);
-        _bases = new BaseFiles(_configuration, data, TimeProvider.System);
-        _folder = new AofFolder(_directory.Path, _configuration.Aof, log, BringToDisk);
+        _bases = new AofBaseWriter(_configuration, data, TimeProvider.System);
+        _folder = new AofDirectory(_directory.Path, _configuration.Aof, log, SyncDirectory);
         _appender = new AofAppender(_configuration.Aof, _worker, TimeProvider.System, log);
-        _snapshots = new SnapshotTaker(_data.State, _data.All, _data.RdbSettings, TimeProvider.System, () => { });
+        _snapshots = new SnapshotRunner(_data.State, _data.All, _data.RdbSettings, TimeProvider.System, () => { });
         _rewriter = new AofRewriter(_appender, _snapshots, _bases, _worker, _limit, TimeProvider.System, log);
         _appender.Open(_folder.AddIncrement());
     }
@@ -48,34 +48,34 @@ public sealed class AofRewriterTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_of_before_is_removed_while_a_loss_of_power_may_bring_its_manifest_back()
+    public async Task Old_files_are_kept_until_the_new_manifest_is_durable()
     {
-        _isDiskBad = true;
+        _isDiskFailing = true;
 
         Assert.Equal(RewriteResult.Done, await RewriteAsync());
 
-        Assert.Equal("Input/output error", _folder.Problem);
+        Assert.Equal("Input/output error", _folder.Error);
         Assert.Equal(1, _limit.Failures);
         Assert.Superset(
             new HashSet<string?> { "appendonly.aof.1.incr.aof", "appendonly.aof.1.base.rdb", "appendonly.aof.2.incr.aof" },
             Names.ToHashSet());
 
-        _isDiskBad = false;
+        _isDiskFailing = false;
         Assert.Equal(RewriteResult.Done, await RewriteAsync());
 
-        Assert.Null(_folder.Problem);
+        Assert.Null(_folder.Error);
         Assert.Equal(0, _limit.Failures);
         await Eventually.Is(() => Names.Order(StringComparer.Ordinal).SequenceEqual(
             ["appendonly.aof.2.base.rdb", "appendonly.aof.3.incr.aof", "appendonly.aof.manifest"]));
     }
 
     [Fact]
-    public async Task A_base_of_requests_that_cannot_begin_leaves_no_file_behind()
+    public async Task A_command_format_base_that_cannot_be_created_leaves_no_file()
     {
         _configuration.Aof.HasRdbBase = false;
-        Directory.CreateDirectory(_folder.TemporaryPathOf(AofFile.Base("appendonly.aof", 1, isRdb: false)));
+        Directory.CreateDirectory(_folder.GetTemporaryPath(AofFile.Base("appendonly.aof", 1, isRdb: false)));
 
-        Assert.Equal(RewriteResult.Failed, await RewriteAsync());
+        Assert.Equal(RewriteResult.RecordFailure, await RewriteAsync());
 
         Assert.DoesNotContain(Names, name => name!.Contains("base", StringComparison.Ordinal));
     }
@@ -83,7 +83,7 @@ public sealed class AofRewriterTests : IDisposable
     private async Task<RewriteResult> RewriteAsync()
     {
         RewriteResult? ended = null;
-        Assert.True(_rewriter.TryBegin(_folder, NextIncrement.Another, result => ended = result));
+        Assert.True(_rewriter.TryStart(_folder, NextIncrement.Additional, result => ended = result));
         await Eventually.Is(() =>
         {
             _snapshots.Work();
@@ -92,13 +92,13 @@ public sealed class AofRewriterTests : IDisposable
         return ended!.Value;
     }
 
-    private void BringToDisk(string folder)
+    private void SyncDirectory(string folder)
     {
-        if (_isDiskBad)
+        if (_isDiskFailing)
         {
             throw new IOException("Input/output error");
         }
 
-        FolderSync.Flush(folder);
+        DirectorySync.Flush(folder);
     }
 }

@@ -23,7 +23,7 @@ public sealed class KillTests
     [InlineData("no", "")]
     [InlineData("no", "BGSAVE")]
     [InlineData("no", "BGREWRITEAOF")]
-    public async Task Nothing_that_was_answered_is_lost(string policy, string meanwhile)
+    public async Task No_acknowledged_write_is_lost(string policy, string backgroundCommand)
     {
         string[] settings = ["--appendonly", "yes", "--appendfsync", policy];
         await using var server = await RaftNodeProcess.StartAsync(settings);
@@ -33,32 +33,32 @@ public sealed class KillTests
         for (var round = 1; round <= KillRounds.Count; round++)
         {
             var load = new WriteLoad(server.Endpoint.Port, round, Writers);
-            var disturbance = new Disturbance(server.Endpoint.Port, meanwhile);
+            var saveLoop = new SaveLoop(server.Endpoint.Port, backgroundCommand);
             await load.WaitForAsync(new Random(round).Next(Writers * 10, 4000));
             await server.KillAsync();
-            load.WaitForEnd();
-            begun += disturbance.WaitForEnd();
+            load.Join();
+            begun += saveLoop.Join();
             await CheckSnapshotAsync(server);
             await server.RestartAsync(settings);
 
             using var connection = new TestConnection(server.Endpoint.Port);
-            Assert.Equal(OldKeys, connection.Ask("EXISTS " + string.Join(' ', Enumerable.Range(0, OldKeys).Select(OldKey))).AsInt64());
+            Assert.Equal(OldKeys, connection.Execute("EXISTS " + string.Join(' ', Enumerable.Range(0, OldKeys).Select(OldKey))).AsInt64());
             past.Add(load);
             past.ForEach(each => each.Check(connection));
-            Assert.Empty(Directory.GetFiles(server.Folder, "temp-*", SearchOption.AllDirectories));
+            Assert.Empty(Directory.GetFiles(server.DataDirectory, "temp-*", SearchOption.AllDirectories));
         }
 
-        Assert.Equal(meanwhile.Length > 0, begun > 0);
+        Assert.Equal(backgroundCommand.Length > 0, begun > 0);
     }
 
-    private static string SnapshotOf(RaftNodeProcess server) => Path.Combine(server.Folder, "dump.rdb");
+    private static string GetSnapshotPath(RaftNodeProcess server) => Path.Combine(server.DataDirectory, "dump.rdb");
 
     /// <summary>Asserts that the snapshot file, if it exists, is complete and valid.</summary>
     private static async Task CheckSnapshotAsync(RaftNodeProcess server)
     {
-        if (File.Exists(SnapshotOf(server)))
+        if (File.Exists(GetSnapshotPath(server)))
         {
-            Assert.Contains("RDB looks OK", await Tool.RunAsync("redis-check-rdb", [SnapshotOf(server)]), StringComparison.Ordinal);
+            Assert.Contains("RDB looks OK", await Tool.RunAsync("redis-check-rdb", [GetSnapshotPath(server)]), StringComparison.Ordinal);
         }
     }
 
@@ -69,24 +69,24 @@ public sealed class KillTests
         using var connection = new TestConnection(server.Endpoint.Port);
         foreach (var keys in Enumerable.Range(0, OldKeys).Chunk(1000))
         {
-            connection.Ask("MSET " + string.Join(' ', keys.Select(key => $"{OldKey(key)} value-{key}")));
+            connection.Execute("MSET " + string.Join(' ', keys.Select(key => $"{OldKey(key)} value-{key}")));
         }
     }
 
     /// <summary>Repeatedly sends BGSAVE or BGREWRITEAOF on a background thread until the server is killed.</summary>
-    private sealed class Disturbance
+    private sealed class SaveLoop
     {
         private readonly Thread _thread;
         private int _begun;
 
-        public Disturbance(int port, string command)
+        public SaveLoop(int port, string command)
         {
             _thread = new Thread(() => Run(port, command)) { IsBackground = true };
             _thread.Start();
         }
 
         /// <summary>Waits until the connection is closed, and returns the number of saves or rewrites that were started.</summary>
-        public int WaitForEnd()
+        public int Join()
         {
             _thread.Join();
             return _begun;
@@ -99,10 +99,10 @@ public sealed class KillTests
                 using var connection = new TestConnection(port);
                 while (command.Length > 0)
                 {
-                    _begun += connection.Ask(command).IsError ? 0 : 1;
+                    _begun += connection.Execute(command).IsError ? 0 : 1;
                 }
             }
-            catch (Exception problem) when (problem is IOException or System.Net.Sockets.SocketException)
+            catch (Exception error) when (error is IOException or System.Net.Sockets.SocketException)
             {
                 // The server was killed.
             }

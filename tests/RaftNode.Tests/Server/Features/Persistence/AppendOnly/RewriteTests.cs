@@ -9,43 +9,43 @@ public sealed class RewriteTests : IDisposable
 {
     private const string Started = "Background append only file rewriting started";
 
-    private readonly LogFolder _folder = new();
+    private readonly TestAofDirectory _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("yes", "rdb")]
     [InlineData("no", "aof")]
-    public async Task What_was_before_is_in_a_base_and_what_comes_meanwhile_in_an_increment(string hasRdb, string ending)
+    public async Task A_rewrite_puts_existing_data_in_the_base_and_concurrent_writes_in_an_incremental_file(string hasRdb, string extension)
     {
         IReadOnlyList<string> before;
         using (var server = _folder.Start($"aof-use-rdb-preamble {hasRdb}"))
         {
             using var connection = server.Connect();
             Fill(connection, seed: 1);
-            Assert.Equal(Started, connection.Ask("BGREWRITEAOF").AsString());
+            Assert.Equal(Started, connection.Execute("BGREWRITEAOF").AsString());
             Fill(connection, seed: 2);
-            await IsRewrittenAsync(2);
-            Assert.Equal([$"appendonly.aof.2.base.{ending}", "appendonly.aof.2.incr.aof", "appendonly.aof.manifest"], _folder.Names);
+            await WaitForRewriteAsync(2);
+            Assert.Equal([$"appendonly.aof.2.base.{extension}", "appendonly.aof.2.incr.aof", "appendonly.aof.manifest"], _folder.Names);
             Fill(connection, seed: 3);
-            before = DataSet.Describe(connection.Ask, 0, 1, 2);
+            before = DataSet.Describe(connection.Execute, 0, 1, 2);
         }
 
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
             Assert.NotEmpty(before);
-            Assert.Equal(before, DataSet.Describe(connection.Ask, 0, 1, 2));
+            Assert.Equal(before, DataSet.Describe(connection.Execute, 0, 1, 2));
         }
 
         Assert.Contains("All AOF files and manifest are valid", _folder.Check(), StringComparison.Ordinal);
         await using var redis = await RedisProcess.StartAsync($"dir {_folder.Path}", "appendonly yes");
-        using var asking = new TestConnection(redis.Endpoint.Port);
-        Assert.Equal(before, DataSet.Describe(asking.Ask, 0, 1, 2));
+        using var redisConnection = new TestConnection(redis.Endpoint.Port);
+        Assert.Equal(before, DataSet.Describe(redisConnection.Execute, 0, 1, 2));
     }
 
     [Fact]
-    public async Task Rewrites_one_after_the_other_lose_nothing_of_what_comes_meanwhile()
+    public async Task Consecutive_rewrites_lose_no_concurrent_writes()
     {
         IReadOnlyList<string> before;
         using (var server = _folder.Start("auto-aof-rewrite-percentage 0"))
@@ -54,68 +54,68 @@ public sealed class RewriteTests : IDisposable
             for (var i = 2; i < 12; i++)
             {
                 Fill(connection, seed: i);
-                connection.Ask("BGREWRITEAOF");
+                connection.Execute("BGREWRITEAOF");
                 Fill(connection, seed: 100 + i);
-                await IsRewrittenAsync(i);
+                await WaitForRewriteAsync(i);
             }
 
-            before = DataSet.Describe(connection.Ask, 0, 1, 2);
+            before = DataSet.Describe(connection.Execute, 0, 1, 2);
         }
 
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal(before, DataSet.Describe(connection.Ask, 0, 1, 2));
+            Assert.Equal(before, DataSet.Describe(connection.Execute, 0, 1, 2));
         }
     }
 
     [Fact]
-    public void One_at_a_time_is_written_and_in_a_transaction_none_is_begun()
+    public void A_rewrite_does_not_start_during_another_rewrite_or_inside_a_transaction()
     {
         using var server = _folder.Start();
         using var connection = server.Connect();
         foreach (var keys in Enumerable.Range(0, 50_000).Chunk(1000))
         {
-            connection.Ask("MSET " + string.Join(' ', keys.Select(key => $"key:{key} {key}")));
+            connection.Execute("MSET " + string.Join(' ', keys.Select(key => $"key:{key} {key}")));
         }
 
-        var replies = connection.AskAll([CommandRunner.Words("BGREWRITEAOF"), CommandRunner.Words("BGREWRITEAOF")]);
+        var replies = connection.ExecuteAll([CommandRunner.Words("BGREWRITEAOF"), CommandRunner.Words("BGREWRITEAOF")]);
         Assert.Equal([Started, "ERR Background append only file rewriting already in progress"], replies.Select(reply => reply.ToString()));
 
-        connection.Ask("MULTI");
-        connection.Ask("BGREWRITEAOF");
+        connection.Execute("MULTI");
+        connection.Execute("BGREWRITEAOF");
         Assert.Contains(
-            connection.Ask("EXEC").AsArray().Single().ToString(),
+            connection.Execute("EXEC").AsArray().Single().ToString(),
             (string[])["Background append only file rewriting scheduled", "ERR Background append only file rewriting already in progress"]);
     }
 
     [Fact]
-    public async Task A_log_that_has_grown_is_rewritten_by_itself()
+    public async Task An_AOF_that_has_grown_is_rewritten_automatically()
     {
         using var server = _folder.Start("auto-aof-rewrite-min-size 10kb", "auto-aof-rewrite-percentage 100");
         using var connection = server.Connect();
         for (var i = 0; i < 200; i++)
         {
-            connection.Ask($"SET k {new string('v', 100)}");
+            connection.Execute($"SET k {new string('v', 100)}");
         }
 
-        await IsRewrittenAsync(2);
-        Assert.True(new FileInfo(_folder.PathOf("appendonly.aof.2.base.rdb")).Length < 1000);
+        await WaitForRewriteAsync(2);
+        Assert.True(new FileInfo(_folder.GetPath("appendonly.aof.2.base.rdb")).Length < 1000);
     }
 
     [Fact]
-    public async Task A_base_that_cannot_be_written_leaves_the_log_as_it_was()
+    public async Task A_failed_base_write_leaves_the_AOF_intact()
     {
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            connection.Ask("SET a 1");
-            var inTheWay = Directory.CreateDirectory(_folder.PathOf("appendonly.aof.2.base.rdb"));
-            Assert.Equal(Started, connection.Ask("BGREWRITEAOF").AsString());
-            connection.Ask("SET b 2");
+            connection.Execute("SET a 1");
+            var blocker = Directory.CreateDirectory(_folder.GetPath("appendonly.aof.2.base.rdb"));
+            Assert.Equal(Started, connection.Execute("BGREWRITEAOF").AsString());
+            connection.Execute("SET b 2");
             await Eventually.Is(() => !_folder.Names.Any(name => name.StartsWith("temp-", StringComparison.Ordinal)) && _folder.Names.Contains("appendonly.aof.2.incr.aof"));
-            connection.Ask("SET c 3");
-            inTheWay.Delete();
+            connection.Execute("SET c 3");
+            blocker.Delete();
         }
 
         Assert.Equal(
@@ -123,26 +123,26 @@ public sealed class RewriteTests : IDisposable
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal(["1", "2", "3"], connection.Ask("MGET a b c").AsArray().Select(value => value.AsString()));
-            connection.Ask("BGREWRITEAOF");
-            await IsRewrittenAsync(2);
+            Assert.Equal(["1", "2", "3"], connection.Execute("MGET a b c").AsArray().Select(value => value.AsString()));
+            connection.Execute("BGREWRITEAOF");
+            await WaitForRewriteAsync(2);
         }
 
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal(["1", "2", "3"], connection.Ask("MGET a b c").AsArray().Select(value => value.AsString()));
+            Assert.Equal(["1", "2", "3"], connection.Execute("MGET a b c").AsArray().Select(value => value.AsString()));
         }
     }
 
     [Fact]
-    public async Task Without_a_log_a_base_alone_is_written()
+    public async Task BGREWRITEAOF_writes_only_a_base_when_appendonly_is_off()
     {
         using (var server = new InProcessServer("dir " + _folder.Path, "save \"\""))
         {
             using var connection = server.Connect();
-            connection.Ask("SET a 1");
-            Assert.Equal(Started, connection.Ask("BGREWRITEAOF").AsString());
+            connection.Execute("SET a 1");
+            Assert.Equal(Started, connection.Execute("BGREWRITEAOF").AsString());
             await Eventually.Is(() => File.Exists(_folder.Manifest));
             Assert.Equal("file appendonly.aof.1.base.rdb seq 1 type b\n", File.ReadAllText(_folder.Manifest));
         }
@@ -150,47 +150,47 @@ public sealed class RewriteTests : IDisposable
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal("1", connection.Ask("GET a").AsString());
+            Assert.Equal("1", connection.Execute("GET a").AsString());
         }
     }
 
     [Theory]
     [InlineData("yes")]
     [InlineData("no")]
-    public async Task A_log_begins_and_ends_while_the_server_runs(string hasRdb)
+    public async Task The_AOF_can_be_enabled_and_disabled_at_run_time(string hasRdb)
     {
         IReadOnlyList<string> before;
         using (var server = new InProcessServer("dir " + _folder.Path, "save \"\"", $"aof-use-rdb-preamble {hasRdb}"))
         {
             using var connection = server.Connect();
             Fill(connection, seed: 1);
-            Assert.Equal("OK", connection.Ask("CONFIG SET appendonly yes").AsString());
+            Assert.Equal("OK", connection.Execute("CONFIG SET appendonly yes").AsString());
             Fill(connection, seed: 2);
             await Eventually.Is(() => File.Exists(_folder.Manifest));
             Fill(connection, seed: 3);
-            Assert.Equal("OK", connection.Ask("CONFIG SET appendonly yes").AsString());
-            before = DataSet.Describe(connection.Ask, 0, 1, 2);
-            Assert.Equal("OK", connection.Ask("CONFIG SET appendonly no").AsString());
-            connection.Ask("FLUSHALL");
-            connection.Ask("SET not kept");
+            Assert.Equal("OK", connection.Execute("CONFIG SET appendonly yes").AsString());
+            before = DataSet.Describe(connection.Execute, 0, 1, 2);
+            Assert.Equal("OK", connection.Execute("CONFIG SET appendonly no").AsString());
+            connection.Execute("FLUSHALL");
+            connection.Execute("SET not kept");
         }
 
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal(before, DataSet.Describe(connection.Ask, 0, 1, 2));
+            Assert.Equal(before, DataSet.Describe(connection.Execute, 0, 1, 2));
         }
     }
 
     [Fact]
-    public async Task A_server_does_not_end_before_its_first_log_is_written()
+    public async Task SHUTDOWN_fails_until_the_initial_AOF_is_written()
     {
         using (var server = new InProcessServer("dir " + _folder.Path, "save \"\""))
         {
             using var connection = server.Connect();
-            connection.Ask("SET a 1");
+            connection.Execute("SET a 1");
 
-            var replies = connection.AskAll([.. new[] { "CONFIG SET appendonly yes", "SHUTDOWN NOSAVE", "INCR a" }.Select(CommandRunner.Words)]);
+            var replies = connection.ExecuteAll([.. new[] { "CONFIG SET appendonly yes", "SHUTDOWN NOSAVE", "INCR a" }.Select(CommandRunner.Words)]);
 
             Assert.Equal(["OK", "ERR Errors trying to SHUTDOWN. Check logs.", "2"], replies.Select(reply => reply.ToString()));
             await Eventually.Is(() => File.Exists(_folder.Manifest));
@@ -201,12 +201,12 @@ public sealed class RewriteTests : IDisposable
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal("2", connection.Ask("GET a").AsString());
+            Assert.Equal("2", connection.Execute("GET a").AsString());
         }
     }
 
     [Fact]
-    public async Task A_server_that_is_forced_to_ends_before_its_first_log_is_written()
+    public async Task SHUTDOWN_FORCE_does_not_wait_for_the_initial_AOF()
     {
         using var server = new InProcessServer("dir " + _folder.Path, "save \"\"");
         await using var client = await TextClient.ConnectAsync(new RedisEndpoint("127.0.0.1", server.Port));
@@ -218,94 +218,94 @@ public sealed class RewriteTests : IDisposable
     }
 
     [Fact]
-    public async Task A_first_log_that_cannot_be_written_leaves_the_server_as_it_was()
+    public async Task The_server_keeps_accepting_writes_if_the_initial_AOF_cannot_be_written()
     {
-        var inTheWay = Directory.CreateDirectory(_folder.PathOf("temp-appendonly.aof.incr"));
+        var blocker = Directory.CreateDirectory(_folder.GetPath("temp-appendonly.aof.incr"));
         using (var server = new InProcessServer("dir " + _folder.Path, "save \"\""))
         {
             using var connection = server.Connect();
-            connection.Ask("SET a 1");
-            Assert.Equal("OK", connection.Ask("CONFIG SET appendonly yes").AsString());
-            await Eventually.Is(() => connection.Ask("INFO persistence").AsString()!.Contains("aof_last_bgrewrite_status:err", StringComparison.Ordinal));
-            Assert.Equal("OK", connection.Ask("SET b 2").AsString());
+            connection.Execute("SET a 1");
+            Assert.Equal("OK", connection.Execute("CONFIG SET appendonly yes").AsString());
+            await Eventually.Is(() => connection.Execute("INFO persistence").AsString()!.Contains("aof_last_bgrewrite_status:err", StringComparison.Ordinal));
+            Assert.Equal("OK", connection.Execute("SET b 2").AsString());
 
-            inTheWay.Delete();
-            connection.Ask("BGREWRITEAOF");
+            blocker.Delete();
+            connection.Execute("BGREWRITEAOF");
             await Eventually.Is(() => File.Exists(_folder.Manifest));
         }
 
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal(["1", "2"], connection.Ask("MGET a b").AsArray().Select(value => value.AsString()));
+            Assert.Equal(["1", "2"], connection.Execute("MGET a b").AsArray().Select(value => value.AsString()));
         }
     }
 
     [Fact]
-    public async Task Files_that_are_gone_are_replaced_by_a_base()
+    public async Task A_rewrite_recovers_from_deleted_AOF_files()
     {
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            connection.Ask("SET a 1");
+            connection.Execute("SET a 1");
             File.Delete(_folder.Increment);
-            File.Delete(_folder.PathOf("appendonly.aof.1.base.rdb"));
+            File.Delete(_folder.GetPath("appendonly.aof.1.base.rdb"));
 
-            Assert.Equal(Started, connection.Ask("BGREWRITEAOF").AsString());
+            Assert.Equal(Started, connection.Execute("BGREWRITEAOF").AsString());
 
-            await IsRewrittenAsync(2);
-            connection.Ask("SET b 2");
+            await WaitForRewriteAsync(2);
+            connection.Execute("SET b 2");
         }
 
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal(["1", "2"], connection.Ask("MGET a b").AsArray().Select(value => value.AsString()));
+            Assert.Equal(["1", "2"], connection.Execute("MGET a b").AsArray().Select(value => value.AsString()));
         }
     }
 
     [Fact]
-    public async Task A_log_that_begins_again_has_the_data_of_then()
+    public async Task A_re_enabled_AOF_starts_from_the_current_data()
     {
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            connection.Ask("SET a 1");
-            connection.Ask("CONFIG SET appendonly no");
-            connection.Ask("SET a 2");
-            connection.Ask("CONFIG SET appendonly yes");
-            await IsRewrittenAsync(2);
-            connection.Ask("INCR a");
+            connection.Execute("SET a 1");
+            connection.Execute("CONFIG SET appendonly no");
+            connection.Execute("SET a 2");
+            connection.Execute("CONFIG SET appendonly yes");
+            await WaitForRewriteAsync(2);
+            connection.Execute("INCR a");
         }
 
         Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.2.incr.aof", "appendonly.aof.manifest"], _folder.Names);
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal("3", connection.Ask("GET a").AsString());
+            Assert.Equal("3", connection.Execute("GET a").AsString());
         }
     }
 
     [Fact]
-    public async Task In_a_transaction_a_log_begins_after_it()
+    public async Task Enabling_the_AOF_in_a_transaction_takes_effect_after_it()
     {
         using (var server = new InProcessServer("dir " + _folder.Path, "save \"\""))
         {
             using var connection = server.Connect();
-            connection.AskAll([.. new[] { "MULTI", "INCR a", "CONFIG SET appendonly yes", "INCR a", "EXEC" }.Select(CommandRunner.Words)]);
+            connection.ExecuteAll([.. new[] { "MULTI", "INCR a", "CONFIG SET appendonly yes", "INCR a", "EXEC" }.Select(CommandRunner.Words)]);
             await Eventually.Is(() => File.Exists(_folder.Manifest));
-            connection.Ask("INCR a");
+            connection.Execute("INCR a");
         }
 
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
-            Assert.Equal("3", connection.Ask("GET a").AsString());
+            Assert.Equal("3", connection.Execute("GET a").AsString());
         }
     }
 
     [Fact]
-    public void A_log_that_is_damaged_is_not_begun_again()
+    public void The_AOF_cannot_be_enabled_if_its_manifest_is_corrupt()
     {
         using var server = new InProcessServer("dir " + _folder.Path, "save \"\"");
         using var connection = server.Connect();
@@ -314,27 +314,27 @@ public sealed class RewriteTests : IDisposable
 
         Assert.Equal(
             "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs.",
-            connection.Ask("CONFIG SET appendonly yes").ToString());
-        Assert.Equal("no", connection.Ask("CONFIG GET appendonly").AsArray()[1].AsString());
-        Assert.Equal("OK", connection.Ask("SET a 1").AsString());
+            connection.Execute("CONFIG SET appendonly yes").ToString());
+        Assert.Equal("no", connection.Execute("CONFIG GET appendonly").AsArray()[1].AsString());
+        Assert.Equal("OK", connection.Execute("SET a 1").AsString());
     }
 
     [Fact]
-    public async Task Info_tells_how_it_stands()
+    public async Task Info_reports_the_AOF_status_and_sizes()
     {
         using var server = _folder.Start();
         using var connection = server.Connect();
-        connection.Ask("SET a 1");
-        connection.Ask("BGREWRITEAOF");
-        await IsRewrittenAsync(2);
+        connection.Execute("SET a 1");
+        connection.Execute("BGREWRITEAOF");
+        await WaitForRewriteAsync(2);
 
-        var text = connection.Ask("INFO persistence").AsString();
+        var text = connection.Execute("INFO persistence").AsString();
         foreach (var line in new[] { "aof_enabled:1", "aof_rewrite_in_progress:0", "aof_rewrites:1", "aof_last_bgrewrite_status:ok", "aof_last_write_status:ok" })
         {
             Assert.Contains(line + "\r\n", text, StringComparison.Ordinal);
         }
 
-        var length = _folder.Names.Where(name => !name.EndsWith("manifest", StringComparison.Ordinal)).Sum(name => new FileInfo(_folder.PathOf(name)).Length);
+        var length = _folder.Names.Where(name => !name.EndsWith("manifest", StringComparison.Ordinal)).Sum(name => new FileInfo(_folder.GetPath(name)).Length);
         Assert.Contains($"aof_current_size:{length}\r\naof_base_size:{length}\r\n", text, StringComparison.Ordinal);
     }
 
@@ -343,14 +343,14 @@ public sealed class RewriteTests : IDisposable
         var requests = new RandomRequests(new Random(seed), timeUnit: 100_000);
         for (var i = 0; i < 300; i++)
         {
-            connection.Ask(requests.Next());
+            connection.Execute(requests.Next());
         }
     }
 
     /// <summary>
     /// Waits until the manifest lists the base file with the specified sequence number and no longer lists any history files.
     /// </summary>
-    private Task IsRewrittenAsync(int number) => Eventually.Is(() =>
+    private Task WaitForRewriteAsync(int number) => Eventually.Is(() =>
     {
         var manifest = File.ReadAllText(_folder.Manifest);
         return manifest.Contains($"appendonly.aof.{number}.base", StringComparison.Ordinal) && !manifest.Contains("type h", StringComparison.Ordinal);

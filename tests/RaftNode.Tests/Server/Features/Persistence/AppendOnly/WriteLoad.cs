@@ -11,8 +11,8 @@ internal sealed class WriteLoad
 {
     private readonly Writer[] _writers;
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int _wanted = int.MaxValue;
-    private int _answered;
+    private int _target = int.MaxValue;
+    private int _acknowledged;
 
     public WriteLoad(int port, int round, int writers)
     {
@@ -24,18 +24,18 @@ internal sealed class WriteLoad
     }
 
     /// <summary>Waits until the specified number of steps have been acknowledged.</summary>
-    public Task WaitForAsync(int answered)
+    public Task WaitForAsync(int acknowledged)
     {
-        Volatile.Write(ref _wanted, answered);
+        Volatile.Write(ref _target, acknowledged);
         return _reached.Task;
     }
 
     /// <summary>Waits until all connections are closed.</summary>
-    public void WaitForEnd()
+    public void Join()
     {
         foreach (var writer in _writers)
         {
-            writer.WaitForEnd();
+            writer.Join();
         }
     }
 
@@ -51,9 +51,9 @@ internal sealed class WriteLoad
         }
     }
 
-    private void StepAnswered()
+    private void OnStepAcknowledged()
     {
-        if (Interlocked.Increment(ref _answered) >= Volatile.Read(ref _wanted))
+        if (Interlocked.Increment(ref _acknowledged) >= Volatile.Read(ref _target))
         {
             _reached.TrySetResult();
         }
@@ -64,7 +64,7 @@ internal sealed class WriteLoad
         private Thread? _thread;
         private Exception? _failure;
         private long _sent;
-        private long _answered;
+        private long _acknowledged;
         private long? _found;
 
         public void Start()
@@ -73,7 +73,7 @@ internal sealed class WriteLoad
             _thread.Start();
         }
 
-        public void WaitForEnd()
+        public void Join()
         {
             _thread!.Join();
             Assert.Null(_failure);
@@ -81,21 +81,21 @@ internal sealed class WriteLoad
 
         public void Check(TestConnection connection)
         {
-            var count = Number(connection.Ask($"GET {name}:count").ToString());
-            Assert.InRange(count, _answered, _sent);
+            var count = Number(connection.Execute($"GET {name}:count").ToString());
+            Assert.InRange(count, _acknowledged, _sent);
             Assert.Equal(_found ?? count, count);
             _found = count;
 
             // A connection's steps are applied in order. The last step may be partially applied, but its transaction must be atomic.
-            var list = connection.Ask($"LRANGE {name}:list 0 -1").AsArray().Select(value => Number(value.AsString())).ToArray();
+            var list = connection.Execute($"LRANGE {name}:list 0 -1").AsArray().Select(value => Number(value.AsString())).ToArray();
             Assert.Equal(Enumerable.Range(1, list.Length).Select(number => (long)number), list);
-            Assert.InRange(list.Length, _answered, count);
-            var left = Number(connection.Ask($"GET {name}:left").ToString());
-            Assert.Equal(left, Number(connection.Ask($"GET {name}:right").ToString()));
-            Assert.InRange(left, _answered, list.Length);
-            for (var number = 1; number <= _answered; number += 100)
+            Assert.InRange(list.Length, _acknowledged, count);
+            var left = Number(connection.Execute($"GET {name}:left").ToString());
+            Assert.Equal(left, Number(connection.Execute($"GET {name}:right").ToString()));
+            Assert.InRange(left, _acknowledged, list.Length);
+            for (var number = 1; number <= _acknowledged; number += 100)
             {
-                Assert.Equal($"{number}", connection.Ask($"GET {name}:{number}").AsString());
+                Assert.Equal($"{number}", connection.Execute($"GET {name}:{number}").AsString());
             }
         }
 
@@ -110,17 +110,17 @@ internal sealed class WriteLoad
                 {
                     _sent++;
                     Step(connection);
-                    _answered++;
-                    load.StepAnswered();
+                    _acknowledged++;
+                    load.OnStepAcknowledged();
                 }
             }
-            catch (Exception problem) when (problem is IOException or SocketException)
+            catch (Exception error) when (error is IOException or SocketException)
             {
                 // The server was killed.
             }
-            catch (Exception problem)
+            catch (Exception error)
             {
-                _failure = problem;
+                _failure = error;
             }
         }
 
@@ -131,7 +131,7 @@ internal sealed class WriteLoad
                 $"INCR {name}:count", $"RPUSH {name}:list {_sent}", $"SET {name}:{_sent} {_sent}",
                 "MULTI", $"INCR {name}:left", $"INCR {name}:right", "EXEC",
             ];
-            foreach (var reply in connection.AskAll([.. requests.Select(CommandRunner.Words)]))
+            foreach (var reply in connection.ExecuteAll([.. requests.Select(CommandRunner.Words)]))
             {
                 Assert.False(reply.IsError, reply.ToString());
             }

@@ -9,16 +9,16 @@ internal sealed class SaveLoad
 {
     private readonly Thread _thread;
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly int _wanted;
+    private readonly int _targetReplies;
     private Exception? _failure;
-    private int _answered;
+    private int _replies;
 
     /// <summary>Starts the load on a background thread.</summary>
     /// <param name="port">The server's port.</param>
-    /// <param name="wanted">The number of replies to receive before the test may kill the server.</param>
-    public SaveLoad(int port, int wanted)
+    /// <param name="targetReplies">The number of replies to receive before the test may kill the server.</param>
+    public SaveLoad(int port, int targetReplies)
     {
-        _wanted = wanted;
+        _targetReplies = targetReplies;
         _thread = new Thread(() => Run(port)) { IsBackground = true };
         _thread.Start();
     }
@@ -32,7 +32,7 @@ internal sealed class SaveLoad
     public Task WaitAsync() => _reached.Task;
 
     /// <summary>Waits until the connection is closed.</summary>
-    public void WaitForEnd()
+    public void Join()
     {
         _thread.Join();
         Assert.Null(_failure);
@@ -43,23 +43,23 @@ internal sealed class SaveLoad
         try
         {
             using var connection = new TestConnection(port);
-            Sent = long.Parse(connection.Ask("GET left").AsString(), CultureInfo.InvariantCulture);
+            Sent = long.Parse(connection.Execute("GET left").AsString(), CultureInfo.InvariantCulture);
             while (true)
             {
                 Sent++;
-                connection.AskAll([.. new[] { "MULTI", "INCR left", "INCR right", "EXEC" }.Select(CommandRunner.Words)]);
-                Assert.False(Ask(connection, "BGSAVE").IsError);
+                connection.ExecuteAll([.. new[] { "MULTI", "INCR left", "INCR right", "EXEC" }.Select(CommandRunner.Words)]);
+                Assert.False(Execute(connection, "BGSAVE").IsError);
                 WaitForSave(connection);
                 Saved = Sent;
             }
         }
-        catch (Exception problem) when (problem is IOException or SocketException)
+        catch (Exception error) when (error is IOException or SocketException)
         {
             // The server was killed.
         }
-        catch (Exception problem)
+        catch (Exception error)
         {
-            _failure = problem;
+            _failure = error;
         }
         finally
         {
@@ -72,16 +72,16 @@ internal sealed class SaveLoad
         string info;
         do
         {
-            info = Ask(connection, "INFO persistence").AsString();
+            info = Execute(connection, "INFO persistence").AsString();
         }
         while (info.Contains("rdb_bgsave_in_progress:1", StringComparison.Ordinal));
         Assert.Contains("rdb_last_bgsave_status:ok", info, StringComparison.Ordinal);
     }
 
-    private RedisLib.Resp.RespValue Ask(TestConnection connection, string line)
+    private RedisLib.Resp.RespValue Execute(TestConnection connection, string line)
     {
-        var reply = connection.Ask(line);
-        if (++_answered == _wanted)
+        var reply = connection.Execute(line);
+        if (++_replies == _targetReplies)
         {
             _reached.TrySetResult();
         }

@@ -14,7 +14,7 @@ public sealed class TemporaryFilesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void What_killed_servers_have_left_is_removed_and_data_that_is_called_like_it_is_not()
+    public void Stale_temporary_files_are_deleted_but_similarly_named_data_files_are_kept()
     {
         string[] data = ["temp-999999999.rdb", "temp-999999998-log", "temp-999999998-log.1.base.rdb"];
         string[] left = ["temp-999999997.rdb", "temp-999999997-2.rdb", $"temp-{Environment.ProcessId}.rdb"];
@@ -29,18 +29,18 @@ public sealed class TemporaryFilesTests : IDisposable
     }
 
     [Fact]
-    public void Data_in_a_file_that_is_called_like_a_temporary_one_is_there_after_a_restart()
+    public void A_data_file_named_like_a_temporary_file_survives_a_restart()
     {
         string[] settings = [$"dir {_folder.Path}", "dbfilename temp-999999999.rdb"];
         using (var server = new InProcessServer(settings))
         {
             using var connection = server.Connect();
-            connection.Ask("SET k v");
-            connection.Ask("SAVE");
+            connection.Execute("SET k v");
+            connection.Execute("SAVE");
         }
 
         using var again = new InProcessServer(settings);
-        using var asking = again.Connect();
-        Assert.Equal("v", asking.Ask("GET k").AsString());
+        using var reader = again.Connect();
+        Assert.Equal("v", reader.Execute("GET k").AsString());
     }
 }

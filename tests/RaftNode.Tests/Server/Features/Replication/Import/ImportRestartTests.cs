@@ -16,41 +16,41 @@ public sealed class ImportRestartTests : IAsyncLifetime
     public Task DisposeAsync() => _servers.DisposeAsync();
 
     [Fact]
-    public async Task A_part_of_a_snapshot_is_neither_read_after_a_restart_nor_restored()
+    public async Task A_partial_snapshot_cannot_be_read_after_a_restart_or_restored_from_a_backup()
     {
         using var cache = await _servers.StallWithinSnapshotAsync();
-        await Eventually.Is(async () => await RaftGroupServers.InfoAsync(_servers.Member, "raft_persisted_index")
-            != await RaftGroupServers.InfoAsync(_servers.Member, "raft_commit_index"));
+        await Eventually.Is(async () => await RaftGroupServers.InfoAsync(_servers.Node, "raft_persisted_index")
+            != await RaftGroupServers.InfoAsync(_servers.Node, "raft_commit_index"));
 
         using var backup = new TemporaryDirectory();
         using var folder = new TemporaryDirectory();
         await RestartAsync("--masterauth", "wrong", "--raft.backup", backup.Path);
 
-        await Eventually.Is(async () => (await _servers.AskAsync("INFO replication")).Contains("masterauth", StringComparison.Ordinal));
-        Assert.StartsWith("LOADING", await _servers.AskAsync("GET key:1"));
-        var moment = await _servers.AskAsync("RAFT.BACKUP");
-        var refusal = await Assert.ThrowsAnyAsync<IOException>(() => SoleMember.RestoreAsync(folder.Path, backup.Path, moment));
-        Assert.Contains("still importing its master's snapshot", refusal.Message, StringComparison.Ordinal);
+        await Eventually.Is(async () => (await _servers.ExecuteAsync("INFO replication")).Contains("masterauth", StringComparison.Ordinal));
+        Assert.StartsWith("LOADING", await _servers.ExecuteAsync("GET key:1"));
+        var timestamp = await _servers.ExecuteAsync("RAFT.BACKUP");
+        var error = await Assert.ThrowsAnyAsync<IOException>(() => SingleNodeGroup.RestoreAsync(folder.Path, backup.Path, timestamp));
+        Assert.Contains("still importing its master's snapshot", error.Message, StringComparison.Ordinal);
 
-        await _servers.AskAsync($"CONFIG SET masterauth {ImportServers.Password}");
-        await _servers.AllHaveTheMastersDataAsync();
+        await _servers.ExecuteAsync($"CONFIG SET masterauth {ImportServers.Password}");
+        await _servers.WaitForSameDataAsync();
     }
 
     [Fact]
-    public async Task A_cut_link_and_a_restart_from_a_snapshot_go_on_at_the_offset_and_in_the_database()
+    public async Task An_import_resumes_at_its_offset_and_database_after_a_disconnect_and_a_restart()
     {
         await _servers.FollowAsync();
         _servers.Master.Do("SELECT 3", "INCR n", "CLIENT KILL TYPE replica", "INCR n");
-        await _servers.CatchesUpAsync();
-        Assert.Equal("OK", await _servers.AskAsync("RAFT.SNAPSHOT"));
+        await _servers.WaitForCatchUpAsync();
+        Assert.Equal("OK", await _servers.ExecuteAsync("RAFT.SNAPSHOT"));
         _servers.Master.Do("INCR n");
-        await _servers.CatchesUpAsync();
+        await _servers.WaitForCatchUpAsync();
 
-        await _servers.Member.KillAsync();
+        await _servers.Node.KillAsync();
         _servers.Master.Do("INCR n");
         await RestartAsync();
 
-        await _servers.AllHaveTheMastersDataAsync();
+        await _servers.WaitForSameDataAsync();
         Assert.Equal("1", _servers.MasterInfo("sync_full"));
     }
 
@@ -63,20 +63,20 @@ public sealed class ImportRestartTests : IAsyncLifetime
         _servers.Master.Do("SET early 1");
         await Eventually.Is(() => _servers.Master.Text("SAVE") == "OK");
         _servers.Master.Do("SET late 1");
-        await _servers.CatchesUpAsync();
+        await _servers.WaitForCatchUpAsync();
         var offset = await _servers.InfoAsync("import_offset");
-        await _servers.AskAsync(compaction);
+        await _servers.ExecuteAsync(compaction);
 
-        await _servers.Member.KillAsync();
+        await _servers.Node.KillAsync();
         await _servers.Redis.RestartAsync();
         await RestartAsync();
 
-        await _servers.ReachesAsync("stopped");
+        await _servers.WaitForStateAsync("stopped");
         Assert.Equal("1", await _servers.InfoAsync("import_data_protected"));
-        Assert.Equal("OK", await _servers.AskAsync("REPLICAOF NO ONE"));
-        await _servers.AskAsync(compaction);
+        Assert.Equal("OK", await _servers.ExecuteAsync("REPLICAOF NO ONE"));
+        await _servers.ExecuteAsync(compaction);
         await RestartAsync();
-        Assert.Equal("1", await _servers.AskAsync("GET late"));
+        Assert.Equal("1", await _servers.ExecuteAsync("GET late"));
         Assert.Equal(offset, await _servers.InfoAsync("import_ended_offset"));
     }
 
@@ -89,27 +89,27 @@ public sealed class ImportRestartTests : IAsyncLifetime
         _servers.Master.Do("INCR n");
         await _servers.FollowAsync();
 
-        using var restored = await SoleMember.RestoreAsync(folder.Path, backup.Path, await _servers.AskAsync("RAFT.BACKUP"));
+        using var restored = await SingleNodeGroup.RestoreAsync(folder.Path, backup.Path, await _servers.ExecuteAsync("RAFT.BACKUP"));
 
-        Assert.Equal(["2", "none", "1"], [restored.Do("INCR n"), restored.Info("import_state"), _servers.MasterInfo("connected_slaves")!]);
+        Assert.Equal(["2", "none", "1"], [restored.Run("INCR n"), restored.Info("import_state"), _servers.MasterInfo("connected_slaves")!]);
     }
 
     [Fact]
-    public async Task A_retired_group_does_not_seem_writable_before_its_new_leader_has_committed()
+    public async Task A_read_only_group_does_not_appear_writable_before_its_new_leader_has_committed()
     {
         using var cache = _servers.OpenCache();
-        using var client = new TestConnection(_servers.Member.Endpoint.Port);
+        using var client = new TestConnection(_servers.Node.Endpoint.Port);
         client.Send(CommandRunner.Words("SET cached 1"));
         cache.Receive();
         client.Send(CommandRunner.Words("REPLICAOF 127.0.0.1 0"));
-        await _servers.ReachesAsync("unknown");
+        await _servers.WaitForStateAsync("unknown");
         cache.Do("RAFT.CACHE CLOSE");
-        await _servers.ReachesAsync("connecting");
+        await _servers.WaitForStateAsync("connecting");
 
         await RestartAsync();
 
         var info = "";
-        await Eventually.Is(() => (info = ImportServers.Ask(_servers.Member, "INFO")).Contains("role:master", StringComparison.Ordinal));
+        await Eventually.Is(() => (info = ImportServers.Execute(_servers.Node, "INFO")).Contains("role:master", StringComparison.Ordinal));
         Assert.DoesNotContain("import_state:none", info, StringComparison.Ordinal);
     }
 
@@ -118,5 +118,5 @@ public sealed class ImportRestartTests : IAsyncLifetime
     /// an hour.
     /// </summary>
     private Task RestartAsync(params string[] settings) =>
-        _servers.Group.RestartAsync(_servers.Member, ["--raft.election-timeout", "600", .. settings]);
+        _servers.Group.RestartAsync(_servers.Node, ["--raft.election-timeout", "600", .. settings]);
 }

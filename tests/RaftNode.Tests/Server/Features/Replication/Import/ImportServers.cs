@@ -12,9 +12,9 @@ public sealed class ImportServers : IAsyncLifetime
 {
     internal const string Password = "the-password-of-the-master";
 
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    internal static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    internal int Members { get; init; } = 1;
+    internal int NodeCount { get; init; } = 1;
 
     internal string[] Settings { get; init; } = ["--raft.election-timeout", "3600000", "--raft.cache-lease", "3600000"];
 
@@ -24,7 +24,7 @@ public sealed class ImportServers : IAsyncLifetime
 
     internal RaftGroupServers Group { get; private set; } = null!;
 
-    internal RaftNodeProcess Member => Group.Servers[0];
+    internal RaftNodeProcess Node => Group.Servers[0];
 
     internal string ReplicaOf => $"REPLICAOF 127.0.0.1 {Redis.Endpoint.Port}";
 
@@ -33,7 +33,7 @@ public sealed class ImportServers : IAsyncLifetime
         Redis = await RedisProcess.StartAsync(
             "databases 32", "repl-backlog-size 64mb", "repl-ping-replica-period 3600", $"user importer on >{Password} +@all");
         Master = new TestConnection(Redis.Endpoint.Port);
-        Group = await RaftGroupServers.FormAsync(Members, [.. Settings, "--masteruser", "importer", "--masterauth", Password]);
+        Group = await RaftGroupServers.FormAsync(NodeCount, [.. Settings, "--masteruser", "importer", "--masterauth", Password]);
     }
 
     public async Task DisposeAsync()
@@ -43,53 +43,53 @@ public sealed class ImportServers : IAsyncLifetime
         await Redis.DisposeAsync();
     }
 
-    internal static string Ask(RaftNodeProcess member, string line)
+    internal static string Execute(RaftNodeProcess node, string line)
     {
-        using var connection = new TestConnection(member.Endpoint.Port);
+        using var connection = new TestConnection(node.Endpoint.Port);
         return connection.Text(line);
     }
 
     /// <summary>Returns the contents of a node's log and snapshot files as one string.</summary>
-    internal static string ReadRaftFiles(RaftNodeProcess member) => string.Concat(
-        new DirectoryInfo(Path.Combine(member.Folder, "raft")).GetFiles("*", SearchOption.AllDirectories)
+    internal static string ReadRaftFiles(RaftNodeProcess node) => string.Concat(
+        new DirectoryInfo(Path.Combine(node.DataDirectory, "raft")).GetFiles("*", SearchOption.AllDirectories)
             .Where(file => file.Length > 0).Select(ReadShared));
 
-    internal async Task<string> AskAsync(string line) => Ask(await Group.LeaderAsync(), line);
+    internal async Task<string> ExecuteAsync(string line) => Execute(await Group.LeaderAsync(), line);
 
-    internal async Task<string?> InfoAsync(string name) => Field(await AskAsync("INFO replication"), name);
+    internal async Task<string?> InfoAsync(string name) => Field(await ExecuteAsync("INFO replication"), name);
 
     internal string? MasterInfo(string name) => Field(Master.Text("INFO"), name);
 
-    internal Task ReachesAsync(string state) => Eventually.Is(async () => await InfoAsync("import_state") == state, Patience, state);
+    internal Task WaitForStateAsync(string state) => Eventually.Is(async () => await InfoAsync("import_state") == state, WaitTimeout, state);
 
-    internal Task CatchesUpAsync() =>
-        Eventually.Is(async () => await InfoAsync("import_offset") == MasterInfo("master_repl_offset"), Patience);
+    internal Task WaitForCatchUpAsync() =>
+        Eventually.Is(async () => await InfoAsync("import_offset") == MasterInfo("master_repl_offset"), WaitTimeout);
 
     internal async Task FollowAsync()
     {
-        Assert.Equal("OK", await AskAsync(ReplicaOf));
-        await CatchesUpAsync();
+        Assert.Equal("OK", await ExecuteAsync(ReplicaOf));
+        await WaitForCatchUpAsync();
     }
 
-    internal async Task AllHaveTheMastersDataAsync()
+    internal async Task WaitForSameDataAsync()
     {
-        await CatchesUpAsync();
+        await WaitForCatchUpAsync();
         var digest = Master.Text("DEBUG DIGEST");
-        foreach (var member in Group.Servers)
+        foreach (var node in Group.Servers)
         {
-            await Eventually.Is(() => Ask(member, "DEBUG DIGEST") == digest, Patience);
+            await Eventually.Is(() => Execute(node, "DEBUG DIGEST") == digest, WaitTimeout);
         }
     }
 
-    internal bool HasKeys() => Ask(Member, "INFO keyspace").Contains("db0", StringComparison.Ordinal);
+    internal bool HasKeys() => Execute(Node, "INFO keyspace").Contains("db0", StringComparison.Ordinal);
 
     internal TestConnection OpenCache()
     {
-        var cache = new TestConnection(Member.Endpoint.Port);
+        var cache = new TestConnection(Node.Endpoint.Port);
         cache.Do("HELLO 3");
-        using var data = new TestConnection(Member.Endpoint.Port);
+        using var data = new TestConnection(Node.Endpoint.Port);
         data.Do($"CLIENT TRACKING ON REDIRECT {cache.Text("RAFT.CACHE OPEN")}", "GET cached");
-        Assert.NotEqual(0, cache.Ask("RAFT.CACHE LEASE 0").AsInt64());
+        Assert.NotEqual(0, cache.Execute("RAFT.CACHE LEASE 0").AsInt64());
         return cache;
     }
 
@@ -101,7 +101,7 @@ public sealed class ImportServers : IAsyncLifetime
     {
         Master.Do("DEBUG POPULATE 1000 key 2000");
         var cache = OpenCache();
-        Assert.Equal("OK", Ask(Member, ReplicaOf));
+        Assert.Equal("OK", Execute(Node, ReplicaOf));
         cache.Receive();
         await Eventually.Is(HasKeys);
         return cache;

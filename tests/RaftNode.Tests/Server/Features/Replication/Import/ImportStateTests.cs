@@ -8,7 +8,7 @@ namespace RaftNode.Tests.Server.Features.Replication.Import;
 public sealed class ImportStateTests
 {
     [Fact]
-    public void Each_state_has_its_text()
+    public void Each_state_round_trips_through_its_text_format()
     {
         var state = new ImportState(0xab, new HostAndPort("::1", 6379));
         (ImportState State, string Text)[] cases =
@@ -22,7 +22,7 @@ public sealed class ImportStateTests
     }
 
     [Fact]
-    public void Each_origin_has_its_text()
+    public void Each_origin_round_trips_through_its_text_format()
     {
         (ImportState State, string Text)[] cases =
         [
@@ -35,6 +35,6 @@ public sealed class ImportStateTests
     }
 
     [Fact]
-    public void A_later_version_is_refused() =>
+    public void A_newer_format_version_is_rejected() =>
         Assert.Contains("Upgrade", Assert.Throws<FormatException>(() => ImportState.Parse("2 none")).Message, StringComparison.Ordinal);
 }

@@ -20,26 +20,26 @@ public sealed class ImportVersionTests
         using var server = new InProcessServer("repl-diskless-sync-delay 0");
         using var master = server.Connect();
         await using var group = await InProcess.FormGroupAsync(1, "--raft.election-timeout", "300");
-        var member = group.Servers[0];
+        var node = group.Servers[0];
         master.Do(isInSnapshot ? [OlderWrite, NewerWrite] : [OlderWrite]);
 
-        Assert.Equal("OK", ImportServers.Ask(member, $"REPLICAOF 127.0.0.1 {server.Port}"));
-        await Eventually.Is(() => ImportServers.Ask(member, "XLEN stream") == "1");
+        Assert.Equal("OK", ImportServers.Execute(node, $"REPLICAOF 127.0.0.1 {server.Port}"));
+        await Eventually.Is(() => ImportServers.Execute(node, "XLEN stream") == "1");
         if (!isInSnapshot)
         {
-            Assert.DoesNotContain(VersionRecord, ImportServers.ReadRaftFiles(member), StringComparison.Ordinal);
+            Assert.DoesNotContain(VersionRecord, ImportServers.ReadRaftFiles(node), StringComparison.Ordinal);
             master.Do(NewerWrite);
         }
 
-        await Eventually.Is(() => HasNewerData(member));
-        Assert.Contains(VersionRecord, ImportServers.ReadRaftFiles(member), StringComparison.Ordinal);
+        await Eventually.Is(() => HasNewerData(node));
+        Assert.Contains(VersionRecord, ImportServers.ReadRaftFiles(node), StringComparison.Ordinal);
 
         // Verify that the log contains the command itself, not just the version record.
-        Assert.Equal("OK", ImportServers.Ask(member, "REPLICAOF NO ONE"));
-        await group.RestartAsync(member);
+        Assert.Equal("OK", ImportServers.Execute(node, "REPLICAOF NO ONE"));
+        await group.RestartAsync(node);
         await Eventually.Is(() => HasNewerData(group.Servers[0]));
     }
 
-    private static bool HasNewerData(RaftNodeProcess member) =>
-        ImportServers.Ask(member, "XINFO STREAM stream").Contains("idmp-maxsize, 7", StringComparison.Ordinal);
+    private static bool HasNewerData(RaftNodeProcess node) =>
+        ImportServers.Execute(node, "XINFO STREAM stream").Contains("idmp-maxsize, 7", StringComparison.Ordinal);
 }

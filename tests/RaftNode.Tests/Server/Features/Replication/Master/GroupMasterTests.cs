@@ -7,39 +7,39 @@ namespace RaftNode.Tests.Server.Features.Replication.Master;
 public sealed class GroupMasterTests
 {
     /// <summary>Settings with a very long election timeout, so that the leader changes only when the test transfers leadership.</summary>
-    private static readonly string[] Steady = ["--raft.election-timeout", "3600000", "--repl-ping-replica-period", "3600"];
+    private static readonly string[] StableLeader = ["--raft.election-timeout", "3600000", "--repl-ping-replica-period", "3600"];
 
     [Fact]
-    public async Task Replicas_of_a_leader_and_of_a_follower_get_only_commands_of_Redis_and_stay_through_a_handover()
+    public async Task Replicas_of_any_node_receive_only_Redis_commands_and_survive_a_leadership_transfer()
     {
-        await using var group = await RaftGroupServers.FormAsync(2, Steady);
+        await using var group = await RaftGroupServers.FormAsync(2, StableLeader);
         await using var one = await RedisProcess.StartAsync();
         await using var two = await RedisProcess.StartAsync();
         using var leader = new TestConnection(group.Servers[0].Endpoint.Port);
         using var follower = new TestConnection(group.Servers[1].Endpoint.Port);
-        using var ofLeader = new TestConnection(one.Endpoint.Port);
-        using var ofFollower = new TestConnection(two.Endpoint.Port);
+        using var leaderReplica = new TestConnection(one.Endpoint.Port);
+        using var followerReplica = new TestConnection(two.Endpoint.Port);
         leader.Do("SCRIPT LOAD \"return 1\"", "SET a 1");
-        await ofLeader.FollowAsync(group.Servers[0].Endpoint.Port);
-        await ofFollower.FollowAsync(group.Servers[1].Endpoint.Port);
+        await leaderReplica.FollowAsync(group.Servers[0].Endpoint.Port);
+        await followerReplica.FollowAsync(group.Servers[1].Endpoint.Port);
 
-        leader.WriteAtRandom(seed: 1, 1000);
+        leader.SendRandomCommands(seed: 1, 1000);
         leader.WriteMegabytes(2);
         leader.Do("RAFT.ONCE 1 1 0 INCR once", "ACL SETUSER ann");
         Assert.Equal(("1", "1", "1"), (leader.Field("connected_slaves"), leader.Field("external_replicas"), leader.Text("WAIT 2 1")));
         leader.Do("RAFT.TRANSFER_LEADER");
-        await follower.ShowsAsync("role", "master");
+        await follower.WaitForFieldAsync("role", "master");
         follower.Do("RAFT.ONCE 1 2 1 INCR once");
 
-        foreach (var (replica, member) in new[] { (ofLeader, leader), (ofFollower, follower) })
+        foreach (var (replica, node) in new[] { (leaderReplica, leader), (followerReplica, follower) })
         {
-            await replica.HasDataOfAsync(follower);
-            Assert.Equal((1, 0), (member.Number("sync_full"), replica.Number("unexpected_error_replies")));
+            await replica.WaitForSameDataAsync(follower);
+            Assert.Equal((1, 0), (node.Number("sync_full"), replica.Number("unexpected_error_replies")));
         }
 
         using var reader = new StreamClient(group.Servers[0].Endpoint.Port);
         follower.Do("FLUSHALL");
-        await leader.HasDataOfAsync(follower);
+        await leader.WaitForSameDataAsync(follower);
         reader.Synchronize();
         follower.Do("MULTI", "SET a 1", "SET b 2", "EXEC");
         Assert.Equal(["SELECT 0", "MULTI", "SET a 1", "SET b 2", "EXEC"], reader.Next(5));
@@ -47,9 +47,9 @@ public sealed class GroupMasterTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_write_that_a_deposed_leader_never_commits_is_in_no_stream_and_no_snapshot()
+    public async Task An_uncommitted_write_of_a_deposed_leader_appears_in_no_stream_or_snapshot()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Steady);
+        await using var group = await RaftGroupServers.FormAsync(3, StableLeader);
         await using var redis = await RedisProcess.StartAsync();
         var port = group.Servers[0].Endpoint.Port;
         using var deposed = new TestConnection(port);
@@ -66,16 +66,16 @@ public sealed class GroupMasterTests
 
         writer.Send(CommandRunner.Words("SET uncommitted 1"));
         await Eventually.Is(() => deposed.Number("external_repl_offset") > offset);
-        Assert.StartsWith("+FULLRESYNC", late.Ask("PSYNC ? -1"));
+        Assert.StartsWith("+FULLRESYNC", late.Execute("PSYNC ? -1"));
         await Task.WhenAll(group.Servers.Skip(1).Select(other => group.RestartAsync(other, "--raft.election-timeout", "600")));
         await Eventually.Is(
-            async () => await RaftGroupServers.AskTextAsync(await group.LeaderAsync(group.Servers[0]), "SET", "after", "1") == "OK",
-            MasterConnections.Patience);
+            async () => await RaftGroupServers.SendForTextAsync(await group.LeaderAsync(group.Servers[0]), "SET", "after", "1") == "OK",
+            MasterConnections.WaitTimeout);
         deposed.Do("RAFT.DEBUG CUTOFF");
 
-        Assert.DoesNotContain("uncommitted", early.Rest());
-        Assert.Empty(late.Rest().Trim());
-        await Eventually.Is(() => replica.Text("EXISTS before after") == "2", MasterConnections.Patience);
+        Assert.DoesNotContain("uncommitted", early.ReadToEnd());
+        Assert.Empty(late.ReadToEnd().Trim());
+        await Eventually.Is(() => replica.Text("EXISTS before after") == "2", MasterConnections.WaitTimeout);
         await Eventually.Is(() => replica.Text("DBSIZE") == "2");
     }
 }

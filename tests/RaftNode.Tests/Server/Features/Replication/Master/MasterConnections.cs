@@ -7,7 +7,7 @@ namespace RaftNode.Tests.Server.Features.Replication.Master;
 
 internal static class MasterConnections
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     public static string? Field(this TestConnection server, string name) =>
         server.Text("INFO").Split("\r\n")
@@ -15,26 +15,26 @@ internal static class MasterConnections
 
     public static long Number(this TestConnection server, string name) => long.Parse(server.Field(name)!, CultureInfo.InvariantCulture);
 
-    public static Task ShowsAsync(this TestConnection server, string name, string value) =>
-        Eventually.Is(() => server.Field(name) == value, Patience, $"{name} is {value}");
+    public static Task WaitForFieldAsync(this TestConnection server, string name, string value) =>
+        Eventually.Is(() => server.Field(name) == value, WaitTimeout, $"{name} is {value}");
 
     public static Task FollowAsync(this TestConnection replica, int port)
     {
         replica.Do($"REPLICAOF 127.0.0.1 {port}");
-        return replica.ShowsAsync("master_link_status", "up");
+        return replica.WaitForFieldAsync("master_link_status", "up");
     }
 
-    public static Task HasDataOfAsync(this TestConnection replica, TestConnection master) =>
-        Eventually.Is(() => replica.Text("DEBUG DIGEST") == master.Text("DEBUG DIGEST"), Patience);
+    public static Task WaitForSameDataAsync(this TestConnection replica, TestConnection master) =>
+        Eventually.Is(() => replica.Text("DEBUG DIGEST") == master.Text("DEBUG DIGEST"), WaitTimeout);
 
     /// <summary>Sends random commands. Each command is wrapped in a transaction so that it can't block.</summary>
-    public static void WriteAtRandom(this TestConnection master, int seed, int count)
+    public static void SendRandomCommands(this TestConnection master, int seed, int count)
     {
         var requests = new Tests.Commands.RandomRequests(new Random(seed), hasNewer: false);
         IReadOnlyList<byte[]>[] One(int number) => [CommandRunner.Words("MULTI"), requests.Next(), CommandRunner.Words("EXEC")];
-        master.AskAll([.. Enumerable.Range(0, count).SelectMany(One)]);
+        master.ExecuteAll([.. Enumerable.Range(0, count).SelectMany(One)]);
     }
 
     public static void WriteMegabytes(this TestConnection master, int count) =>
-        master.AskAll([.. Enumerable.Repeat<IReadOnlyList<byte[]>>(["SET"u8.ToArray(), "large"u8.ToArray(), new byte[1 << 20]], count)]);
+        master.ExecuteAll([.. Enumerable.Repeat<IReadOnlyList<byte[]>>(["SET"u8.ToArray(), "large"u8.ToArray(), new byte[1 << 20]], count)]);
 }

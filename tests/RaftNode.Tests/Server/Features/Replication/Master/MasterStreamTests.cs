@@ -14,7 +14,7 @@ public sealed class MasterStreamTests : IDisposable
     {
         _master = _server.Connect();
         _replica = new StreamClient(_server.Port);
-        _replica.Ask("REPLCONF listening-port 7000 ip-address replica.example");
+        _replica.Execute("REPLCONF listening-port 7000 ip-address replica.example");
         _replica.Synchronize();
     }
 
@@ -27,7 +27,7 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public void The_stream_has_changes_and_messages_and_no_replies()
+    public void The_stream_contains_writes_and_published_messages_but_no_replies()
     {
         _replica.Send("PING");
         _master.Do("SET a 1", "GET a", "PUBLISH c m", "MULTI", "INCR a", "SELECT 3", "INCRBYFLOAT b 1.5", "EXEC");
@@ -37,7 +37,7 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public void Messages_for_replicas_stay_out_of_the_append_only_file()
+    public void Published_messages_are_not_written_to_the_AOF()
     {
         using var server = new InProcessServer("appendonly yes", "appendfsync always");
         using var master = server.Connect();
@@ -51,7 +51,7 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_that_returns_gets_only_the_commands_that_it_has_missed()
+    public void A_reconnecting_replica_receives_only_the_commands_it_missed()
     {
         _master.Do("SET a 1");
         _replica.Next(2);
@@ -59,20 +59,20 @@ public sealed class MasterStreamTests : IDisposable
         _master.Do("SET b 2");
         using var again = new StreamClient(_server.Port);
 
-        Assert.Equal("+CONTINUE", again.Ask($"PSYNC {_replica.Id} {_replica.Offset + 1}"));
+        Assert.Equal("+CONTINUE", again.Execute($"PSYNC {_replica.Id} {_replica.Offset + 1}"));
         Assert.Equal("SET b 2", again.Next());
         Assert.Equal((1, 1), (_master.Number("sync_full"), _master.Number("sync_partial_ok")));
     }
 
     [Fact]
-    public void A_former_id_continues_only_up_to_the_promotion()
+    public void The_previous_replication_ID_is_valid_only_up_to_the_promotion_offset()
     {
         _master.Do("REPLICAOF 127.0.0.1 0", "REPLICAOF NO ONE", "SET a 1");
-        using var level = new StreamClient(_server.Port);
+        using var caughtUp = new StreamClient(_server.Port);
         using var ahead = new StreamClient(_server.Port);
 
-        Assert.Equal("+CONTINUE", level.Ask($"PSYNC {_replica.Id} {_replica.Offset + 1}"));
-        Assert.StartsWith("+FULLRESYNC", ahead.Ask($"PSYNC {_replica.Id} {_replica.Offset + 2}"));
+        Assert.Equal("+CONTINUE", caughtUp.Execute($"PSYNC {_replica.Id} {_replica.Offset + 1}"));
+        Assert.StartsWith("+FULLRESYNC", ahead.Execute($"PSYNC {_replica.Id} {_replica.Offset + 2}"));
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class MasterStreamTests : IDisposable
         _master.WriteMegabytes(2);
         using var again = new StreamClient(_server.Port);
 
-        Assert.StartsWith("+FULLRESYNC", again.Ask($"PSYNC {_replica.Id} {offset}"));
+        Assert.StartsWith("+FULLRESYNC", again.Execute($"PSYNC {_replica.Id} {offset}"));
         Assert.Equal(1, _master.Number("sync_partial_err"));
     }
 
@@ -99,7 +99,7 @@ public sealed class MasterStreamTests : IDisposable
         Assert.InRange(_master.Number("mem_total_replication_buffers"), 8 << 20, 33 << 20);
         _master.Do("CONFIG SET client-output-buffer-limit \"replica 4mb 0 0\"");
 
-        await _master.ShowsAsync("connected_slaves", "0");
+        await _master.WaitForFieldAsync("connected_slaves", "0");
         await Eventually.Is(() => _master.Number("mem_total_replication_buffers") < 2 << 20);
     }
 
@@ -119,7 +119,7 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public void A_pause_of_writes_stops_the_offset_and_pings_follow_it()
+    public void A_write_pause_freezes_the_offset_and_pings_resume_after_it()
     {
         _master.Do("MULTI", "SET a 1 PX 1", "CLIENT PAUSE 600000 WRITE", "CONFIG SET repl-ping-replica-period 1", "EXEC");
         var offset = _master.Number("master_repl_offset");
@@ -132,13 +132,13 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public async Task A_silent_replica_is_disconnected_and_writes_that_need_it_are_refused()
+    public async Task An_unresponsive_replica_is_disconnected_and_min_replicas_rejects_writes()
     {
         _master.Do("CONFIG SET min-replicas-to-write 1 min-slaves-max-lag 3600");
-        await _master.ShowsAsync("min_slaves_good_slaves", "1");
+        await _master.WaitForFieldAsync("min_slaves_good_slaves", "1");
         _master.Do("SET a 1", "CONFIG SET repl-timeout 1");
 
-        _replica.Rest();
+        _replica.ReadToEnd();
 
         Assert.Contains("NOREPLICAS", _master.Text("SET a 2"));
         Assert.Contains("NOREPLICAS", _master.Text("EVAL \"return redis.call('del', 'a')\" 0"));
@@ -147,19 +147,19 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public void Field_expiry_reaches_only_replicas_that_are_known_to_have_it()
+    public void Field_expiration_is_sent_only_to_replicas_known_to_support_it()
     {
         using var newer = new StreamClient(_server.Port);
         using var again = new StreamClient(_server.Port);
-        newer.Ask("REPLCONF capa field-expiry");
+        newer.Execute("REPLCONF capa field-expiry");
         newer.Synchronize();
 
         _master.Do("HSET h f v", "HEXPIRE h 1000 FIELDS 1 f");
 
         Assert.StartsWith("HPEXPIREAT", newer.Next(3)[^1]);
-        Assert.DoesNotContain("HPEXPIREAT", _replica.Rest());
-        Assert.StartsWith("+FULLRESYNC", again.Ask($"PSYNC {_replica.Id} 1"));
-        Assert.StartsWith("REDIS0012", again.Snapshot());
+        Assert.DoesNotContain("HPEXPIREAT", _replica.ReadToEnd());
+        Assert.StartsWith("+FULLRESYNC", again.Execute($"PSYNC {_replica.Id} 1"));
+        Assert.StartsWith("REDIS0012", again.ReadSnapshot());
         _master.Do("HPERSIST h FIELDS 1 f");
         Assert.StartsWith("HPERSIST", again.Next(2)[^1]);
     }
@@ -167,26 +167,26 @@ public sealed class MasterStreamTests : IDisposable
     [Theory]
     [InlineData("DEBUG RELOAD")]
     [InlineData("DEBUG CHANGE-REPL-ID")]
-    public void A_break_in_the_history_ends_the_stream(string command)
+    public void A_reload_or_a_new_replication_ID_disconnects_replicas(string command)
     {
         _master.Do(command);
 
-        Assert.Empty(_replica.Rest());
+        Assert.Empty(_replica.ReadToEnd());
         Assert.NotEqual(_replica.Id, _master.Field("master_replid"));
     }
 
     [Fact]
-    public void A_snapshot_that_cannot_be_written_is_refused_with_its_cause()
+    public void SYNC_fails_with_the_cause_if_the_snapshot_cannot_be_written()
     {
-        Directory.Delete(_master.Ask("CONFIG GET dir").AsArray()[1].ToString(), recursive: true);
+        Directory.Delete(_master.Execute("CONFIG GET dir").AsArray()[1].ToString(), recursive: true);
         using var second = new StreamClient(_server.Port);
 
-        Assert.StartsWith("-ERR failed to write the snapshot to the master's disk", second.Ask("SYNC"));
-        Directory.CreateDirectory(_master.Ask("CONFIG GET dir").AsArray()[1].ToString());
+        Assert.StartsWith("-ERR failed to write the snapshot to the master's disk", second.Execute("SYNC"));
+        Directory.CreateDirectory(_master.Execute("CONFIG GET dir").AsArray()[1].ToString());
     }
 
     [Fact]
-    public void A_replica_without_its_master_refuses_replicas_and_a_transaction_with_any_command_that_needs_the_link()
+    public void A_disconnected_replica_rejects_PSYNC_and_transactions_that_need_the_master_link()
     {
         using var other = _server.Connect();
         other.Do("MULTI", "PING", "TIME");
@@ -199,7 +199,7 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public void FAILOVER_holds_writes_until_it_gives_up_a_replica_that_does_not_catch_up()
+    public void FAILOVER_pauses_writes_until_it_times_out_on_a_lagging_replica()
     {
         _master.Do("FAILOVER TO replica.example 7000 TIMEOUT 50", "SET a 1");
 
@@ -207,7 +207,7 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
-    public void FAILOVER_holds_eviction_too()
+    public void FAILOVER_pauses_eviction()
     {
         _master.Do("SET a 1", "FAILOVER", "CONFIG SET maxmemory-policy allkeys-random maxmemory 1");
 
@@ -217,46 +217,46 @@ public sealed class MasterStreamTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_shutdown_holds_writes_and_waits_until_the_replica_has_the_earlier_ones(bool isSignal)
+    public async Task A_shutdown_pauses_writes_and_waits_for_the_replica_to_catch_up(bool isSignal)
     {
         using var writer = _server.Connect();
-        using var ender = _server.Connect();
+        using var admin = _server.Connect();
         _master.Do("CONFIG SET shutdown-timeout 3600", "SET a 1");
 
-        Action end = isSignal ? _server.Signal : () => ender.Send(CommandRunner.Words("SHUTDOWN"));
+        Action end = isSignal ? _server.RequestShutdown : () => admin.Send(CommandRunner.Words("SHUTDOWN"));
         end();
 
         Assert.Equal("REPLCONF GETACK *", _replica.Next(3)[^1]);
         writer.Send(CommandRunner.Words("SET a 2"));
-        await _master.ShowsAsync("blocked_clients", isSignal ? "1" : "2");
+        await _master.WaitForFieldAsync("blocked_clients", isSignal ? "1" : "2");
         Assert.Equal(("0", "1"), (_master.Text("WAIT 1 250"), _master.Text("GET a")));
         _replica.Send($"REPLCONF ACK {_replica.Offset}");
-        Assert.DoesNotContain("SET", _replica.Rest());
+        Assert.DoesNotContain("SET", _replica.ReadToEnd());
     }
 
     [Fact]
     public void SHUTDOWN_ABORT_fails_a_waiting_shutdown_and_lets_writes_through()
     {
-        using var ender = _server.Connect();
+        using var admin = _server.Connect();
         _master.Do("CONFIG SET shutdown-timeout 3600");
-        ender.Send(CommandRunner.Words("SHUTDOWN"));
+        admin.Send(CommandRunner.Words("SHUTDOWN"));
         _replica.Next();
 
         _master.Do("SHUTDOWN ABORT", "SET a 1");
 
-        Assert.Contains("Errors trying to SHUTDOWN", ender.Receive().ToString());
+        Assert.Contains("Errors trying to SHUTDOWN", admin.Receive().ToString());
     }
 
     [Theory]
     [InlineData("SHUTDOWN", 1)]
     [InlineData("SHUTDOWN NOW", 3600)]
-    public async Task A_replica_that_never_catches_up_does_not_keep_the_master_alive(string command, int seconds)
+    public async Task A_lagging_replica_does_not_prevent_shutdown(string command, int seconds)
     {
         _master.Do($"CONFIG SET shutdown-timeout {seconds} repl-timeout 3600");
 
         _master.Send(CommandRunner.Words(command));
 
-        await Eventually.Is(() => !_server.IsRunning, MasterConnections.Patience);
+        await Eventually.Is(() => !_server.IsRunning, MasterConnections.WaitTimeout);
     }
 
     [Theory]
@@ -269,5 +269,5 @@ public sealed class MasterStreamTests : IDisposable
     [InlineData("FAILOVER FORCE", "requires both")]
     [InlineData("FAILOVER TIMEOUT 0", "greater than 0")]
     [InlineData("FAILOVER ABORT", "No failover in progress")]
-    public void A_wrong_request_is_refused_with_its_cause(string request, string cause) => Assert.Contains(cause, _master.Text(request));
+    public void An_invalid_replication_command_is_rejected_with_the_cause(string request, string cause) => Assert.Contains(cause, _master.Text(request));
 }

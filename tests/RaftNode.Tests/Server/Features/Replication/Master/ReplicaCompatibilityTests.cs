@@ -81,7 +81,7 @@ public sealed class ReplicaCompatibilityTests : IDisposable
         replica.Synchronize();
 
         _master.Do(Expire);
-        _master.Ask([.. CommandRunner.Words("RESTORE copy 0"), _master.Ask("DUMP h").AsBytes()]);
+        _master.Execute([.. CommandRunner.Words("RESTORE copy 0"), _master.Execute("DUMP h").AsBytes()]);
 
         var stream = replica.Next(6);
         Assert.Equal([Expire, "MULTI", "HPEXPIREAT copy 4102444800000 FIELDS 1 a", "EXEC"], [stream[1], stream[2], stream[4], stream[5]]);
@@ -92,12 +92,12 @@ public sealed class ReplicaCompatibilityTests : IDisposable
     [InlineData(Valkey8, Expire, "key 'h' in database 0 has hash fields with a TTL", "HPERSIST h FIELDS 1 a")]
     [InlineData(Valkey9, Release, "key 's' in database 0 has entries released by XNACK", "XACK s g 1")]
     [InlineData(Valkey9, Produce, "key 's' in database 0 has idempotent IDs", "XCFGSET s IDMP-DURATION 1")]
-    public async Task Valkey_is_told_what_it_cannot_take_until_that_is_gone(string handshake, string write, string reason, string remedy)
+    public async Task Valkey_gets_a_sync_error_until_the_unsupported_data_is_removed(string handshake, string write, string reason, string remedy)
     {
         _master.Do(write);
         using var replica = Connect(handshake);
 
-        Assert.All([1, 2], _ => Assert.StartsWith($"-NOMASTERLINK Can't SYNC: {reason}", replica.Ask("PSYNC ? -1")));
+        Assert.All([1, 2], _ => Assert.StartsWith($"-NOMASTERLINK Can't SYNC: {reason}", replica.Execute("PSYNC ? -1")));
 
         Assert.StartsWith($"ip=127.0.0.1,port=7000,reason={reason}", _master.Field("sync_error0"));
         Assert.Contains(reason, Assert.Single(_log.Lines, line => line.Event == "ReplicaCannotSync").Text);
@@ -113,7 +113,7 @@ public sealed class ReplicaCompatibilityTests : IDisposable
     [InlineData(Redis8, "XTRIM s MAXLEN 0 ACKED", "REDIS0013")]
     [InlineData(Redis8, Produce, "REDIS0013")]
     [InlineData(Redis8, Release, "REDIS0014")]
-    public void A_replica_is_disconnected_before_a_write_that_it_may_not_know(string handshake, string write, string header)
+    public void A_replica_is_disconnected_before_a_write_that_it_may_not_support(string handshake, string write, string header)
     {
         _master.Do("SET h2 1");
         using var first = Connect(handshake);
@@ -121,10 +121,10 @@ public sealed class ReplicaCompatibilityTests : IDisposable
 
         _master.Do(write, "XACK s g 1");
 
-        Assert.Empty(first.Rest());
+        Assert.Empty(first.ReadToEnd());
         using var second = Connect(handshake);
-        Assert.StartsWith("+FULLRESYNC", second.Ask($"PSYNC {first.Id} {first.Offset + 1}"));
-        Assert.StartsWith(header, second.Snapshot());
+        Assert.StartsWith("+FULLRESYNC", second.Execute($"PSYNC {first.Id} {first.Offset + 1}"));
+        Assert.StartsWith(header, second.ReadSnapshot());
     }
 
     [Fact]
@@ -135,10 +135,10 @@ public sealed class ReplicaCompatibilityTests : IDisposable
         first.Synchronize();
         first.Send($"REPLCONF ACK {first.Offset}");
         _master.Do("WAIT 1 0", "CLIENT KILL TYPE replica", Release);
-        await _master.ShowsAsync("connected_slaves", "0");
+        await _master.WaitForFieldAsync("connected_slaves", "0");
         using var second = Connect(Redis8);
 
-        Assert.StartsWith("+CONTINUE", second.Ask($"PSYNC {first.Id} {first.Offset + 1}"));
+        Assert.StartsWith("+CONTINUE", second.Execute($"PSYNC {first.Id} {first.Offset + 1}"));
         Assert.Contains(Release, Enumerable.Range(0, 3).Select(_ => second.Next()));
     }
 
@@ -152,17 +152,17 @@ public sealed class ReplicaCompatibilityTests : IDisposable
 
         replica.Do($"REPLICAOF 127.0.0.1 {_server.Port}");
 
-        await Eventually.Is(() => _master.Field("sync_error0")?.Contains("HPERSIST") == true, MasterConnections.Patience);
+        await Eventually.Is(() => _master.Field("sync_error0")?.Contains("HPERSIST") == true, MasterConnections.WaitTimeout);
         Assert.Equal(2, _master.Number("sync_full"));
         _master.Do("HPERSIST h FIELDS 1 a");
-        await replica.ShowsAsync("master_link_status", "up");
-        await replica.HasDataOfAsync(_master);
+        await replica.WaitForFieldAsync("master_link_status", "up");
+        await replica.WaitForSameDataAsync(_master);
     }
 
     private StreamClient Connect(string handshake)
     {
         var replica = new StreamClient(_server.Port);
-        Assert.Equal("+OK", replica.Ask($"REPLCONF listening-port 7000 {handshake}"));
+        Assert.Equal("+OK", replica.Execute($"REPLCONF listening-port 7000 {handshake}"));
         return replica;
     }
 }

@@ -16,37 +16,37 @@ internal sealed class StreamClient(int port) : IDisposable
 
     public void Send(string line) => _client.GetStream().Write(Encoding.ASCII.GetBytes(line + "\r\n"));
 
-    public string Ask(string line)
+    public string Execute(string line)
     {
         Send(line);
-        return Line();
+        return ReadLine();
     }
 
     /// <summary>Requests a full resynchronization and returns the snapshot.</summary>
     public string Synchronize()
     {
-        var answer = Ask("PSYNC ? -1").Split(' ');
-        Assert.Equal("+FULLRESYNC", answer[0]);
-        var snapshot = Snapshot();
-        (Id, Offset) = (answer[1], long.Parse(answer[2], CultureInfo.InvariantCulture));
+        var reply = Execute("PSYNC ? -1").Split(' ');
+        Assert.Equal("+FULLRESYNC", reply[0]);
+        var snapshot = ReadSnapshot();
+        (Id, Offset) = (reply[1], long.Parse(reply[2], CultureInfo.InvariantCulture));
         return snapshot;
     }
 
-    public string Snapshot() => Read(Length());
+    public string ReadSnapshot() => Read(ReadLength());
 
     /// <summary>Reads the specified number of commands from the replication stream.</summary>
     public string[] Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
-    public string Next() => string.Join(' ', Enumerable.Range(0, Length()).Select(_ => Read(Length() + 2)[..^2]));
+    public string Next() => string.Join(' ', Enumerable.Range(0, ReadLength()).Select(_ => Read(ReadLength() + 2)[..^2]));
 
     /// <summary>Reads all remaining data until the master closes the connection.</summary>
-    public string Rest() => new StreamReader(_client.GetStream(), Encoding.Latin1).ReadToEnd();
+    public string ReadToEnd() => new StreamReader(_client.GetStream(), Encoding.Latin1).ReadToEnd();
 
     public void Dispose() => _client.Dispose();
 
-    private int Length() => int.Parse(Line()[1..], CultureInfo.InvariantCulture);
+    private int ReadLength() => int.Parse(ReadLine()[1..], CultureInfo.InvariantCulture);
 
-    private string Line()
+    private string ReadLine()
     {
         var line = "";
         while (!line.EndsWith("\r\n", StringComparison.Ordinal))

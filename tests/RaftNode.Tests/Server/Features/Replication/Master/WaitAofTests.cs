@@ -26,7 +26,7 @@ public sealed class WaitAofTests
     }
 
     [Fact]
-    public async Task A_file_that_is_turned_on_counts_once_its_base_is_written()
+    public async Task A_newly_enabled_AOF_counts_once_its_base_is_written()
     {
         await using var server = await InProcess.StartAsync();
         using var client = new TestConnection(server.Endpoint.Port);
@@ -75,14 +75,14 @@ public sealed class WaitAofTests
 
         using var waiting = new TestConnection(leader.Endpoint.Port);
         waiting.Send(CommandRunner.Words("WAITAOF 1 3 0"));
-        await Eventually.Is(async () => (await RaftGroupServers.AskTextAsync(leader, "INFO", "clients")).Contains("blocked_clients:1"));
-        Assert.Equal("OK", await RaftGroupServers.AskTextAsync(leader, "RAFT.TRANSFER_LEADER"));
+        await Eventually.Is(async () => (await RaftGroupServers.SendForTextAsync(leader, "INFO", "clients")).Contains("blocked_clients:1"));
+        Assert.Equal("OK", await RaftGroupServers.SendForTextAsync(leader, "RAFT.TRANSFER_LEADER"));
         Assert.StartsWith("UNBLOCKED", waiting.Receive().AsString());
     }
 
     private static (int Local, int Replicas) Counts(TestConnection client, string request)
     {
-        var counts = client.Ask(request).AsArray();
+        var counts = client.Execute(request).AsArray();
         return ((int)counts[0].AsInt64(), (int)counts[1].AsInt64());
     }
 }

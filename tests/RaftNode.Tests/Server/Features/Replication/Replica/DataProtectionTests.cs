@@ -40,20 +40,20 @@ public sealed class DataProtectionTests
         Check(Copy with { IsInGroup = true }, "new", 0, "run_id:second aof_enabled:1 db0:keys=3,expires=1"));
 
     [Fact]
-    public void A_master_that_is_behind_in_the_same_stream_is_tried_again() => Assert.IsType<IOException>(Check(Copy, "old", 99, ""));
+    public void A_master_that_is_behind_in_the_same_stream_is_retried() => Assert.IsType<IOException>(Check(Copy, "old", 99, ""));
 
     [Fact]
     public void An_empty_replica_accepts_any_master() => Assert.Null(Check(Copy with { Keys = 0 }, "new", 0, "run_id:second"));
 
     [Fact]
-    public void A_bulk_reply_is_taken_only_when_it_is_complete()
+    public void A_bulk_reply_is_returned_only_when_it_is_complete()
     {
         var (input, replies) = (new MasterInput(), new List<string>());
         foreach (var next in Encoding.ASCII.GetBytes("$7\r\na:1\r\n\r\n\r\n$0\r\n\r\n+OK\r\n"))
         {
             input.Reserve()[0] = next;
             input.Advance(1);
-            replies.AddRange(input.TakeReply() is { } reply ? [reply] : []);
+            replies.AddRange(input.ReadReply() is { } reply ? [reply] : []);
         }
 
         Assert.Equal(["$7\r\na:1\r\n\r\n", "$0\r\n", "+OK"], replies);
@@ -70,29 +70,29 @@ public sealed class DataProtectionTests
         using var replica = server.Connect();
         using (var first = new TestConnection(redis.Endpoint.Port))
         {
-            await replica.CatchesUpWith(first);
+            await replica.WaitForSyncAsync(first);
             first.Do("SET early 1");
 
             // Retry, because SAVE fails until the child process for the full resynchronization has exited.
-            await Eventually.Is(() => !hasFile || first.Say("SAVE") == "OK");
+            await Eventually.Is(() => !hasFile || first.GetText("SAVE") == "OK");
             first.Do("SET late 1");
-            await replica.CatchesUpWith(first);
+            await replica.WaitForSyncAsync(first);
         }
 
         await redis.RestartAsync();
 
-        await replica.Shows("master_link_data_protected", "1");
-        Assert.Equal("2", replica.Say("DBSIZE"));
+        await replica.WaitForInfoAsync("master_link_data_protected", "1");
+        Assert.Equal("2", replica.GetText("DBSIZE"));
         using var second = new TestConnection(redis.Endpoint.Port);
         replica.Do(follow);
-        await replica.CatchesUpWith(second);
-        Assert.Null(replica.Say("GET late"));
+        await replica.WaitForSyncAsync(second);
+        Assert.Null(replica.GetText("GET late"));
     }
 
     [Theory]
     [InlineData("appendonly yes", "replica-protect-data yes", "1")]
     [InlineData("appendonly no", "", "0")]
-    public async Task A_restarted_master_is_followed_if_it_has_its_keys_and_always_by_default(string line, string setting, string keys)
+    public async Task A_restarted_master_is_followed_if_it_kept_its_keys_or_protection_is_off(string line, string setting, string keys)
     {
         await using var redis = await RedisProcess.StartAsync("repl-diskless-sync yes", line);
         using var server = new InProcessServer(
@@ -101,15 +101,15 @@ public sealed class DataProtectionTests
         using (var first = new TestConnection(redis.Endpoint.Port))
         {
             first.Do("SET key 1");
-            await replica.CatchesUpWith(first);
+            await replica.WaitForSyncAsync(first);
         }
 
         await redis.RestartAsync();
 
         using var second = new TestConnection(redis.Endpoint.Port);
-        await second.Shows("connected_slaves", "1");
-        await replica.CatchesUpWith(second);
-        Assert.Equal(keys, replica.Say("DBSIZE"));
+        await second.WaitForInfoAsync("connected_slaves", "1");
+        await replica.WaitForSyncAsync(second);
+        Assert.Equal(keys, replica.GetText("DBSIZE"));
     }
 
     private static Exception? Check(ReplicaCopy copy, string id, long offset, string info)

@@ -13,21 +13,21 @@ public sealed class LinkProtocolTests
     [Theory]
     [InlineData("\n\n$7\r\nab\n0123")]
     [InlineData($"\n$EOF:{Mark}\r\nab\n0123{Mark}")]
-    public void A_snapshot_and_the_stream_behind_it_are_read_in_pieces_of_any_size(string snapshot)
+    public void A_snapshot_and_the_following_stream_are_read_in_chunks_of_any_size(string snapshot)
     {
         string[] sent = [ScriptedMaster.Encode("PING"), ScriptedMaster.Encode("multi", "SET a b", "exec")];
         var bytes = Encoding.Latin1.GetBytes(snapshot + string.Concat(sent));
         for (var size = 1; size <= bytes.Length; size++)
         {
             using var file = new MemoryStream();
-            var (input, units, isWhole) = (new MasterInput(), new List<string>(), false);
+            var (input, units, isComplete) = (new MasterInput(), new List<string>(), false);
             var (transfer, reader) = (new SnapshotTransfer(file, default), new UnitReader(input));
-            foreach (var piece in bytes.Chunk(size))
+            foreach (var chunk in bytes.Chunk(size))
             {
-                piece.CopyTo(input.Reserve());
-                input.Advance(piece.Length);
-                isWhole = isWhole || transfer.TryComplete(input);
-                while (isWhole && reader.Take() is { } unit)
+                chunk.CopyTo(input.Reserve());
+                input.Advance(chunk.Length);
+                isComplete = isComplete || transfer.TryComplete(input);
+                while (isComplete && reader.Read() is { } unit)
                 {
                     units.Add(Encoding.Latin1.GetString(unit.Bytes));
                 }
@@ -39,23 +39,23 @@ public sealed class LinkProtocolTests
     }
 
     [Fact]
-    public void A_refusal_of_AUTH_never_shows_the_password()
+    public void An_AUTH_error_does_not_contain_the_password()
     {
         var handshake = new MasterHandshake(new ReplicaSettings { Password = "secret" }, 1, position: null, isFailover: false);
-        handshake.Take("+PONG");
+        handshake.HandleReply("+PONG");
 
-        var problem = Assert.Throws<IOException>(() => handshake.Take("-ERR unknown command 'AUTH', with args beginning with: 'secret'"));
+        var error = Assert.Throws<IOException>(() => handshake.HandleReply("-ERR unknown command 'AUTH', with args beginning with: 'secret'"));
 
-        Assert.DoesNotContain("secret", problem.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_offset_that_the_master_waits_for_is_reported_at_once_and_others_in_time()
+    public void A_requested_offset_is_acknowledged_immediately_and_other_offsets_periodically()
     {
-        var reports = new Acknowledgements();
+        var reports = new AckScheduler();
         bool At(long offset, int milliseconds) => reports.TryReport(offset, TimeSpan.FromMilliseconds(milliseconds));
 
-        reports.Ask(20);
+        reports.Request(20);
 
         Assert.Equal(
             [true, false, true, false, true, false, true],

@@ -13,7 +13,7 @@ namespace RaftNode.Tests.Server.Features.Replication.Replica;
 public sealed class LoadingTests
 {
     [Fact]
-    public async Task A_loading_replica_refuses_reads_and_needs_no_second_snapshot_if_its_link_is_cut()
+    public async Task A_loading_replica_rejects_reads_and_resumes_without_a_full_resync_after_a_disconnect()
     {
         await using var redis = await RedisProcess.StartAsync();
         using var master = new TestConnection(redis.Endpoint.Port);
@@ -44,7 +44,7 @@ public sealed class LoadingTests
         while (!condition())
         {
             deadline.Token.ThrowIfCancellationRequested();
-            server.Round();
+            server.RunOnce();
         }
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ScriptedMaster : IDisposable
 
     public string Follow => $"replicaof 127.0.0.1 {((IPEndPoint)_listener.LocalEndpoint).Port}";
 
-    /// <summary>Gets the number of replication stream bytes that <see cref="Apply"/> has sent.</summary>
+    /// <summary>Gets the number of replication stream bytes that <see cref="ApplyAsync"/> has sent.</summary>
     public long Offset { get; private set; }
 
     public static string Encode(params string[] lines) => string.Concat(lines.Select(line => line.Split(' '))
@@ -45,7 +45,7 @@ internal sealed class ScriptedMaster : IDisposable
         var master = new ScriptedMaster(replicaSettings);
         await master.AcceptAsync();
         master.Send(FullSync(OldKey));
-        await master.Replica.Shows("master_link_status", "up");
+        await master.Replica.WaitForInfoAsync("master_link_status", "up");
         return master;
     }
 
@@ -70,7 +70,7 @@ internal sealed class ScriptedMaster : IDisposable
     public void Send(string bytes) => _link!.BaseStream.Write(Encoding.Latin1.GetBytes(bytes));
 
     /// <summary>Sends commands and waits until the replica has acknowledged them.</summary>
-    public Task Apply(params string[] lines)
+    public Task ApplyAsync(params string[] lines)
     {
         var bytes = Encode([.. lines, "REPLCONF GETACK *"]);
         Offset += bytes.Length;

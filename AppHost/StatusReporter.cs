@@ -1,0 +1,104 @@
+using System.Diagnostics;
+using System.Globalization;
+using Microsoft.Extensions.Hosting;
+
+namespace AppHost;
+
+/// <summary>
+/// Prints status messages to the terminal: the API's URL, a message when all resources are healthy, and a message when shutdown begins.
+/// </summary>
+internal sealed class StatusReporter(
+    DistributedApplicationModel model,
+    ResourceNotificationService notifications,
+    ResourceLoggerService logs,
+    IHostApplicationLifetime lifetime) : BackgroundService
+{
+    /// <summary>The time to wait for the remaining console output of a process that has exited.</summary>
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// The environment variable in which <c>./run</c> passes the AppHost's start time, in Unix milliseconds. The script builds first and
+    /// then calls <c>exec</c>, so the process start time would include the build.
+    /// </summary>
+    private const string StartVariable = "APPHOST_STARTED_AT";
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        lifetime.ApplicationStopping.Register(() => Terminal.WriteLine("Shutting down"));
+        return base.StartAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var byError = model.Resources.OfType<RedisTopologyResource>()
+            .ToLookup(topology => topology.StartProblem, topology => topology.Name, StringComparer.Ordinal);
+        var topologies = byError[null];
+        var projects = model.Resources.OfType<ProjectResource>().ToArray();
+        foreach (var project in projects)
+        {
+            _ = ReportExitAsync(project, stoppingToken);
+        }
+
+        await Task.WhenAll(topologies.Concat(projects.Select(project => project.Name)).Select(name =>
+            notifications.WaitForResourceHealthyAsync(name, WaitBehavior.WaitOnResourceUnavailable, stoppingToken)));
+        var elapsed = TimeProvider.System.GetUtcNow() - GetStartTime();
+        foreach (var names in byError.Where(names => names.Key is not null))
+        {
+            Terminal.WriteLine($"Not started: {string.Join(", ", names)}. {names.Key}.");
+        }
+
+        foreach (var project in projects)
+        {
+            Terminal.WriteLine($"API: {project.GetEndpoint("http").Url}");
+        }
+
+        Terminal.WriteLine($"Ready: {string.Join(", ", topologies)} ({elapsed.TotalSeconds:0.0} s from start)");
+    }
+
+    /// <summary>
+    /// Prints a project's last error when the project exits. Otherwise, the cause of a failed start would be visible only in the
+    /// dashboard's console log.
+    /// </summary>
+    private async Task ReportExitAsync(ProjectResource project, CancellationToken cancellationToken)
+    {
+        await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.TerminalStates, cancellationToken);
+        if (!cancellationToken.IsCancellationRequested)
+        {
+            Terminal.WriteError($"{project.Name} has exited. {await GetLastErrorAsync(project) ?? "See its console log in the dashboard."}");
+        }
+    }
+
+    private async Task<string?> GetLastErrorAsync(ProjectResource project)
+    {
+        string? last = null;
+        using var timeout = new CancellationTokenSource(LogTimeout);
+        try
+        {
+            await foreach (var lines in logs.WatchAsync(project).WithCancellation(timeout.Token))
+            {
+                last = lines.LastOrDefault(line => line.IsErrorMessage && line.Content.Length > 0).Content ?? last;
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The timeout elapsed, so use the lines received so far.
+        }
+
+        // Strip the timestamp that prefixes each console log line.
+        return last?.Split(' ', 2) is [var time, var text] && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out _)
+            ? text
+            : last;
+    }
+
+    private static DateTimeOffset GetStartTime()
+    {
+        if (long.TryParse(
+            Environment.GetEnvironmentVariable(StartVariable), NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds))
+        {
+            return DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
+        }
+
+        using var self = Process.GetCurrentProcess();
+        return new DateTimeOffset(self.StartTime);
+    }
+}

@@ -1,0 +1,117 @@
+using Microsoft.Extensions.Logging;
+using RedisLib;
+using RedisLib.Administration;
+using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning;
+
+namespace RedisTopologies.Hosting.Lifecycle;
+
+/// <summary>
+/// Tracks which node is the master and which nodes are in sync, so that a starting node replicates from the correct node.
+/// </summary>
+/// <remarks>The state is saved between runs if the data is persistent. Cluster and Raft nodes persist their own roles.</remarks>
+internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan plan, ILogger logger, TimeProvider time)
+{
+    private readonly long _start = time.GetTimestamp();
+    private volatile ReplicationState _state = new() { InSync = [.. plan.SavedState?.InSync ?? []], Current = [.. plan.SavedState?.Current ?? []] };
+    private int? _containerFormat = plan.SavedState?.ContainerFormat;
+    private bool _saveFailureLogged;
+
+    /// <summary>
+    /// Gets or sets the primary that persistent nodes reported when this run started. It can be more recent than the saved state.
+    /// </summary>
+    public string? MasterAtStart { get; set; }
+
+    /// <summary>
+    /// Gets the name of the last known master, or null if the nodes persist their own roles. If no master has been observed yet, this is
+    /// the master from the previous run, or the first node.
+    /// </summary>
+    public string? Master
+    {
+        get
+        {
+            if (topology.PersistsRoles)
+            {
+                return null;
+            }
+
+            var known = _state.Master ?? MasterAtStart ?? plan.SavedState?.Master;
+            return topology.DataNodes.Any(node => node.Name == known) ? known : topology.DataNodes[0].Name;
+        }
+    }
+
+    /// <summary>
+    /// Returns the master that a starting node should replicate immediately, discarding its own data, or null if there is none.
+    /// </summary>
+    /// <remarks>
+    /// Returns null in these cases:
+    /// <list type="bullet">
+    /// <item>The nodes persist their own roles.</item>
+    /// <item>The data is persistent and no master has been observed yet. The previous master may have lost its data.</item>
+    /// <item>The node was a second master in a topology without sentinels. Formation checks its writes and refuses to discard them.
+    /// Sentinels demote any second master, so with sentinels the node starts as a replica.</item>
+    /// </list>
+    /// </remarks>
+    public string? GetMasterToReplicate(string node) =>
+        (plan.Directory.IsPersistent && _state.Master is null) || (!topology.DemotesSecondMaster && _state.Diverged.Contains(node))
+            ? null
+            : Master;
+
+    /// <summary>
+    /// Records an observation of the topology. Calls must be serialized and in chronological order, but other threads can read the state
+    /// concurrently.
+    /// </summary>
+    public void Observe(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
+    {
+        // Record the RDB version only now that the nodes are running. An image that never started hasn't written any files.
+        if (plan.Decision.IsContainer)
+        {
+            _containerFormat = plan.Server?.Format;
+        }
+
+        if (!topology.PersistsRoles)
+        {
+            _state = _state.Update(description, names, time.GetElapsedTime(_start));
+        }
+    }
+
+    /// <summary>Saves the state for the next run if the data is persistent. A failure is logged, and the next call retries.</summary>
+    public void Save()
+    {
+        if (!plan.Directory.IsPersistent)
+        {
+            return;
+        }
+
+        try
+        {
+            plan.Directory.WriteState(new PersistedState(
+                topology.Name,
+                topology.Mode,
+                plan.Decision.IsContainer ? RedisRuntime.Container : RedisRuntime.Process,
+                topology.Nodes.ToDictionary(node => node.Name, node => plan.GetPorts(node.Name), StringComparer.Ordinal),
+                Master,
+                Sorted(_state.InSync))
+            {
+                Current = Sorted(_state.Current),
+                Members = plan.Membership.Members,
+                Departures = plan.Membership.RemovalCounts,
+                ContainerFormat = _containerFormat,
+                RelayPort = topology.Settings.RelayPort is null ? plan.RelayPort : null,
+            });
+            _saveFailureLogged = false;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            if (!_saveFailureLogged)
+            {
+                HostingLog.NotKept(logger, topology.Name, plan.Directory.Path, failure.Message);
+            }
+
+            _saveFailureLogged = true;
+        }
+    }
+
+    /// <summary>Sorts node names so that the state file is rewritten only when its contents change.</summary>
+    private static IReadOnlyList<string> Sorted(IEnumerable<string> names) => [.. names.Order(StringComparer.Ordinal)];
+}

@@ -1,0 +1,67 @@
+namespace RedisLib.Administration.Replication;
+
+/// <summary>Evaluates the health of a master and its replicas from the roles that the data nodes report.</summary>
+internal static class ReplicationHealth
+{
+    /// <summary>
+    /// Returns the node to treat as the master. If several nodes report that role, the one with the most replicas wins, then the preferred
+    /// one, then the first. A former master that has restarted has no replicas.
+    /// </summary>
+    public static DataNodeReport? FindMaster(IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferred = null) => reports
+        .Where(report => report.Role?.Role == NodeRole.Master)
+        .OrderByDescending(report => report.Role!.Replicas.Count)
+        .ThenByDescending(report => report.Endpoint == preferred)
+        .FirstOrDefault();
+
+    public static TopologyDescription Describe(RedisMode mode, IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferredMaster = null)
+    {
+        var master = FindMaster(reports, preferredMaster);
+        var nodes = reports.Select(report => Describe(report, master?.Endpoint, reports)).ToList();
+        var problems = nodes.Where(node => node.Problem is not null).Select(node => node.Problem!).ToList();
+        if (master is null)
+        {
+            problems.Insert(0, "no node is a master, so writes cannot be served");
+        }
+
+        var replicas = reports
+            .Where(report => report.Role?.Role == NodeRole.Replica && !FollowsAnother(report, master?.Endpoint, reports))
+            .Select(report => report.Endpoint)
+            .ToList();
+        if (reports.Count > 1 && replicas.Count == 0)
+        {
+            problems.Add("there is no replica, so the data is on only one node");
+        }
+
+        var health = master is null ? TopologyHealth.Unhealthy : problems.Count > 0 ? TopologyHealth.Degraded : TopologyHealth.Healthy;
+        return new TopologyDescription(mode, health, problems, master is null ? [] : [master.Endpoint], replicas, nodes);
+    }
+
+    /// <summary>
+    /// Returns whether a replica replicates from a different node that also reports the master role. A different master address alone is
+    /// not enough, because the same master can be known by both a host name and an IP address.
+    /// </summary>
+    public static bool FollowsAnother(DataNodeReport replica, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports) =>
+        master is not null
+            && replica.Role!.Master != master
+            && reports.Any(other => other.Endpoint != master && other.Role?.Role == NodeRole.Master
+            && (other.Endpoint == replica.Role.Master || other.Role.Replicas.Contains(replica.Endpoint)));
+
+    private static NodeDescription Describe(DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
+    {
+        var problem = report switch
+        {
+            { Role: null } => report.Error ?? $"{report.Endpoint}: not responding",
+            { Role.Role: NodeRole.Master } when report.Endpoint != master =>
+                $"{report.Endpoint}: reports the master role, but so does {master}. If this persists, "
+                + "run REPLICAOF on the node whose data should be discarded",
+            { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
+                $"{report.Endpoint}: replicates from a second master, {report.Role.Master}, instead of {master}",
+            { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>
+                $"{report.Endpoint}: its link to the master {report.Role.Master} is down",
+            { Role.Role: NodeRole.Sentinel or NodeRole.Unknown } =>
+                $"{report.Endpoint}: expected a data node, but its role is {report.Role.Role}",
+            _ => null,
+        };
+        return new NodeDescription(report.Endpoint, report.Role?.Role ?? NodeRole.Unknown, report.Role?.Master, [], problem);
+    }
+}

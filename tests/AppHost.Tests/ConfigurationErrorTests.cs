@@ -1,0 +1,30 @@
+using System.Text.RegularExpressions;
+
+namespace AppHost.Tests;
+
+/// <summary>Verifies that a configuration error at startup prints a message that explains how to fix it.</summary>
+public sealed partial class ConfigurationErrorTests
+{
+    [Fact]
+    public async Task An_unknown_topology_name_fails_startup()
+    {
+        await using var run = AppHostProcess.Begin("--Topologies:sentinal:Runtime=Process");
+
+        await run.WaitForLineAsync(UnknownTopology());
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task The_console_shows_the_error_when_the_API_rejects_a_setting()
+    {
+        await using var run = AppHostProcess.Begin("--Topologies:Defaults:Runtime=Process", "--Redis:Client=StackExchnage");
+
+        await run.WaitForLineAsync(UnsupportedClient());
+    }
+
+    [GeneratedRegex("^Topologies:sentinal: There is no such topology. Use one of master-replica, sentinel,", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex UnknownTopology();
+
+    [GeneratedRegex("^api has exited. ApiService cannot start. Redis:Client: 'StackExchnage' is not a supported client.", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex UnsupportedClient();
+}

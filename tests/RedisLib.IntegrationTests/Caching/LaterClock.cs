@@ -1,7 +1,0 @@
-namespace RedisLib.IntegrationTests.Caching;
-
-/// <summary>A clock that is offset from the system clock. A negative offset simulates a machine whose clock is behind.</summary>
-internal sealed class LaterClock(TimeSpan difference) : TimeProvider
-{
-    public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + difference;
-}

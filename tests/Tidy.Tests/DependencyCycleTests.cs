@@ -1,0 +1,46 @@
+using System.Text.RegularExpressions;
+
+namespace Tidy.Tests;
+
+/// <summary>Detects dependency cycles between sibling directories, based on the using directives in their files.</summary>
+public sealed partial class DependencyCycleTests
+{
+    [Fact]
+    public void No_directory_is_part_of_a_dependency_cycle()
+    {
+        var uses = GetDependencies().Distinct().ToLookup(use => use.From, use => use.To);
+        var cycles = uses.Select(use => use.Key)
+            .Where(folder => Reachable(uses, folder, []).Contains(folder))
+            .Order(StringComparer.Ordinal)
+            .GroupBy(folder => folder[..folder.LastIndexOf('/')], Path.GetFileName)
+            .Select(parent => $"{parent.Key}: {string.Join(' ', parent)}")
+            .ToList();
+
+        Assert.True(cycles.Count == 0, $"These directories have circular dependencies:\n{string.Join('\n', cycles)}");
+    }
+
+    private static HashSet<string> Reachable(ILookup<string, string> uses, string folder, HashSet<string> found)
+    {
+        foreach (var next in uses[folder].Where(found.Add))
+        {
+            Reachable(uses, next, found);
+        }
+
+        return found;
+    }
+
+    /// <summary>
+    /// Returns one dependency for each using directive, as the pair of sibling directories where the file's path and the namespace diverge.
+    /// </summary>
+    private static IEnumerable<(string From, string To)> GetDependencies() =>
+        from file in Repository.ProductCode
+        from directive in UsingDirective().Matches(Repository.Read(file))
+        let source = file.Replace("RaftNode/Engine/", "RaftNode/", StringComparison.Ordinal).Split('/')[..^1]
+        let target = directive.Groups["folder"].Value.Split('.')
+        let shared = source.Zip(target).TakeWhile(pair => pair.First == pair.Second).Count()
+        where shared > 0 && shared < source.Length && shared < target.Length
+        select (string.Join('/', source[..(shared + 1)]), string.Join('/', target[..(shared + 1)]));
+
+    [GeneratedRegex(@"(?m)^using (RedisTopologies\.)?(?<folder>[\w.]+);", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex UsingDirective();
+}
