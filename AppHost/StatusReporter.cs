@@ -64,7 +64,8 @@ internal sealed class StatusReporter(
         await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.TerminalStates, cancellationToken);
         if (!cancellationToken.IsCancellationRequested)
         {
-            Terminal.WriteError($"{project.Name} has exited. {await GetLastErrorAsync(project) ?? "See its console log in the dashboard."}");
+            Terminal.WriteError(
+                $"{project.Name} has exited. {await GetLastErrorAsync(project) ?? "See its console log in the dashboard."}");
         }
     }
 

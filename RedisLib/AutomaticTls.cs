@@ -29,7 +29,8 @@ internal sealed record AutomaticTls(string Authority, IReadOnlyList<RedisEndpoin
 
         var endpoints = Array.ConvertAll(
             GetVariable("ENDPOINTS")?.Split(',') ?? [], text => RedisEndpoint.TryParse(text, out var endpoint) ? endpoint : default);
-        return endpoints.Select(endpoint => endpoint.Host).SequenceEqual(options.Endpoints.Select(endpoint => endpoint.Host), StringComparer.Ordinal)
+        return endpoints.Select(endpoint => endpoint.Host)
+            .SequenceEqual(options.Endpoints.Select(endpoint => endpoint.Host), StringComparer.Ordinal)
             ? new(authority, endpoints)
             : null;
 

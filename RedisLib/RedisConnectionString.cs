@@ -96,7 +96,8 @@ public static class RedisConnectionString
             ? endpoint
             : throw new RedisConfigurationException(
                 setting,
-                $"{displayName ?? Quote(text)} is not a valid endpoint. {RedisEndpoint.GetParseHint(complete)}, such as localhost:{defaultPort}.");
+                $"{displayName ?? Quote(text)} is not a valid endpoint. "
+                + $"{RedisEndpoint.GetParseHint(complete)}, such as localhost:{defaultPort}.");
     }
 
     /// <summary>

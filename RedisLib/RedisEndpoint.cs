@@ -46,7 +46,8 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         : throw new FormatException($"'{text}' is not a valid endpoint. {GetParseHint(text)}, such as localhost:6379.");
 
     /// <summary>Returns a hint on how to fix text that <see cref="TryParse"/> rejected. The hint doesn't include the text itself.</summary>
-    internal static string GetParseHint(string? text) => text?.LastIndexOf(':') is > 0 and var colon && TryParse($"host{text[colon..]}", out _)
+    internal static string GetParseHint(string? text) => text?.LastIndexOf(':') is > 0 and var colon
+        && TryParse($"host{text[colon..]}", out _)
         ? "The host must be a name without spaces or URL punctuation, an IPv4 address, or an IPv6 address in brackets"
         : "Use the format host:port with a port from 1 to 65535";
 

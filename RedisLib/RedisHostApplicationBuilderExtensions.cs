@@ -41,7 +41,8 @@ public static class RedisHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(services => new RedisDistributedCache(
-            services.GetObservedConnection(connectionName, "The distributed cache", static (_, error) => RedisDistributedCache.IsUnsupportedOptionError(error)),
+            services.GetObservedConnection(
+                connectionName, "The distributed cache", static (_, error) => RedisDistributedCache.IsUnsupportedOptionError(error)),
             instanceName,
             services.GetTimeProvider()));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
@@ -81,7 +82,8 @@ public static class RedisHostApplicationBuilderExtensions
         builder.Services.TryAddSingleton(
             services => new LocalEntryTracker(services.GetRequiredService<IOptions<MemoryCacheOptions>>().Value.Clock));
         builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(services => ContextOverload.CreateCache(
-            new ObservedConnection(services.GetConnection(connectionKey), nameof(HybridCache), services.GetRejectedCommands(connectionName)),
+            new ObservedConnection(
+                services.GetConnection(connectionKey), nameof(HybridCache), services.GetRejectedCommands(connectionName)),
             instanceName,
             services.GetTimeProvider(),
             services)));
@@ -123,7 +125,8 @@ public static class RedisHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton(services => new RedisLocks(
-            services.GetObservedConnection(connectionName, nameof(RedisLocks), static (_, error) => LockClaim.IsKeyDenied(error)), services.GetTimeProvider())
+            services.GetObservedConnection(connectionName, nameof(RedisLocks), static (_, error) => LockClaim.IsKeyDenied(error)),
+            services.GetTimeProvider())
         {
             InstanceName = instanceName,
             Logger = services.GetService<ILogger<RedisLocks>>(),
@@ -143,7 +146,8 @@ public static class RedisHostApplicationBuilderExtensions
         this IServiceProvider services, string name, string feature, Func<RedisCommand, RedisServerException, bool>? isExpected = null) =>
         new(services.GetConnection(name), feature, services.GetRejectedCommands(name), isExpected);
 
-    private static TimeProvider GetTimeProvider(this IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
+    private static TimeProvider GetTimeProvider(this IServiceProvider services) =>
+        services.GetService<TimeProvider>() ?? TimeProvider.System;
 
     /// <summary>Registers the shared connection with the given name, unless it is already registered.</summary>
     private static IServiceCollection AddConnection(this IHostApplicationBuilder builder, string name)

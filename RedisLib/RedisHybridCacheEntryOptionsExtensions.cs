@@ -23,7 +23,8 @@ public static class RedisHybridCacheEntryOptionsExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(slidingExpiration, TimeSpan.Zero);
-        var copy = HybridCacheCompat.CreateOptions(options.Expiration, options.LocalCacheExpiration, options.Flags, HybridCacheCompat.ReadLocalSize(options));
+        var copy = HybridCacheCompat.CreateOptions(
+            options.Expiration, options.LocalCacheExpiration, options.Flags, HybridCacheCompat.ReadLocalSize(options));
         SlidingExpirations.Add(copy, new(slidingExpiration));
         return copy;
     }

@@ -117,7 +117,8 @@ public sealed record RedisOptions
         ThrowUnless(Endpoints is { Count: > 0 }, "Redis:ConnectionString", mode.MissingEndpointsError);
         foreach (var endpoint in Endpoints!)
         {
-            ThrowUnless(endpoint.ValidationError is null, "Redis:ConnectionString", $"The endpoint '{endpoint}' {endpoint.ValidationError}");
+            ThrowUnless(
+                endpoint.ValidationError is null, "Redis:ConnectionString", $"The endpoint '{endpoint}' {endpoint.ValidationError}");
         }
 
         mode.Validate(this);

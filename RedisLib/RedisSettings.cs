@@ -151,7 +151,9 @@ public static class RedisSettings
         var authority = setting == $"ConnectionStrings:{name}" ? configuration[$"{GetVariableName(name)}_TLSAUTHORITY"] : null;
         options = automatic?.ApplyTo(options, usesTls ?? true) ?? options with
         {
-            Tls = usesTls ?? options.Tls is not null ? ReadTls(sections, options.Tls ?? new RedisTls(), SettingText.Clean(authority)) : null,
+            Tls = usesTls ?? options.Tls is not null
+                ? ReadTls(sections, options.Tls ?? new RedisTls(), SettingText.Clean(authority))
+                : null,
         };
         return (options with
         {
@@ -192,7 +194,8 @@ public static class RedisSettings
         var (value, setting) = Find(sections, key);
         return string.IsNullOrEmpty(value)
             ? null
-            : SettingText.ParseBoolean(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is not valid. Specify true or false.");
+            : SettingText.ParseBoolean(value)
+                ?? throw new RedisConfigurationException(setting, $"'{value}' is not valid. Specify true or false.");
     }
 
     private static RedisTls ReadTls(IConfigurationSection[] sections, RedisTls tls, string? authority)

@@ -101,7 +101,9 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         if (_buffer.Length - _end < wanted)
         {
             Replace(
-                (long)_end + wanted <= PooledBufferBytes ? ArrayPool<byte>.Shared.Rent(PooledBufferBytes) : Allocate((long)_end + wanted, announced));
+                (long)_end + wanted <= PooledBufferBytes
+                    ? ArrayPool<byte>.Shared.Rent(PooledBufferBytes)
+                    : Allocate((long)_end + wanted, announced));
         }
 
         return _buffer.AsMemory(_end);

@@ -215,7 +215,8 @@ public sealed class RaftNodeServer : IAsyncDisposable
 
     private async Task WaitForExitAsync()
     {
-        const string TimeoutMessage = "the server didn't stop. It may be unable to save or be running a script. Set RaftNodeOptions.Log for details.";
+        const string TimeoutMessage =
+            "the server didn't stop. It may be unable to save or be running a script. Set RaftNodeOptions.Log for details.";
         if (Run is { } run && await ServerWait.ForAsync(run.Stopped, TimeoutMessage).ConfigureAwait(false) is { } failure)
         {
             Run = null;

@@ -90,16 +90,16 @@ jobs:
           FILTER: >-
             Duration!=Long
             & FullyQualifiedName!~.TlsFileFormatTests.
-            & FullyQualifiedName!~.A_peer_that_does_not_even_accept_is_given_up_after_the_connect_timeout
+            & FullyQualifiedName!~.Connecting_times_out_if_the_server_never_accepts
         run: dotnet test tests/RedisLib.Tests -c Release --no-build --filter "$FILTER"
 
-      # FolderDiskTests writes to /dev/full.
+      # DirectoryDiskTests writes to /dev/full.
       - name: Test RaftNode
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         env:
           FILTER: >-
             Duration!=Long
-            & FullyQualifiedName!~.FolderDiskTests.
+            & FullyQualifiedName!~.DirectoryDiskTests.
             & (FullyQualifiedName~RaftNode.Tests.Commands.
             | FullyQualifiedName~RaftNode.Tests.Store.
             | FullyQualifiedName~RaftNode.Tests.Raft.Core.

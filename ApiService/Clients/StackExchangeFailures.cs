@@ -48,7 +48,8 @@ internal static class StackExchangeFailures
     /// and one that failed to get a connection was never sent.
     /// </summary>
     private static bool MayHaveBeenSent(BrokenConnection connectionError) =>
-        connectionError.FailureType is not (ConnectionFailureType.UnableToConnect or ConnectionFailureType.UnableToResolvePhysicalConnection)
+        connectionError.FailureType is not (ConnectionFailureType.UnableToConnect
+            or ConnectionFailureType.UnableToResolvePhysicalConnection)
         && MayHaveBeenSent(connectionError.CommandStatus);
 
     private static bool MayHaveBeenSent(CommandStatus status) =>

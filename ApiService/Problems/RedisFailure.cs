@@ -48,7 +48,8 @@ internal sealed record RedisFailure(
     private static RedisFailure FromReply(RedisServerException serverError) => serverError.Code switch
     {
         "WRONGTYPE" => new(
-            StatusCodes.Status409Conflict, "The key holds the wrong type of value", serverError.ServerMessage, null, null, serverError.Endpoint),
+            StatusCodes.Status409Conflict, "The key holds the wrong type of value", serverError.ServerMessage, null, null,
+            serverError.Endpoint),
         { } code when TransientErrors.Contains(code) => new(
             StatusCodes.Status503ServiceUnavailable,
             "Redis temporarily rejected the command",

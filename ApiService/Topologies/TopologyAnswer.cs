@@ -54,7 +54,8 @@ internal sealed record NodeAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] RaftMemberState? Raft)
 {
     public static NodeAnswer From(NodeDescription node) => new(
-        node.Endpoint, GetRoleName(node.Role), node.MasterEndpoint, [.. node.Slots.Select(range => range.ToString())], node.Problem, node.Raft);
+        node.Endpoint, GetRoleName(node.Role), node.MasterEndpoint, [.. node.Slots.Select(range => range.ToString())], node.Problem,
+        node.Raft);
 
     /// <summary>Returns the name of a role in lowercase, following the Redis convention.</summary>
     private static string GetRoleName(NodeRole role) => role switch

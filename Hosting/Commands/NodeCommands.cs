@@ -52,7 +52,8 @@ internal static class NodeCommands
     private static void AddFailOver(IResourceBuilder<IRedisNodeResource> node)
     {
         var (command, roles) = (node.Resource.Topology.Failover, node.Resource.Topology.RoleNames);
-        node.AddCommand(command.NodeCommandName, command.NodeDisplayName, context => FailOverAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(command.NodeCommandName, command.NodeDisplayName, context =>
+            FailOverAsync(context, node.Resource), new CommandOptions
         {
             Description = command.GetNodeDescription(roles),
             IconName = "ArrowSwap",

@@ -61,7 +61,8 @@ internal static class ReplCommand
         {
             try
             {
-                var options = await GetLaunchOptionsAsync(getNode(context), context.Services, context.CancellationToken).ConfigureAwait(false);
+                var options = await GetLaunchOptionsAsync(getNode(context), context.Services, context.CancellationToken)
+                    .ConfigureAwait(false);
                 var terminal = context.Services.GetRequiredService<TerminalService>().CreateTerminal(options);
                 terminal.Start();
                 terminal.Show();

@@ -126,7 +126,9 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
     }
 
     private bool? ReadBoolean(string key) => ReadString(key) is not { } text ? null
-        : bool.TryParse(text, out var value) ? value : throw InvalidSetting(Path(key), $"'{text}' is not a valid Boolean. Use true or false");
+        : bool.TryParse(text, out var value)
+            ? value
+            : throw InvalidSetting(Path(key), $"'{text}' is not a valid Boolean. Use true or false");
 
     private int? ReadInt32(string key, int min, int max)
     {
@@ -141,7 +143,8 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
             : throw InvalidSetting(Path(key), $"'{text}' is not a number from {min} to {max}");
     }
 
-    private TimeSpan? ReadMilliseconds(string key) => ReadInt32(key, 1, int.MaxValue) is { } value ? TimeSpan.FromMilliseconds(value) : null;
+    private TimeSpan? ReadMilliseconds(string key) =>
+        ReadInt32(key, 1, int.MaxValue) is { } value ? TimeSpan.FromMilliseconds(value) : null;
 
     private IPAddress? ReadAddress(string key)
     {

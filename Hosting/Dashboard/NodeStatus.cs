@@ -86,7 +86,8 @@ internal static partial class NodeStatus
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
         var up = description.Nodes.Count(node => node.Role != NodeRole.Unknown);
-        return $"{up} of {description.Nodes.Count} up, {FormatMasters(topology, description, names)}{topology.GetSummarySuffix(description)}";
+        return $"{up} of {description.Nodes.Count} up, {FormatMasters(topology, description, names)}"
+            + topology.GetSummarySuffix(description);
     }
 
     /// <summary>Returns text that lists the current masters, such as <c>master sentinel-2</c>.</summary>
@@ -116,7 +117,8 @@ internal static partial class NodeStatus
             Problems = [.. description.Problems.Select(problem => ReplaceAddresses(problem, names))],
             Nodes =
             [
-                .. description.Nodes.Select(node => node with { Problem = node.Problem is { } problem ? ReplaceAddresses(problem, names) : null }),
+                .. description.Nodes.Select(node =>
+                    node with { Problem = node.Problem is { } problem ? ReplaceAddresses(problem, names) : null }),
             ],
         };
 

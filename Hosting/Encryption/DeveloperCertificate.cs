@@ -22,7 +22,8 @@ internal static class DeveloperCertificate
         var options = builder.Services.Select(service => service.ImplementationInstance).OfType<DistributedApplicationOptions>()
             .LastOrDefault();
         return IsEnabled("ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_TRUST", options?.TrustDeveloperCertificate)
-            && IsEnabled("ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_HTTPS_TERMINATION", options?.DeveloperCertificateDefaultHttpsTerminationEnabled)
+            && IsEnabled(
+                "ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_HTTPS_TERMINATION", options?.DeveloperCertificateDefaultHttpsTerminationEnabled)
                 ? Trusted.Value
                 : null;
 
@@ -40,7 +41,8 @@ internal static class DeveloperCertificate
         {
             using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadOnly);
             var newest = store.Certificates
-                .Where(certificate => certificate.Extensions[ExtensionOid] is not null && certificate.HasPrivateKey && IsTrusted(certificate))
+                .Where(certificate =>
+                    certificate.Extensions[ExtensionOid] is not null && certificate.HasPrivateKey && IsTrusted(certificate))
                 .MaxBy(certificate => (certificate.Extensions[ExtensionOid]!.RawData.FirstOrDefault(), certificate.NotAfter));
             using var key = newest?.GetRSAPrivateKey();
             return key is null ? null : new KeyPair(newest!.ExportCertificatePem(), Export(key));

@@ -57,9 +57,11 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             }
 
             // A server that is still running may have data that it hasn't written to disk yet.
-            if (Plan.SavedState is null && Machine.ContainerRuntime.Error is null && ContainerVolume.FindRunningContainer(source.Source) is { } container)
+            if (Plan.SavedState is null && Machine.ContainerRuntime.Error is null
+                && ContainerVolume.FindRunningContainer(source.Source) is { } container)
             {
-                throw CreateError($"The container {container} is still using that data. Run SAVE on it, stop the container, and try again.");
+                throw CreateError(
+                    $"The container {container} is still using that data. Run SAVE on it, stop the container, and try again.");
             }
 
             if (ListSource() is { Length: > 0 } files)
@@ -179,9 +181,11 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             }
         }
 
-        if (Plan.Server is { } server && RdbCompatibility.FindUnsupportedFormat(server, topology.Settings, [staging], recorded: null) is { } format)
+        if (Plan.Server is { } server
+            && RdbCompatibility.FindUnsupportedFormat(server, topology.Settings, [staging], recorded: null) is { } format)
         {
-            throw CreateError($"{server} can't load its RDB format {format}. Run the topology on {ServerRelease.DescribeRequiredVersion(format)}.");
+            throw CreateError(
+                $"{server} can't load its RDB format {format}. Run the topology on {ServerRelease.DescribeRequiredVersion(format)}.");
         }
     }
 

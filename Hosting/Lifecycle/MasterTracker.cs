@@ -13,7 +13,8 @@ namespace RedisTopologies.Hosting.Lifecycle;
 internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan plan, ILogger logger, TimeProvider time)
 {
     private readonly long _start = time.GetTimestamp();
-    private volatile ReplicationState _state = new() { InSync = [.. plan.SavedState?.InSync ?? []], Current = [.. plan.SavedState?.Current ?? []] };
+    private volatile ReplicationState _state =
+        new() { InSync = [.. plan.SavedState?.InSync ?? []], Current = [.. plan.SavedState?.Current ?? []] };
     private int? _containerFormat = plan.SavedState?.ContainerFormat;
     private bool _saveFailureLogged;
 

@@ -56,7 +56,9 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
             IsContainer = plan.Decision.IsContainer,
             Password = await GetPasswordAsync(cancellationToken).ConfigureAwait(false),
             Users = await Task.WhenAll(topology.Settings.Users.Select(async user => new NodeUser(
-                user.Name, user.Rules, await ResolvePasswordAsync(user.Password, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false),
+                user.Name,
+                user.Rules,
+                await ResolvePasswordAsync(user.Password, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false),
             TlsDirectory = plan.Tls is null ? null : GetTlsDirectory(node),
             PeerSecret = topology.PeerSecret is { } secret ? await secret.GetValueAsync(cancellationToken).ConfigureAwait(false) : null,
             RemovalCount = plan.Membership.RemovalCounts.GetValueOrDefault(node.Name),

@@ -6,7 +6,10 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// attempt can fail because the port is in use.
 /// </remarks>
 internal sealed class PersistentRestarts(
-    RedisTopologyResource topology, NodeConfigurator preparation, ResourceNotificationService notifications, ResourceCommandService commands)
+    RedisTopologyResource topology,
+    NodeConfigurator preparation,
+    ResourceNotificationService notifications,
+    ResourceCommandService commands)
 {
     private readonly HashSet<IRedisNodeResource> _restarted = [];
 

@@ -163,7 +163,8 @@ internal sealed class TopologyController : IAsyncDisposable
         _configurator.FingerprintAsync(node, cancellationToken);
 
     /// <summary>Waits until an observation of the topology satisfies a condition. Returns false if the timeout elapses first.</summary>
-    public async Task<bool> WaitForStateAsync(Func<TopologyDescription, bool> condition, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<bool> WaitForStateAsync(
+        Func<TopologyDescription, bool> condition, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Ignore the current observation, because it may predate the caller's change.
         var before = Description;
@@ -180,7 +181,8 @@ internal sealed class TopologyController : IAsyncDisposable
         return false;
     }
 
-    public async Task<NodeConnectionOptions> GetConnectionOptionsAsync(string node, TimeSpan timeout, CancellationToken cancellationToken) =>
+    public async Task<NodeConnectionOptions> GetConnectionOptionsAsync(
+        string node, TimeSpan timeout, CancellationToken cancellationToken) =>
         new()
         {
             Endpoint = GetEndpoint(node),
@@ -415,14 +417,16 @@ internal sealed class TopologyController : IAsyncDisposable
         return _masterTracker.GetMasterToReplicate(node.Name);
     }
 
-    private async Task<TopologySpecification> CreateSpecificationAsync(CancellationToken cancellationToken) => _topology.CompleteSpecification(new()
+    private async Task<TopologySpecification> CreateSpecificationAsync(
+        CancellationToken cancellationToken) => _topology.CompleteSpecification(new()
     {
         Mode = _topology.Mode,
 
         // List the master first, because the other nodes will replicate from the first node.
         DataNodes =
         [
-            .. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _masterTracker.Master).Select(ToTopologyNode),
+            .. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _masterTracker.Master)
+            .Select(ToTopologyNode),
         ],
         LastInSync = GetEndpoints(_plan.SavedState?.InSync ?? []),
         LastCurrent = _plan.SavedState is { Current: { Count: > 0 } current } ? GetEndpoints(current) : null,

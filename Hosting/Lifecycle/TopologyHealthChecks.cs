@@ -50,7 +50,8 @@ internal static class TopologyHealthChecks
         _ => HealthCheckResult.Healthy($"The node is a {NodeStatus.GetRoleText(topology, node)}."),
     };
 
-    private static HealthCheckRegistration Registration(string key, string topology, Func<TopologyController, HealthCheckResult> evaluate) =>
+    private static HealthCheckRegistration Registration(
+        string key, string topology, Func<TopologyController, HealthCheckResult> evaluate) =>
         new(key, services => new Check(services.GetRequiredKeyedService<TopologyController>(topology), evaluate), HealthStatus.Unhealthy,
             tags: null);
 

@@ -179,7 +179,8 @@ internal sealed class TopologyWatcher(
     /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, so it needs no
     /// repair and dependent apps can start.
     /// </summary>
-    private static TopologyDescription AsRetired(TopologyDescription observed) => NodeStatus.GetUnresponsiveNodes(observed).Count > 0 ? observed : observed with
+    private static TopologyDescription AsRetired(
+        TopologyDescription observed) => NodeStatus.GetUnresponsiveNodes(observed).Count > 0 ? observed : observed with
     {
         Health = TopologyHealth.Healthy,
         Problems = [],

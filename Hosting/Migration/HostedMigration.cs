@@ -87,7 +87,8 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         }
     }
 
-    private async Task<MigrationContext> OpenAsync(ExecuteCommandContext context, IResourceWithConnectionString from, ProgressProperty? progress)
+    private async Task<MigrationContext> OpenAsync(
+        ExecuteCommandContext context, IResourceWithConnectionString from, ProgressProperty? progress)
     {
         var to = from == target ? Source : target;
         var options = new MigrationOptions

@@ -22,7 +22,9 @@ public static partial class RedisTopologyBuilderExtensions
         where T : RedisTopologyResource
     {
         builder.Services.TryAddEventingSubscriber<TopologyPreparation>();
-        var resource = builder.ExecutionContext.IsPublishMode ? PublishModeRegistration.Add(builder, topology) : AddForRun(builder, topology);
+        var resource = builder.ExecutionContext.IsPublishMode
+            ? PublishModeRegistration.Add(builder, topology)
+            : AddForRun(builder, topology);
         OrleansProvider.SetToRedis(resource);
         return resource;
     }

@@ -45,7 +45,8 @@ internal sealed class Membership
         var members = saved is { Members.Count: > 0 }
             ? nodes.Where(node => saved.Members.Contains(node) || (initialNodes.Contains(node) && !saved.Ports.ContainsKey(node))).ToArray()
             : [];
-        return new Membership(nodes, members.Length > 0 ? members : initialNodes, saved?.Departures ?? ImmutableDictionary<string, int>.Empty);
+        return new Membership(
+            nodes, members.Length > 0 ? members : initialNodes, saved?.Departures ?? ImmutableDictionary<string, int>.Empty);
     }
 
     public bool Includes(string node) => _members.Contains(node);
@@ -71,7 +72,8 @@ internal sealed class Membership
 
     public void Leave(string node)
     {
-        ImmutableInterlocked.Update(ref _removalCounts, removalCounts => removalCounts.SetItem(node, removalCounts.GetValueOrDefault(node) + 1));
+        ImmutableInterlocked.Update(
+            ref _removalCounts, removalCounts => removalCounts.SetItem(node, removalCounts.GetValueOrDefault(node) + 1));
         ImmutableInterlocked.Update(ref _members, members => members.Remove(node));
     }
 }

@@ -95,7 +95,9 @@ internal sealed class TopologyPlan
                 : directory.IsPersistent && tls is not null ? new(topology.TemporaryPath, topology.Name, isPersistent: false)
                 : directory,
         };
-        return plan.ValidateRdbVersion(settings) is { } error ? throw new DistributedApplicationException($"{topology.Name}: {error}") : plan;
+        return plan.ValidateRdbVersion(settings) is { } error
+            ? throw new DistributedApplicationException($"{topology.Name}: {error}")
+            : plan;
     }
 
     public NodePorts GetPorts(string node) => _ports[node];
@@ -192,7 +194,8 @@ internal sealed class TopologyPlan
 
         return names.Index().ToDictionary(
             node => node.Item,
-            node => (lost.ContainsKey(node.Item) ? null : savedPorts.GetValueOrDefault(node.Item)) ?? topology.GetOrAllocatePorts(node.Item, node.Index),
+            node => (lost.ContainsKey(node.Item) ? null : savedPorts.GetValueOrDefault(node.Item))
+                ?? topology.GetOrAllocatePorts(node.Item, node.Index),
             StringComparer.Ordinal);
     }
 }

@@ -17,7 +17,8 @@ internal sealed class PublishedCertificates(IDistributedApplicationBuilder build
     public Dictionary<string, ParameterResource> Secrets { get; } = new(StringComparer.Ordinal)
     {
         ["TLS_CERTIFICATE"] =
-            CreateParameter(builder, $"{topology}-tls-certificate", $"The node certificate, issued for the host name {GetHostName(topology)}"),
+            CreateParameter(
+                builder, $"{topology}-tls-certificate", $"The node certificate, issued for the host name {GetHostName(topology)}"),
         ["TLS_KEY"] = CreateParameter(builder, $"{topology}-tls-key", "The private key of the node certificate"),
         [CaVariable] = CreateParameter(builder, $"{topology}-tls-authority", "The CA certificates that nodes and apps trust"),
     };

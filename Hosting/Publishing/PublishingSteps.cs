@@ -28,7 +28,8 @@ internal static class PublishingSteps
     };
 
     /// <summary>Returns whether the AppHost is running only to generate the manifest for azd.</summary>
-    public static bool IsWritingManifest(IDistributedApplicationBuilder builder) => builder.Configuration[StepSetting] is "publish-manifest";
+    public static bool IsWritingManifest(IDistributedApplicationBuilder builder) =>
+        builder.Configuration[StepSetting] is "publish-manifest";
 
     /// <summary>Returns whether the application is published by Aspire compute environments rather than by this package.</summary>
     public static bool UsesEnvironments(IDistributedApplicationBuilder builder) => !GetActiveTargets(builder).Any();

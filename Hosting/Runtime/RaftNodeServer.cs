@@ -5,7 +5,8 @@ namespace RedisTopologies.Hosting.Runtime;
 /// <summary>Locates the RaftNode executable and configures topologies to use it.</summary>
 internal static class RaftNodeServer
 {
-    public const string InstallInstructions = "install it with 'dotnet tool install --global RaftNode', or specify its path with WithExecutable";
+    public const string InstallInstructions =
+        "install it with 'dotnet tool install --global RaftNode', or specify its path with WithExecutable";
 
     /// <summary>The file name of the RaftNode assembly included in this package. It runs on any platform through <c>dotnet</c>.</summary>
     private const string PackagedAssembly = "RaftNode.dll";

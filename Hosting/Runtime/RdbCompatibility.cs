@@ -16,7 +16,8 @@ internal static class RdbCompatibility
     /// <param name="recorded">The RDB version that the previous run recorded for containers, whose files may be inaccessible.</param>
     public static string? Validate(ServerRelease server, TopologySettings settings, IEnumerable<string> files, int? recorded) =>
         FindUnsupportedFormat(server, settings, files, recorded) is { } format
-            ? $"the persisted data has RDB format {format}, which {server} can't load. Use {ServerRelease.DescribeRequiredVersion(format)} (see the "
+            ? $"the persisted data has RDB format {format}, which {server} can't load. "
+                + $"Use {ServerRelease.DescribeRequiredVersion(format)} (see the "
                 + $"Image, Tag and Executable settings). To start without the data, delete {settings.DataDirectory}"
                 + (settings.UseDataVolumes ? " and the volumes of the nodes." : ".")
             : null;

@@ -32,7 +32,8 @@ internal static class TemporaryVolumes
     /// Deletes the volumes that are recorded in a directory. On failure, the marker files are kept so that a later cleanup can retry.
     /// </summary>
     public static void RemoveMarked(string directory) => RemoveMarked(
-        directory, volumes => ProcessRunner.Run(RemoveTimeout, Machine.ContainerRuntime.Command, ["volume", "rm", "-f", .. volumes]).Succeeded);
+        directory,
+        volumes => ProcessRunner.Run(RemoveTimeout, Machine.ContainerRuntime.Command, ["volume", "rm", "-f", .. volumes]).Succeeded);
 
     internal static void WriteMarker(TopologyDirectory directory, string node)
     {

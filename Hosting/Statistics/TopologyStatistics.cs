@@ -86,7 +86,8 @@ internal sealed class TopologyStatistics(IReadOnlyDictionary<RedisEndpoint, Node
         {
             [KeysProperty] = keys.ToString("N0", CultureInfo.InvariantCulture),
             [MemoryProperty] = FormatBytes(servers.Sum(server => server.Memory)),
-            [OperationsProperty] = FormatOperations(servers.Where(server => server.Operations >= IdleThreshold).Sum(server => server.Operations)),
+            [OperationsProperty] = FormatOperations(
+                servers.Where(server => server.Operations >= IdleThreshold).Sum(server => server.Operations)),
         };
 
         // Redis keeps tracking the keys of disconnected clients until those keys change, so skip servers that have no tracking clients.

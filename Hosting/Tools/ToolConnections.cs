@@ -13,7 +13,8 @@ internal static class ToolConnections
     /// Adds the RedisInsight environment variables for each server, numbered from <paramref name="firstNumber"/> so that they follow any
     /// existing servers.
     /// </summary>
-    public static void ConfigureRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies, int firstNumber)
+    public static void ConfigureRedisInsight(
+        IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies, int firstNumber)
     {
         foreach (var (index, server) in GetServers(topologies).Index())
         {

@@ -117,11 +117,13 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         }
         catch (RedisServerException exception)
         {
-            throw new RedisAdministrationException($"{node.Endpoint} rejected {GetStepName(command)}: {exception.ServerMessage}", exception);
+            throw new RedisAdministrationException(
+                $"{node.Endpoint} rejected {GetStepName(command)}: {exception.ServerMessage}", exception);
         }
         catch (RedisConnectionException exception)
         {
-            throw new RedisAdministrationException($"{GetStepName(command)} failed with a connection error: {exception.Message}", exception);
+            throw new RedisAdministrationException(
+                $"{GetStepName(command)} failed with a connection error: {exception.Message}", exception);
         }
     }
 

@@ -9,7 +9,8 @@ namespace RedisLib.Connections;
 internal static class ConnectFailureMessage
 {
     /// <summary>Returns whether the exception is an authentication or permission error, which retrying can't fix.</summary>
-    public static bool IsAuthFailure(Exception? exception) => exception is RedisServerException { Code: "WRONGPASS" or "NOAUTH" or "NOPERM" };
+    public static bool IsAuthFailure(Exception? exception) =>
+        exception is RedisServerException { Code: "WRONGPASS" or "NOAUTH" or "NOPERM" };
 
     public static string Format(Exception exception, NodeConnectionOptions options) => exception switch
     {

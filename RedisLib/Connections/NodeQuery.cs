@@ -59,7 +59,8 @@ internal static class NodeQuery
     /// <param name="commands">The commands to run.</param>
     /// <param name="timeout">The timeout to show in the error message.</param>
     /// <param name="limit">A token that is canceled when the timeout elapses.</param>
-    public static async Task<NodeResponse> QueryAsync(NodeConnection node, RedisCommand[] commands, TimeSpan timeout, CancellationToken limit)
+    public static async Task<NodeResponse> QueryAsync(
+        NodeConnection node, RedisCommand[] commands, TimeSpan timeout, CancellationToken limit)
     {
         try
         {
@@ -69,7 +70,8 @@ internal static class NodeQuery
         }
         catch (RedisException exception)
         {
-            return new NodeResponse([], exception.Message) { IsAuthFailure = ConnectFailureMessage.IsAuthFailure(exception.InnerException) };
+            return new NodeResponse(
+                [], exception.Message) { IsAuthFailure = ConnectFailureMessage.IsAuthFailure(exception.InnerException) };
         }
         catch (OperationCanceledException)
         {

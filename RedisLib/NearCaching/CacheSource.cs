@@ -97,7 +97,8 @@ internal sealed class CacheSource : IAsyncDisposable
         {
             var requestedAt = _cache.Now;
             var ttlCommands = EntryTtl.CreateCommands(fill.Key, _lacksFieldTtls ? [] : fill.Fields);
-            RespValue[] replies = [.. await node.SendBatchAsync([.. prelude, read, .. ttlCommands], cancellationToken).ConfigureAwait(false)];
+            RespValue[] replies =
+                [.. await node.SendBatchAsync([.. prelude, read, .. ttlCommands], cancellationToken).ConfigureAwait(false)];
             var value = replies[prelude.Length];
             if (ttlCommands.Length > 1 && UnavailableCommand.IsUnknown(replies[^1]))
             {

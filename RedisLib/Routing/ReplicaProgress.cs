@@ -6,8 +6,8 @@ using RedisLib.Connections;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Tracks which write epochs (see <see cref="WriteTracker"/>) each replica has replicated. A replica has replicated an epoch once it reaches
-/// the replication offset that its master reported after the epoch ended.
+/// Tracks which write epochs (see <see cref="WriteTracker"/>) each replica has replicated. A replica has replicated an epoch once it
+/// reaches the replication offset that its master reported after the epoch ended.
 /// </summary>
 internal sealed class ReplicaProgress(WriteTracker writes, RoleReader roles, RedisOptions options)
 {

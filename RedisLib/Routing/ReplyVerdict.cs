@@ -91,7 +91,8 @@ public static class ReplyVerdicts
     /// </summary>
     private static bool IsScriptOrModule(string command) => IsScript(command) || command.Contains('.', StringComparison.Ordinal);
 
-    private static bool IsKnownRejection(string error) => KnownRejections.Contains(error.Split(DetailSeparators, 2, StringSplitOptions.None)[0]
+    private static bool IsKnownRejection(
+        string error) => KnownRejections.Contains(error.Split(DetailSeparators, 2, StringSplitOptions.None)[0]
         .Replace("slave", "replica", StringComparison.Ordinal)
         .Replace("Valkey", "Redis", StringComparison.Ordinal));
 }

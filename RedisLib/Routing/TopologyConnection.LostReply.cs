@@ -89,7 +89,8 @@ internal abstract partial class TopologyConnection
         RedisCommand[] queries = [RedisCommand.Create("GET", key), RedisCommand.Create("PTTL", key)];
         var response = await NodeQuery.QueryAsync(replica, queries, QueryTimeout, limit.Token).ConfigureAwait(false);
         var afterwards = await Roles.QueryAsync(replica, QueryTimeout, limit.Token).ConfigureAwait(false);
-        return response is { Error: null, Replies: [var value, var expiry] } && afterwards.Role is { IsDisconnected: true, IsCopying: false }
+        return response is { Error: null, Replies: [var value, var expiry] }
+            && afterwards.Role is { IsDisconnected: true, IsCopying: false }
             ? !value.IsNull && expiry.AsInt64() == NoExpiry && set.Argument(1).SequenceEqual(value.AsBytes())
             : null;
     }

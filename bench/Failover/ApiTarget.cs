@@ -24,6 +24,7 @@ internal sealed class ApiTarget(HttpClient http, string mode) : ITarget
         var body = JsonNode.Parse(await response.Content.ReadAsStringAsync())!;
         return response.IsSuccessStatusCode
             ? body
-            : throw new RequestFailedException($"{(int)response.StatusCode}{((bool?)body["mayHaveBeenApplied"] == true ? " unknown outcome" : "")}");
+            : throw new RequestFailedException(
+                $"{(int)response.StatusCode}{((bool?)body["mayHaveBeenApplied"] == true ? " unknown outcome" : "")}");
     }
 }

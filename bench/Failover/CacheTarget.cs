@@ -47,7 +47,8 @@ internal sealed class CacheTarget : ITarget, IAsyncDisposable
         return "";
     }
 
-    public async ValueTask<string?> ReadAsync(string key) => await _cache.GetAsync(key) is { } value ? Encoding.UTF8.GetString(value) : null;
+    public async ValueTask<string?> ReadAsync(string key) =>
+        await _cache.GetAsync(key) is { } value ? Encoding.UTF8.GetString(value) : null;
 
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 }

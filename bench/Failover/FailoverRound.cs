@@ -57,7 +57,8 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         }
 
         await Eventually.Is(
-            () => loop.Outcomes.Any(outcome => outcome is { IsWrite: true, Error: null } && outcome.Started > faultAt && outcome.ServedBy != victim.ToString()),
+            () => loop.Outcomes.Any(outcome =>
+                outcome is { IsWrite: true, Error: null } && outcome.Started > faultAt && outcome.ServedBy != victim.ToString()),
             RecoveryTimeout);
         await Task.Delay(CoolDown);
         await stop.CancelAsync();

@@ -7,7 +7,8 @@ namespace Failover;
 /// The command-line settings, as described in <see cref="Usage"/>. If no mode, fault or client is specified, all of them are measured.
 /// </summary>
 internal sealed record FailoverSettings(
-    IReadOnlyList<RedisMode> Modes, IReadOnlyList<Fault> Faults, IReadOnlyList<Client> Clients, Through Through, int Rounds, int RequestsPerSecond)
+    IReadOnlyList<RedisMode> Modes, IReadOnlyList<Fault> Faults, IReadOnlyList<Client> Clients, Through Through, int Rounds,
+    int RequestsPerSecond)
 {
     private const string Usage = "expected --mode master-replica|sentinel|cluster|raft --fault kill|pause "
         + "--client redislib|stackexchange|both|nearcache --through api|library|cache --rounds N --rate N --parallel N.";

@@ -28,7 +28,8 @@ return 0;
 
 async Task RunAsync(RedisMode mode, Fault fault)
 {
-    Console.WriteLine($"{mode}, {fault} of a master, through the {settings.Through}, {settings.Rounds} rounds, {settings.RequestsPerSecond} requests/s");
+    Console.WriteLine(
+        $"{mode}, {fault} of a master, through the {settings.Through}, {settings.Rounds} rounds, {settings.RequestsPerSecond} requests/s");
     Console.WriteLine("round  client           write gap  promoted   read gap  slowest call  acknowledged  lost  switches  errors");
 
     // Run Raft rounds one at a time. Elections are so fast that starting another round would distort the measurement.

@@ -23,6 +23,9 @@ internal static partial class PromotionLog
     /// Matches a promotion in the log, such as <c>4711:M 21 Nov 2026 13:24:00.123 * MASTER MODE enabled</c> or, in a cluster, <c># Failover
     /// election won</c>.
     /// </summary>
-    [GeneratedRegex(@"^\d+:\w (?<time>\d\d \w{3} \d{4} [\d:.]+) \S (MASTER MODE enabled|Failover election won)", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^\d+:\w (?<time>\d\d \w{3} \d{4} [\d:.]+) \S (MASTER MODE enabled|Failover election won)",
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000)]
     private static partial Regex Promotion();
 }

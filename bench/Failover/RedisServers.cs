@@ -10,7 +10,8 @@ internal sealed class RedisServers(ServerGroup group) : IServers
 {
     public TopologySpecification Specification => group.Specification;
 
-    public IReadOnlyList<RedisEndpoint> Seeds => [.. (group.Sentinels is [] ? group.DataNodes : group.Sentinels).Select(server => server.Endpoint)];
+    public IReadOnlyList<RedisEndpoint> Seeds =>
+        [.. (group.Sentinels is [] ? group.DataNodes : group.Sentinels).Select(server => server.Endpoint)];
 
     public Task InjectFaultAsync(RedisEndpoint victim, Fault fault)
     {

@@ -10,7 +10,8 @@ namespace Failover;
 /// <param name="Lost">The number of acknowledged writes that were lost.</param>
 /// <param name="Switches">The number of times that the node serving writes changed. More than one indicates a second failover.</param>
 internal sealed record RoundResult(
-    TimeSpan WriteGap, TimeSpan? Promotion, TimeSpan ReadGap, TimeSpan Slowest, IReadOnlyDictionary<string, int> Errors, int Acknowledged, int Lost, int Switches)
+    TimeSpan WriteGap, TimeSpan? Promotion, TimeSpan ReadGap, TimeSpan Slowest, IReadOnlyDictionary<string, int> Errors, int Acknowledged,
+    int Lost, int Switches)
 {
     /// <summary>Computes the measurements for a round.</summary>
     /// <param name="outcomes">All completed requests.</param>

@@ -25,7 +25,8 @@ internal static class IdleConnections
                     clients.Add(await PingAsync(server));
                 }
 
-                Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{server.Name,-14}{(server.ResidentBytes - before) / 1048576.0,7:F1}"));
+                Console.WriteLine(
+                    string.Create(CultureInfo.InvariantCulture, $"{server.Name,-14}{(server.ResidentBytes - before) / 1048576.0,7:F1}"));
                 clients.ForEach(client => client.Dispose());
             }
         }

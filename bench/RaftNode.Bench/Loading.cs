@@ -32,7 +32,8 @@ internal static class Loading
 
         foreach (var (launch, times) in loads)
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{launch.Name,-14} median {Stats.Median(times),6:F0}  max {times.Max(),6:F0}"));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture, $"{launch.Name,-14} median {Stats.Median(times),6:F0}  max {times.Max(),6:F0}"));
         }
 
         Console.WriteLine(string.Create(

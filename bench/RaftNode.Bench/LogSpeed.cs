@@ -44,7 +44,8 @@ internal static class LogSpeed
     {
         foreach (var count in new[] { 1, 3 })
         {
-            Console.WriteLine($"{count} writer(s), {settings.Rounds * Passes} passes of {Writes} {PayloadBytes}-byte writes, latency in µs");
+            Console.WriteLine(
+                $"{count} writer(s), {settings.Rounds * Passes} passes of {Writes} {PayloadBytes}-byte writes, latency in µs");
             var times = Variants.ToDictionary(variant => variant.Name, _ => new List<double>());
             for (var pass = 0; pass < settings.Rounds * Passes; pass++)
             {

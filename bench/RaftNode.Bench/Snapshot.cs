@@ -40,7 +40,8 @@ internal static class Snapshot
         await connection.ExecuteAsync(RedisCommand.Create("BGSAVE"));
         using var done = new CancellationTokenSource();
         var callers = Enumerable.Range(0, Callers).Select(seed => Task.Run(() => CallAsync(server, seed, done.Token))).ToList();
-        while ((await connection.ExecuteAsync(RedisCommand.Create("INFO", "persistence"))).AsString()!.Contains("rdb_bgsave_in_progress:1", StringComparison.Ordinal))
+        while ((await connection.ExecuteAsync(RedisCommand.Create("INFO", "persistence"))).AsString()!.Contains(
+            "rdb_bgsave_in_progress:1", StringComparison.Ordinal))
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20));
         }
@@ -61,7 +62,8 @@ internal static class Snapshot
         {
             var key = TestData.Name(random.Next(TestData.Million));
             var start = Stopwatch.GetTimestamp();
-            await connection.ExecuteAsync(times.Count % 2 == 0 ? RedisCommand.Create("GET", key) : RedisCommand.Create("SET", key, value), CancellationToken.None);
+            await connection.ExecuteAsync(
+                times.Count % 2 == 0 ? RedisCommand.Create("GET", key) : RedisCommand.Create("SET", key, value), CancellationToken.None);
             times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         }
 

@@ -30,7 +30,8 @@ internal static class StartupTime
                 times.Add(await launch.TimeToPongAsync(directory.Path));
             }
 
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{launch.Name,-20} median {Stats.Median(times),6:F0}  max {times.Max(),6:F0}"));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture, $"{launch.Name,-20} median {Stats.Median(times),6:F0}  max {times.Max(),6:F0}"));
         }
     }
 }

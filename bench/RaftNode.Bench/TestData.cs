@@ -18,23 +18,28 @@ internal static class TestData
     private const int SmallSize = 10;
 
     /// <summary>Writes a million strings.</summary>
-    public static Task StringsAsync(NodeConnection connection) => FillAsync(connection, Million, i => RedisCommand.Create("SET", Name(i), Value(i)));
+    public static Task StringsAsync(NodeConnection connection) =>
+        FillAsync(connection, Million, i => RedisCommand.Create("SET", Name(i), Value(i)));
 
     /// <summary>Writes a million strings with TTLs of 10 to 11 hours.</summary>
     public static Task ExpiringStringsAsync(NodeConnection connection) =>
         FillAsync(connection, Million, i => RedisCommand.Create("SET", Name(i), Value(i), "EX", 36_000 + (i % 3600)));
 
     /// <summary>Writes one hash with a million fields.</summary>
-    public static Task LargeHashAsync(NodeConnection connection) => FillAsync(connection, Million, i => RedisCommand.Create("HSET", "hash", Name(i), Value(i)));
+    public static Task LargeHashAsync(NodeConnection connection) =>
+        FillAsync(connection, Million, i => RedisCommand.Create("HSET", "hash", Name(i), Value(i)));
 
     /// <summary>Writes one set with a million members.</summary>
-    public static Task LargeSetAsync(NodeConnection connection) => FillAsync(connection, Million, i => RedisCommand.Create("SADD", "set", Name(i)));
+    public static Task LargeSetAsync(NodeConnection connection) =>
+        FillAsync(connection, Million, i => RedisCommand.Create("SADD", "set", Name(i)));
 
     /// <summary>Writes one sorted set with a million members.</summary>
-    public static Task LargeSortedSetAsync(NodeConnection connection) => FillAsync(connection, Million, i => RedisCommand.Create("ZADD", "zset", i * 7919L % Million, Name(i)));
+    public static Task LargeSortedSetAsync(NodeConnection connection) =>
+        FillAsync(connection, Million, i => RedisCommand.Create("ZADD", "zset", i * 7919L % Million, Name(i)));
 
     /// <summary>Writes one list with a million elements.</summary>
-    public static Task LargeListAsync(NodeConnection connection) => FillAsync(connection, Million, i => RedisCommand.Create("RPUSH", "list", Value(i)));
+    public static Task LargeListAsync(NodeConnection connection) =>
+        FillAsync(connection, Million, i => RedisCommand.Create("RPUSH", "list", Value(i)));
 
     /// <summary>Writes 100,000 hashes with ten fields each.</summary>
     public static Task SmallHashesAsync(NodeConnection connection) =>

@@ -75,7 +75,8 @@ internal static class Throughput
         ServerUnderTest peer, ServerUnderTest ours, TestCase testCase, int pipeline, int valueBytes, BenchSettings settings)
     {
         var requests = (pipeline == 1 ? PlainRequests : PipelinedRequests) / testCase.Weight / settings.Shorten;
-        var load = new BenchmarkLoad(testCase.Test, Connections, pipeline, valueBytes, requests) { Keys = testCase.Keys, Command = testCase.Command };
+        var load = new BenchmarkLoad(
+            testCase.Test, Connections, pipeline, valueBytes, requests) { Keys = testCase.Keys, Command = testCase.Command };
         List<Measured> ofPeer = [];
         List<Measured> ofOurs = [];
         foreach (var server in (ServerUnderTest[])[peer, ours])

@@ -26,5 +26,10 @@ internal sealed record Scenario(
 
     /// <summary>Returns a redis-benchmark workload that runs for approximately the specified duration.</summary>
     public BenchmarkLoad PeerLoad(TimeSpan duration) =>
-        new(Command.ToLowerInvariant(), PeerConnections, PeerPipeline, ClientLoad.ValueBytes, (int)(PeerRequestsPerSecond * duration.TotalSeconds));
+        new(
+            Command.ToLowerInvariant(),
+            PeerConnections,
+            PeerPipeline,
+            ClientLoad.ValueBytes,
+            (int)(PeerRequestsPerSecond * duration.TotalSeconds));
 }

@@ -35,7 +35,8 @@ internal static class RedisBenchmark
 
         // The CSV columns are the test name, requests per second, and the average, min, p50, p95, p99 and max latency in ms. For example:
         // "GET","98039.22","0.259","0.080","0.231","0.439","0.711","3.055". A custom command is reported under its own name.
-        var line = output.Split('\n').LastOrDefault(text => text.StartsWith($"\"{load.Command?[0] ?? load.Test}", StringComparison.OrdinalIgnoreCase))
+        var line = output.Split('\n')
+            .LastOrDefault(text => text.StartsWith($"\"{load.Command?[0] ?? load.Test}", StringComparison.OrdinalIgnoreCase))
             ?? throw new InvalidOperationException($"redis-benchmark {string.Join(' ', arguments)} printed no result: {output}");
         var fields = line.Split("\",\"");
         return new BenchmarkResult(Number(fields[1]), Number(fields[4]), Number(fields[6]));

@@ -114,7 +114,8 @@ public sealed partial class AppHostProcess : IAsyncDisposable
             start.Environment.Remove(name);
         }
 
-        var apphost = new AppHostProcess(new Process { StartInfo = start, EnableRaisingEvents = true }, marker, new Uri($"http://localhost:{apiPort}"));
+        var apphost = new AppHostProcess(
+            new Process { StartInfo = start, EnableRaisingEvents = true }, marker, new Uri($"http://localhost:{apiPort}"));
         apphost._process.OutputDataReceived += (_, line) => apphost.Collect(line.Data);
         apphost._process.ErrorDataReceived += (_, line) => apphost.Collect(line.Data);
         apphost._process.Start();
@@ -212,7 +213,8 @@ public sealed partial class AppHostProcess : IAsyncDisposable
     private bool BelongsToRun(string process) =>
         ReadOrEmpty($"{process}/environ").Contains($"{MarkerVariable}={Marker}", StringComparison.Ordinal)
         || (GetWorkingDirectory(process) is var folder
-            && ((_nodeFolders is { } temporary && folder.StartsWith(temporary, StringComparison.Ordinal)) || (DataDirectory is { } kept && folder.StartsWith(kept, StringComparison.Ordinal))));
+            && ((_nodeFolders is { } temporary && folder.StartsWith(temporary, StringComparison.Ordinal))
+                || (DataDirectory is { } kept && folder.StartsWith(kept, StringComparison.Ordinal))));
 
     private static string GetWorkingDirectory(string process)
     {

@@ -22,9 +22,15 @@ public sealed partial class ConfigurationErrorTests
         await run.WaitForLineAsync(UnsupportedClient());
     }
 
-    [GeneratedRegex("^Topologies:sentinal: There is no such topology. Use one of master-replica, sentinel,", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        "^Topologies:sentinal: There is no such topology. Use one of master-replica, sentinel,",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000)]
     private static partial Regex UnknownTopology();
 
-    [GeneratedRegex("^api has exited. ApiService cannot start. Redis:Client: 'StackExchnage' is not a supported client.", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        "^api has exited. ApiService cannot start. Redis:Client: 'StackExchnage' is not a supported client.",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000)]
     private static partial Regex UnsupportedClient();
 }

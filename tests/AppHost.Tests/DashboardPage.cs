@@ -64,7 +64,8 @@ public sealed class DashboardPage(IPage page, Uri login)
         {
             try
             {
-                await Row(resource).Locator("fluent-button[aria-label='Actions']").ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
+                await Row(resource).Locator("fluent-button[aria-label='Actions']")
+                    .ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
                 if (isNested)
                 {
                     await MenuItem("Commands").HoverAsync(new LocatorHoverOptions { Timeout = ClickTimeoutMilliseconds });
@@ -98,7 +99,8 @@ public sealed class DashboardPage(IPage page, Uri login)
     /// <param name="name">The name of the span.</param>
     /// <param name="resource">The resource that emitted the span.</param>
     public ILocator Span(string name, string resource) =>
-        Spans.Filter(new LocatorFilterOptions { HasText = name }).Filter(new LocatorFilterOptions { Has = page.GetByText(resource, new PageGetByTextOptions { Exact = true }) });
+        Spans.Filter(new LocatorFilterOptions { HasText = name })
+            .Filter(new LocatorFilterOptions { Has = page.GetByText(resource, new PageGetByTextOptions { Exact = true }) });
 
     /// <summary>Clicks a span in the selected trace and retries until the expected detail appears.</summary>
     /// <remarks>The trace list remains visible briefly after navigation and contains rows with the same name.</remarks>

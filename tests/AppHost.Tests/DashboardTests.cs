@@ -225,7 +225,8 @@ public sealed class DashboardTests(SharedRun run)
         var waiting = dashboard.Row(spare).Locator("td[col-index='2'][title='Resource is not configured to start automatically.']");
         await Assertions.Expect(waiting).ToHaveCountAsync(1);
 
-        await dashboard.RunCommandAsync("raft", "Add node", effect: dashboard.Row(spare).Locator("td[col-index='2']:not([title^='Resource is not'])"), isNested: true);
+        await dashboard.RunCommandAsync(
+            "raft", "Add node", effect: dashboard.Row(spare).Locator("td[col-index='2']:not([title^='Resource is not'])"), isNested: true);
 
         await Assertions.Expect(dashboard.Link(spare)).ToContainTextAsync("follower");
         await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
@@ -253,7 +254,8 @@ public sealed class DashboardTests(SharedRun run)
         await Eventually.Is(async () => await LeaderAsync(dashboard) != cutOff, TimeSpan.FromSeconds(30));
         await dashboard.ScreenshotAsync("partitioned");
 
-        await dashboard.RunCommandAsync(cutOff, "Heal", effect: dashboard.Link(cutOff).Filter(new LocatorFilterOptions { HasText = "follower" }), isNested: true);
+        await dashboard.RunCommandAsync(
+            cutOff, "Heal", effect: dashboard.Link(cutOff).Filter(new LocatorFilterOptions { HasText = "follower" }), isNested: true);
 
         await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
     }

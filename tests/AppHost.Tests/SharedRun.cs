@@ -9,7 +9,8 @@ public sealed class SharedRun : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        AppHost = await AppHostProcess.StartAsync("--RaftNode=true", "--Topologies:Defaults:Runtime=Process", $"--Topologies:Defaults:Password={Password}");
+        AppHost = await AppHostProcess.StartAsync(
+            "--RaftNode=true", "--Topologies:Defaults:Runtime=Process", $"--Topologies:Defaults:Password={Password}");
         Browser = await Browser.StartAsync();
     }
 

@@ -57,7 +57,8 @@ public sealed class ShutdownTests
 
         foreach (var (id, command) in run.GetRunningProcesses())
         {
-            if (command.Contains("dcp start-apiserver", StringComparison.Ordinal) || command.Contains("dcp run-controllers", StringComparison.Ordinal))
+            if (command.Contains("dcp start-apiserver", StringComparison.Ordinal)
+                || command.Contains("dcp run-controllers", StringComparison.Ordinal))
             {
                 Signals.Send(id, Signals.Kill);
             }
@@ -104,7 +105,8 @@ public sealed class ShutdownTests
 
     /// <summary>Returns the temporary directories that currently exist for any AppHost or orchestrator.</summary>
     internal static HashSet<string> GetTempDirectories() =>
-        [.. Directory.EnumerateDirectories(Path.GetTempPath(), "redis-topologies-*-*"), .. Directory.EnumerateDirectories(Path.GetTempPath(), "aspire-dcp-*")];
+        [.. Directory.EnumerateDirectories(
+            Path.GetTempPath(), "redis-topologies-*-*"), .. Directory.EnumerateDirectories(Path.GetTempPath(), "aspire-dcp-*")];
 
     private static TcpListener Listen()
     {

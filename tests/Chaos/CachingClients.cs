@@ -46,7 +46,8 @@ internal sealed class CachingClients : IAsyncDisposable
     }
 
     public Task RunAsync(int seed, CancellationToken stopToken) => Task.WhenAll(
-        [HangAsync(new Random(seed), stopToken), .. _clients.Select((client, index) => UseAsync(client, new Random(seed + index), stopToken))]);
+        [HangAsync(new Random(seed), stopToken), .. _clients.Select((client, index) =>
+            UseAsync(client, new Random(seed + index), stopToken))]);
 
     /// <summary>Compares the final counter values with the acknowledged increments after the group has recovered.</summary>
     /// <returns>A summary of the run's statistics.</returns>

@@ -102,7 +102,8 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
 
             HandleError(error, operation);
         }
-        catch (Exception exception) when (exception is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception exception)
+            when (exception is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
         {
             // The operation may or may not have been applied.
             Disconnect();

@@ -206,7 +206,8 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         foreach (var server in Alive())
         {
             var info = await SendAsync(server, "RAFT.INFO");
-            if (info.Split("\r\n").FirstOrDefault(line => line.StartsWith("raft_node_id:", StringComparison.Ordinal)) is { } line && line != "raft_node_id:0")
+            if (info.Split("\r\n").FirstOrDefault(line => line.StartsWith("raft_node_id:", StringComparison.Ordinal)) is { } line
+                && line != "raft_node_id:0")
             {
                 ids.Add(server, line["raft_node_id:".Length..]);
             }

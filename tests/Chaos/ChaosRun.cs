@@ -39,7 +39,8 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
     {
         // For odd seeds, followers forward requests to the leader.
         await using var group = await RaftGroupServers.FormAsync(
-            nodes, "--raft.log-max-file-size", "1mb", "--busy-wait-microseconds", "0", "--raft.follower-proxy", seed % 2 == 0 ? "no" : "yes");
+            nodes, "--raft.log-max-file-size", "1mb", "--busy-wait-microseconds", "0", "--raft.follower-proxy",
+            seed % 2 == 0 ? "no" : "yes");
         foreach (var request in LuaWrappers.Loads)
         {
             // Retry, because the leader can change at any time on a heavily loaded machine.
@@ -48,7 +49,8 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
 
         var history = new SharedHistory(new Random(seed));
         using var stop = new CancellationTokenSource();
-        var clients = Enumerable.Range(1, Clients).Select(number => new ChaosClient(group, history, number, new Random(seed + number))).ToArray();
+        var clients = Enumerable.Range(1, Clients).Select(number => new ChaosClient(group, history, number, new Random(seed + number)))
+            .ToArray();
         await using var caching = new CachingClients(group, Log);
         Task[] running = [.. clients.Select(client => client.RunAsync(stop.Token)), caching.RunAsync(seed, stop.Token)];
         var nemesis = new ChaosNemesis(group, new Random(seed), Log);
@@ -102,7 +104,8 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         DurabilityChecker.Check(operations);
         return
         [
-            .. from keys in operations.Where(operation => operation.Keys.Length > 0).GroupBy(operation => operation.Keys, StringComparer.Ordinal)
+            .. from keys in operations.Where(operation => operation.Keys.Length > 0)
+            .GroupBy(operation => operation.Keys, StringComparer.Ordinal)
                where !Linearizability.TryCheck(keys.Key, [.. keys])
                select keys.Key,
         ];

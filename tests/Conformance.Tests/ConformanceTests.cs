@@ -17,7 +17,9 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
     public async Task Redis_replies_match_the_case_file(string file)
     {
         var cases = CaseFile.Read(GetPath(file));
-        await using var newer = NewerServer.Of(GetPath(file)) is { } server ? await server.StartAsync(ServersUnderTest.Notifications) : null;
+        await using var newer = NewerServer.Of(GetPath(file)) is { } server
+            ? await server.StartAsync(ServersUnderTest.Notifications)
+            : null;
         var reference = newer?.Endpoint ?? servers.Redis;
         if (CaseFolder.IsRecording(file))
         {

@@ -37,15 +37,19 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
     [InlineData("local")]
     public async Task DEBUG_and_protected_configs_are_allowed_or_rejected_as_in_Redis(string access)
     {
-        await using var redis = await RedisProcess.StartAsync($"enable-debug-command {access}", $"enable-protected-configs {access}", "requirepass secret");
-        await using var raftNode = await RaftNodeProcess.StartAsync("--enable-debug-command", access, "--enable-protected-configs", access, "--requirepass", "secret");
+        await using var redis = await RedisProcess.StartAsync(
+            $"enable-debug-command {access}", $"enable-protected-configs {access}", "requirepass secret");
+        await using var raftNode = await RaftNodeProcess.StartAsync(
+            "--enable-debug-command", access, "--enable-protected-configs", access, "--requirepass", "secret");
         string[] requests =
         [
             "DEBUG", "DEBUG SLEEP 0", "AUTH secret", "DEBUG SLEEP 0", "MULTI", "DEBUG SLEEP 0", "EXEC", "CONFIG GET enable-debug-command",
             "CONFIG SET dbfilename other.rdb timeout 5", "CONFIG GET dbfilename", "CONFIG GET timeout", "CONFIG SET dir /",
         ];
 
-        Assert.Equal(await ExecuteAllAsync(redis.Endpoint, RespVersion.Resp2, requests), await ExecuteAllAsync(raftNode.Endpoint, RespVersion.Resp2, requests));
+        Assert.Equal(
+            await ExecuteAllAsync(redis.Endpoint, RespVersion.Resp2, requests),
+            await ExecuteAllAsync(raftNode.Endpoint, RespVersion.Resp2, requests));
     }
 
     [Fact]
@@ -65,7 +69,8 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
     public async Task DEBUG_CHANGE_REPL_ID_changes_the_replication_ID()
     {
         const string Name = "master_replid:";
-        var replies = await ExecuteAllAsync(servers.RaftNode, RespVersion.Resp2, "INFO replication", "DEBUG CHANGE-REPL-ID", "INFO replication");
+        var replies = await ExecuteAllAsync(
+            servers.RaftNode, RespVersion.Resp2, "INFO replication", "DEBUG CHANGE-REPL-ID", "INFO replication");
 
         Assert.NotEqual(GetReplicationId(replies[0]), GetReplicationId(replies[2]));
 
@@ -77,7 +82,8 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
         var replies = await ExecuteAllAsync(
             endpoint,
             RespVersion.Resp2,
-            "FLUSHALL", setting, request, "DEBUG OBJECT k", "CONFIG SET list-max-listpack-size -2 hash-max-listpack-entries 512 zset-max-listpack-entries 128");
+            "FLUSHALL", setting, request, "DEBUG OBJECT k",
+            "CONFIG SET list-max-listpack-size -2 hash-max-listpack-entries 512 zset-max-listpack-entries 128");
         return Varying().Replace(replies[3], "");
     }
 
@@ -93,7 +99,8 @@ public sealed partial class DebugTests(ServersUnderTest servers) : IClassFixture
         var replies = new List<string>();
         foreach (var request in requests)
         {
-            replies.Add(Notation.Format(await connection.ExecuteAsync(request.Length == 0 ? [] : Encoding.ASCII.GetBytes(request + "\r\n"))));
+            replies.Add(
+                Notation.Format(await connection.ExecuteAsync(request.Length == 0 ? [] : Encoding.ASCII.GetBytes(request + "\r\n"))));
         }
 
         return replies;

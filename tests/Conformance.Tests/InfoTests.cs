@@ -9,8 +9,10 @@ public sealed class InfoTests(ServersUnderTest servers) : IClassFixture<ServersU
     /// <summary>The <c>INFO</c> fields that describe redis-server internals and don't apply to RaftNode.</summary>
     private static readonly string[] RedisOnlyFields =
     [
-        "allocator_active", "allocator_allocated", "allocator_frag_bytes", "allocator_frag_ratio", "allocator_resident", "allocator_rss_bytes", "allocator_rss_ratio",
-        "atomicvar_api", "dump_payload_sanitizations", "gcc_version", "monotonic_clock", "redis_build_id", "reply_buffer_expands", "reply_buffer_shrinks",
+        "allocator_active", "allocator_allocated", "allocator_frag_bytes", "allocator_frag_ratio", "allocator_resident",
+        "allocator_rss_bytes", "allocator_rss_ratio",
+        "atomicvar_api", "dump_payload_sanitizations", "gcc_version", "monotonic_clock", "redis_build_id", "reply_buffer_expands",
+        "reply_buffer_shrinks",
         "rss_overhead_bytes", "rss_overhead_ratio", "used_cpu_sys_main_thread", "used_cpu_user_main_thread",
     ];
 

@@ -43,7 +43,8 @@ internal sealed class LogText(string folder)
     /// <summary>Formats a command argument. A timestamp is shown relative to the request time, such as <c>{+100s}</c>.</summary>
     private static string Format(string word, long sentAt)
     {
-        if (word.Length == 13 && long.TryParse(word, CultureInfo.InvariantCulture, out var time) && Math.Abs(time - sentAt) < MaxDistanceMilliseconds)
+        if (word.Length == 13 && long.TryParse(word, CultureInfo.InvariantCulture, out var time)
+            && Math.Abs(time - sentAt) < MaxDistanceMilliseconds)
         {
             return $"{{{Math.Floor(((time - sentAt) / 1000.0) + ClockAge):+0;-0;+0}s}}";
         }

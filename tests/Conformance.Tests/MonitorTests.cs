@@ -12,15 +12,18 @@ public sealed partial class MonitorTests(ServersUnderTest servers) : IClassFixtu
 
     private static readonly string[] Requests =
     [
-        "SET k \"a\\\"b\\\\c\"", "GET k", "SET \"\\x00\\xff\\n\\r\\t\\a\\b~\" 1", "SELECT 3", "GET k", "SELECT 0", "get", "NOSUCH", "CONFIG GET timeout", "SLOWLOG LEN",
+        "SET k \"a\\\"b\\\\c\"", "GET k", "SET \"\\x00\\xff\\n\\r\\t\\a\\b~\" 1", "SELECT 3", "GET k", "SELECT 0", "get", "NOSUCH",
+        "CONFIG GET timeout", "SLOWLOG LEN",
         "AUTH secret", "AUTH user secret", "HELLO 2 AUTH default secret SETNAME n", "CLIENT GETNAME", "CONFIG SET requirepass \"\"",
         "MIGRATE 127.0.0.1 0 nokey 0 1 AUTH secret", "MIGRATE 127.0.0.1 0 \"\" 0 1 COPY AUTH2 user secret KEYS nokey",
         "MULTI", "SET k 1", "INCR k", "EXEC", "MULTI", "NOSUCH", "EXEC", "MULTI", "GET k", "DISCARD", "MULTI", "EXEC x", "EXEC", "EXEC",
-        "BLPOP nokey 0.01", "RPUSH list a", "BLPOP list 0", "PUBLISH c m", "WATCH k", "UNWATCH", "PING", "PING message", "CLIENT LIST", "INFO server", "RESET", Last,
+        "BLPOP nokey 0.01", "RPUSH list a", "BLPOP list 0", "PUBLISH c m", "WATCH k", "UNWATCH", "PING", "PING message", "CLIENT LIST",
+        "INFO server", "RESET", Last,
     ];
 
     [Fact]
-    public async Task MONITOR_output_matches_Redis() => Assert.Equal(await CaptureAsync(servers.Redis), await CaptureAsync(servers.RaftNode));
+    public async Task MONITOR_output_matches_Redis() =>
+        Assert.Equal(await CaptureAsync(servers.Redis), await CaptureAsync(servers.RaftNode));
 
     private static async Task<IReadOnlyList<string>> CaptureAsync(RedisEndpoint endpoint)
     {

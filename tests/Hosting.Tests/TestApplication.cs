@@ -87,7 +87,8 @@ internal sealed class TestApplication : IAsyncDisposable
     /// <summary>Waits until a resource property matches a predicate, and returns the property's value.</summary>
     public async Task<string> WaitForPropertyAsync(string resource, string property, Func<string?, bool> predicate)
     {
-        var snapshot = await WaitForAsync(resource, snapshot => predicate(GetProperty(snapshot, property)), $"the expected value of {property}");
+        var snapshot = await WaitForAsync(
+            resource, snapshot => predicate(GetProperty(snapshot, property)), $"the expected value of {property}");
         return GetProperty(snapshot, property)!;
     }
 
@@ -96,7 +97,9 @@ internal sealed class TestApplication : IAsyncDisposable
 
     /// <summary>Waits until a resource's snapshot matches a predicate, and returns that snapshot.</summary>
     public async Task<CustomResourceSnapshot> WaitForAsync(
-        string resource, Func<CustomResourceSnapshot, bool> predicate, [CallerArgumentExpression(nameof(predicate))] string description = "")
+        string resource,
+        Func<CustomResourceSnapshot, bool> predicate,
+        [CallerArgumentExpression(nameof(predicate))] string description = "")
     {
         var wait = Notifications.WaitForResourceAsync(resource, update => predicate(update.Snapshot), Deadline);
         await WaitWithReportAsync($"{resource}: {description}", wait);
@@ -105,7 +108,8 @@ internal sealed class TestApplication : IAsyncDisposable
 
     public Task WaitForRoleAsync(string node, string role) => WaitForPropertyAsync(node, NodeStatus.RoleProperty, value => value == role);
 
-    public Task<string?> PropertyAsync(string resource, string property) => SnapshotAsync(resource, snapshot => GetProperty(snapshot, property));
+    public Task<string?> PropertyAsync(string resource, string property) =>
+        SnapshotAsync(resource, snapshot => GetProperty(snapshot, property));
 
     public Task<string?> StateAsync(string resource) => SnapshotAsync(resource, snapshot => snapshot.State?.Text);
 

@@ -14,5 +14,7 @@ app.MapPost("/orders", async (IRedisConnection redis) =>
 
 // This endpoint always fails and reports how many requests it has received, so that tests can detect automatic retries.
 var attempts = 0;
-app.MapPost("/attempts", () => TypedResults.Problem($"attempt {Interlocked.Increment(ref attempts)}", statusCode: StatusCodes.Status503ServiceUnavailable));
+app.MapPost(
+    "/attempts",
+    () => TypedResults.Problem($"attempt {Interlocked.Increment(ref attempts)}", statusCode: StatusCodes.Status503ServiceUnavailable));
 await app.RunAsync();

@@ -36,7 +36,8 @@ public sealed class LinearizabilityTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Thousands_of_lock_operations_are_checked_within_the_step_limit(int seed) => Assert.True(Linearizability.TryCheck("x0", LockHistory(new Random(seed), operations: 4000)));
+    public void Thousands_of_lock_operations_are_checked_within_the_step_limit(int seed) =>
+        Assert.True(Linearizability.TryCheck("x0", LockHistory(new Random(seed), operations: 4000)));
 
     [Theory]
     [InlineData(1)]
@@ -67,7 +68,8 @@ public sealed class LinearizabilityTests
 
     [Fact]
     public void A_stale_read_is_detected() =>
-        Assert.Throws<ViolationException>(() => Linearizability.TryCheck("s0", [Completed("+OK", "SET", "s0", "a"), Completed("+OK", "SET", "s0", "b"), Completed("$a", "GET", "s0")]));
+        Assert.Throws<ViolationException>(() => Linearizability.TryCheck(
+            "s0", [Completed("+OK", "SET", "s0", "a"), Completed("+OK", "SET", "s0", "b"), Completed("$a", "GET", "s0")]));
 
     /// <summary>Generates a linearizable history in which clients acquire, read and release a lock that can expire.</summary>
     private static List<Operation> LockHistory(Random random, int operations)
@@ -121,5 +123,6 @@ public sealed class LinearizabilityTests
 
     private Operation Pending(params string[] command) => new(1, command[1], [command]) { InvokedAt = _events++ };
 
-    private Operation Completed(string result, params string[] command) => new(1, command[1], [command]) { InvokedAt = _events++, CompletedAt = _events++, Result = result };
+    private Operation Completed(string result, params string[] command) =>
+        new(1, command[1], [command]) { InvokedAt = _events++, CompletedAt = _events++, Result = result };
 }

@@ -53,7 +53,8 @@ internal sealed class SimulationCommand(string[] arguments)
 
     private int RunOne(int seed)
     {
-        var run = new SimulationRun(new SimulationSettings(seed) { Mutant = MakeMutant(), Trace = arguments.Contains("--trace") ? Console.Out : null });
+        var run = new SimulationRun(
+            new SimulationSettings(seed) { Mutant = MakeMutant(), Trace = arguments.Contains("--trace") ? Console.Out : null });
         try
         {
             run.Run();
@@ -88,7 +89,8 @@ internal sealed class SimulationCommand(string[] arguments)
             Console.WriteLine($"{mutant.Name.PadRight(width)}  {(seed is null ? "  -" : $"{seed,3}")}  {error}");
             return seed is not null;
         });
-        Console.WriteLine($"To reproduce, use the mutant's seed in: {FormatCommand(0, "NAME")}\n{found} passed, {chosen.Count - found} failed");
+        Console.WriteLine(
+            $"To reproduce, use the mutant's seed in: {FormatCommand(0, "NAME")}\n{found} passed, {chosen.Count - found} failed");
         return found > 0 && found == chosen.Count ? 0 : 1;
     }
 
@@ -132,5 +134,6 @@ internal sealed class SimulationCommand(string[] arguments)
 
     private int? GetIntOption(string option) => GetOption(option) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
 
-    private string? GetOption(string option) => Array.IndexOf(arguments, option) is >= 0 and var at && at + 1 < arguments.Length ? arguments[at + 1] : null;
+    private string? GetOption(string option) =>
+        Array.IndexOf(arguments, option) is >= 0 and var at && at + 1 < arguments.Length ? arguments[at + 1] : null;
 }

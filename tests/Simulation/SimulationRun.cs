@@ -45,7 +45,9 @@ internal sealed class SimulationRun(SimulationSettings settings)
         }
         catch (ViolationException error)
         {
-            throw new ViolationException(error.Message.Split(':')[0], $"{error.Message[(error.Message.IndexOf(':', StringComparison.Ordinal) + 2)..]}\n{_simulator}");
+            throw new ViolationException(
+                error.Message.Split(':')[0],
+                $"{error.Message[(error.Message.IndexOf(':', StringComparison.Ordinal) + 2)..]}\n{_simulator}");
         }
         catch (Exception error)
         {
@@ -111,7 +113,8 @@ internal sealed class SimulationRun(SimulationSettings settings)
     private void CheckHistory()
     {
         DurabilityChecker.Check(_simulator.History.Operations);
-        foreach (var keys in _simulator.History.Operations.Where(operation => operation.Keys.Length > 0).GroupBy(operation => operation.Keys, StringComparer.Ordinal))
+        foreach (var keys in _simulator.History.Operations.Where(operation => operation.Keys.Length > 0)
+            .GroupBy(operation => operation.Keys, StringComparer.Ordinal))
         {
             Undecided += Linearizability.TryCheck(keys.Key, [.. keys]) ? 0 : 1;
         }

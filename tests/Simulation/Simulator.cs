@@ -81,7 +81,8 @@ internal sealed class Simulator
     public SimulatedNode? Leader => FindLeader(Nodes);
 
     /// <summary>Gets the group's membership as seen by the most recent leader.</summary>
-    public MemberSet Members => Nodes.Select(node => node.Core).OfType<RaftCore>().MaxBy(core => (core.Role == RaftRole.Leader, core.Term, core.Commit))?.Members ?? MemberSet.Empty;
+    public MemberSet Members => Nodes.Select(node => node.Core).OfType<RaftCore>()
+        .MaxBy(core => (core.Role == RaftRole.Leader, core.Term, core.Commit))?.Members ?? MemberSet.Empty;
 
     /// <summary>Gets a value indicating whether every running node in the group has applied the leader's entire log.</summary>
     public bool AreAllCaughtUp => Leader?.Core is { } leader && leader.Commit == leader.Last.Index && Nodes
@@ -138,11 +139,13 @@ internal sealed class Simulator
         var until = Scheduler.Now + ProgressTimeout;
         while (!condition())
         {
-            ViolationException.Require(Scheduler.Step(until), "I7", $"timed out after {ProgressTimeout.TotalSeconds} s waiting for {description}");
+            ViolationException.Require(
+                Scheduler.Step(until), "I7", $"timed out after {ProgressTimeout.TotalSeconds} s waiting for {description}");
         }
     }
 
-    private static SimulatedNode? FindLeader(IEnumerable<SimulatedNode> nodes) => nodes.Where(node => node.IsLeader).MaxBy(node => node.Core!.Term);
+    private static SimulatedNode? FindLeader(IEnumerable<SimulatedNode> nodes) =>
+        nodes.Where(node => node.IsLeader).MaxBy(node => node.Core!.Term);
 
     public override string ToString() => string.Join('\n', Nodes.Where(node => node.Id != 0 || node.IsUp));
 }

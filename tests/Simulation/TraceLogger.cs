@@ -11,6 +11,7 @@ internal sealed class TraceLogger(Simulator simulator, SimulatedNode node) : ILo
 
     public bool IsEnabled(LogLevel logLevel) => true;
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         simulator.Trace($"{node.Name} logs: {formatter(state, exception)}");
 }

@@ -35,7 +35,11 @@ public sealed class ClusterServers : ServerGroup
 
     /// <summary>Starts the servers that will become the cluster's masters and replicas.</summary>
     public static async Task<ClusterServers> StartAsync(
-        int masters = 3, int replicasPerMaster = 1, string? password = null, Certificates? certificates = null, params string[] configLines) => new()
+        int masters = 3,
+        int replicasPerMaster = 1,
+        string? password = null,
+        Certificates? certificates = null,
+        params string[] configLines) => new()
     {
         DataNodes = await StartAsync(
             masters * (1 + replicasPerMaster),

@@ -62,7 +62,8 @@ public sealed class Forwarder : IAsyncDisposable
             {
                 await server.ConnectAsync(Target.Host, Target.Port, _stopping.Token);
                 await Task.WhenAny(
-                    client.GetStream().CopyToAsync(server.GetStream(), _stopping.Token), server.GetStream().CopyToAsync(client.GetStream(), _stopping.Token));
+                    client.GetStream().CopyToAsync(server.GetStream(), _stopping.Token),
+                    server.GetStream().CopyToAsync(client.GetStream(), _stopping.Token));
             }
             catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
             {

@@ -16,9 +16,11 @@ public sealed class MasterReplicaServers : ServerGroup
     };
 
     /// <summary>Starts the servers that will become the master and its replicas.</summary>
-    public static async Task<MasterReplicaServers> StartAsync(int replicas = 2, string? password = null, Certificates? certificates = null, params string[] configLines) => new()
+    public static async Task<MasterReplicaServers> StartAsync(
+        int replicas = 2, string? password = null, Certificates? certificates = null, params string[] configLines) => new()
     {
-        DataNodes = await StartAsync(1 + replicas, new RedisProcessOptions { Password = password, Certificates = certificates, ConfigLines = configLines }),
+        DataNodes = await StartAsync(
+            1 + replicas, new RedisProcessOptions { Password = password, Certificates = certificates, ConfigLines = configLines }),
         Password = password,
         Certificates = certificates,
     };

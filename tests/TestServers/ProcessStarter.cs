@@ -18,7 +18,8 @@ internal static class ProcessStarter
 
     /// <summary>Starts a process and discards its output.</summary>
     /// <exception cref="InvalidOperationException">The process couldn't be started.</exception>
-    public static Task<Process> StartAsync(string program, params IEnumerable<string> arguments) => StartAsync(program, _ => { }, arguments);
+    public static Task<Process> StartAsync(string program, params IEnumerable<string> arguments) =>
+        StartAsync(program, _ => { }, arguments);
 
     /// <summary>Starts a process with additional environment variables and passes each line of its standard error to a callback.</summary>
     /// <inheritdoc cref="StartAsync(string, IEnumerable{string})" path="/exception"/>

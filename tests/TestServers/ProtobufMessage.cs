@@ -39,7 +39,8 @@ internal sealed class ProtobufMessage
         return message;
     }
 
-    public IEnumerable<ProtobufMessage> Messages(int number) => _fields.Where(field => field.Number == number).Select(field => Read(field.Bytes));
+    public IEnumerable<ProtobufMessage> Messages(int number) =>
+        _fields.Where(field => field.Number == number).Select(field => Read(field.Bytes));
 
     public string Text(int number) => Encoding.UTF8.GetString(Bytes(number).Span);
 

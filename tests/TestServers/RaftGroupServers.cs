@@ -25,7 +25,9 @@ public sealed class RaftGroupServers : IAsyncDisposable
     public IReadOnlyList<RaftNodeProcess> Servers => [.. _servers.Select(server => server.Process)];
 
     /// <summary>Gets the password shared by all servers, or <see langword="null"/> if there is none.</summary>
-    public string? Password => _servers is [(_, var arguments), ..] && Array.IndexOf(arguments, PasswordSetting) is >= 0 and var index ? arguments[index + 1] : null;
+    public string? Password => _servers is [(_, var arguments), ..] && Array.IndexOf(arguments, PasswordSetting) is >= 0 and var index
+        ? arguments[index + 1]
+        : null;
 
     /// <summary>Gets the specification that a topology administrator needs to form the Raft group.</summary>
     public TopologySpecification Specification => new()
@@ -149,19 +151,22 @@ public sealed class RaftGroupServers : IAsyncDisposable
     public static async Task<string?> InfoAsync(RaftNodeProcess server, string name)
     {
         var info = await SendAsync(server, "RAFT.INFO");
-        return info.AsString().Split("\r\n").FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..];
+        return info.AsString().Split("\r\n")
+            .FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..];
     }
 
     /// <summary>Sends a command to a server on a new connection and returns the reply.</summary>
     public static async Task<RespValue> SendAsync(RaftNodeProcess server, params string[] words)
     {
-        await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromSeconds(15) });
+        await using var connection = new NodeConnection(
+            new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromSeconds(15) });
         await connection.WaitUntilConnectedAsync();
         return await connection.SendAsync(RedisCommand.Create(words[0], [.. words.Skip(1).Select(word => (RedisArgument)word)]));
     }
 
     /// <summary>Calls <see cref="SendAsync"/> and returns the reply as text.</summary>
-    public static async Task<string> SendForTextAsync(RaftNodeProcess server, params string[] words) => (await SendAsync(server, words)).ToString();
+    public static async Task<string> SendForTextAsync(RaftNodeProcess server, params string[] words) =>
+        (await SendAsync(server, words)).ToString();
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));

@@ -26,11 +26,13 @@ public sealed class SentinelServers : ServerGroup
     public static async Task<SentinelServers> StartAsync(
         int replicas = 2, int sentinels = 3, string? password = null, Certificates? certificates = null, params string[] configLines)
     {
-        var dataNodes = await StartAsync(1 + replicas, new RedisProcessOptions { Password = password, Certificates = certificates, ConfigLines = configLines });
+        var dataNodes = await StartAsync(
+            1 + replicas, new RedisProcessOptions { Password = password, Certificates = certificates, ConfigLines = configLines });
         return new()
         {
             DataNodes = dataNodes,
-            Sentinels = await StartAsync(sentinels, new RedisProcessOptions { Password = password, Certificates = certificates, IsSentinel = true }),
+            Sentinels = await StartAsync(
+                sentinels, new RedisProcessOptions { Password = password, Certificates = certificates, IsSentinel = true }),
             Password = password,
             Certificates = certificates,
         };

@@ -17,7 +17,8 @@ public sealed class TemporaryDirectory : IDisposable
     public TemporaryDirectory()
     {
         var number = Interlocked.Increment(ref count);
-        Path = Directory.CreateDirectory(System.IO.Path.Combine(System.IO.Path.GetTempPath(), $"{Prefix}{Environment.ProcessId}-{number}")).FullName;
+        Path = Directory.CreateDirectory(
+            System.IO.Path.Combine(System.IO.Path.GetTempPath(), $"{Prefix}{Environment.ProcessId}-{number}")).FullName;
     }
 
     public string Path { get; }

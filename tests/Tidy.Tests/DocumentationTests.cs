@@ -12,7 +12,8 @@ public sealed partial class DocumentationTests
     [Fact]
     public void The_tutorial_and_guides_stay_within_the_word_limit()
     {
-        var guides = Pages.Where(page => page.StartsWith("docs/", StringComparison.Ordinal) && page.Split('/')[1] is not ("reference" or "design"));
+        var guides = Pages.Where(page =>
+            page.StartsWith("docs/", StringComparison.Ordinal) && page.Split('/')[1] is not ("reference" or "design"));
         var words = guides.Sum(page => Repository.Read(page).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length);
 
         Assert.InRange(words, 1, MaxGuideWords);
@@ -27,7 +28,7 @@ public sealed partial class DocumentationTests
             where !Exists(link.File, link.Anchor)
             select $"{page}: {link.File}#{link.Anchor}";
 
-        Assert.Equal("", string.Join('\n', broken));
+        Assert.False(broken.Any(), $"These links are broken:\n{string.Join('\n', broken)}");
     }
 
     [Fact]
@@ -55,7 +56,8 @@ public sealed partial class DocumentationTests
 
     private static string ReadProse(string page) => CodeBlock().Replace(Repository.Read(page), "");
 
-    [GeneratedRegex(@"\]\((?!https?:)(?<path>[^)#\s]*)(#(?<anchor>[^)]+))?\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    [GeneratedRegex(
+        @"\]\((?!https?:)(?<path>[^)#\s]*)(#(?<anchor>[^)]+))?\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Link();
 
     [GeneratedRegex(@"(?m)^#+ (?<text>.+)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]

@@ -78,7 +78,7 @@ public sealed class LayeringTests
             "backups must treat entries and snapshots as opaque data"),
         ("RaftNode/Engine/Raft/Host/", ["RaftNode.Server", "RaftNode.Store"],
             "the Raft host must treat entries and snapshots as opaque data"),
-        ("RaftNode/Engine/Raft/Transport/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Raft.Core.RaftMember", "RaftNode.Raft.Wal"],
+        ("RaftNode/Engine/Raft/Transport/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Raft.Core.RaftCore", "RaftNode.Raft.Wal"],
             "the transport delivers messages and must leave their handling to higher layers"),
         ("RaftNode/Engine/Raft/Transport/Framing/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network", "RaftNode.Raft.Core"],
             "framing must not depend on the source of the bytes or on the message types"),
@@ -105,7 +105,8 @@ public sealed class LayeringTests
     }
 
     [Fact]
-    public void Every_directory_rule_applies_to_at_least_one_file() => Assert.All(FolderRules, rule => Assert.NotEmpty(Repository.CSharp(rule.Folder)));
+    public void Every_directory_rule_applies_to_at_least_one_file() =>
+        Assert.All(FolderRules, rule => Assert.NotEmpty(Repository.CSharp(rule.Folder)));
 
     [Fact]
     public void A_directory_uses_only_the_dependencies_allowed_for_its_layer()
@@ -115,7 +116,8 @@ public sealed class LayeringTests
             from file in Repository.CSharp(rule.Folder)
             let code = Repository.ReadCode(file)
             from word in rule.Forbidden
-            where Regex.IsMatch(code, $@"(?<![\w.]){Regex.Escape(word)}(?!\w)|\b{Regex.Escape(word)}\.", RegexOptions.None, TimeSpan.FromSeconds(5))
+            where Regex.IsMatch(
+                code, $@"(?<![\w.]){Regex.Escape(word)}(?!\w)|\b{Regex.Escape(word)}\.", RegexOptions.None, TimeSpan.FromSeconds(5))
             select $"{file} must not use {word} because {rule.Reason}";
 
         Assert.Empty(violations);
@@ -144,7 +146,8 @@ public sealed class LayeringTests
     }
 
     /// <summary>
-    /// Types in a parent namespace need no using directive, so <see cref="DependencyCycleTests"/> can't detect a cycle that goes through them.
+    /// Types in a parent namespace need no using directive, so <see cref="DependencyCycleTests"/> can't detect a cycle that goes through
+    /// them.
     /// </summary>
     [Fact]
     public void No_server_subdirectory_references_a_type_in_the_server_root()
@@ -159,7 +162,8 @@ public sealed class LayeringTests
     [Fact]
     public void No_source_file_uses_conditional_compilation()
     {
-        var violations = Repository.CSharp().Where(file => Repository.Lines(file).Any(line => line.StartsWith("#if", StringComparison.Ordinal)));
+        var violations = Repository.CSharp()
+            .Where(file => Repository.Lines(file).Any(line => line.StartsWith("#if", StringComparison.Ordinal)));
 
         Assert.Empty(violations);
     }

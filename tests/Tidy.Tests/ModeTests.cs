@@ -42,14 +42,16 @@ public sealed partial class ModeTests
     [Fact]
     public void A_mode_is_referenced_only_by_the_mode_table()
     {
-        var modes = Repository.CSharp(ModeFolders).Select(Path.GetDirectoryName).Distinct().Where(folder => $"{folder}/" != ModeFolders).ToList();
+        var modes = Repository.CSharp(ModeFolders).Select(Path.GetDirectoryName).Distinct().Where(folder => $"{folder}/" != ModeFolders)
+            .ToList();
         var violations =
             from file in Repository.CSharp("RedisLib/")
             where file != ModeTable
             let code = Repository.ReadCode(file)
             from mode in modes
             where !file.StartsWith($"{mode}/", StringComparison.Ordinal)
-            where code.Contains(mode!.Replace('/', '.'), StringComparison.Ordinal) || code.Contains($"RedisMode.{Path.GetFileName(mode)}", StringComparison.Ordinal)
+            where code.Contains(mode!.Replace('/', '.'), StringComparison.Ordinal)
+                || code.Contains($"RedisMode.{Path.GetFileName(mode)}", StringComparison.Ordinal)
             select $"{file} must not reference {mode}";
 
         Assert.NotEmpty(modes);

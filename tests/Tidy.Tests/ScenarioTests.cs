@@ -18,7 +18,8 @@ public sealed partial class ScenarioTests
             .Select(line => Row().Match(line).Groups["id"].Value)
             .Where(id => id.Length > 0);
 
-        Assert.Equal(Families.SelectMany(family => Enumerable.Range(1, family.Count), (family, number) => $"{family.Family}{number}"), shown);
+        Assert.Equal(
+            Families.SelectMany(family => Enumerable.Range(1, family.Count), (family, number) => $"{family.Family}{number}"), shown);
     }
 
     [Fact]
@@ -34,7 +35,8 @@ public sealed partial class ScenarioTests
 
     private static bool IsDeclared(string type, string member) => Repository.CSharp("tests/")
         .Where(file => file.EndsWith($"/{type}.cs", StringComparison.Ordinal))
-        .Any(file => Regex.IsMatch(Repository.Read(file), $@"^ +(public|private|internal) [^=(]*\b{member}\b", RegexOptions.Multiline, TimeSpan.FromSeconds(5)));
+        .Any(file => Regex.IsMatch(
+            Repository.Read(file), $@"^ +(public|private|internal) [^=(]*\b{member}\b", RegexOptions.Multiline, TimeSpan.FromSeconds(5)));
 
     [GeneratedRegex(@"^\| (?<id>[JEKBF]\d+) \|", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Row();

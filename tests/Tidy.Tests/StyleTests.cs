@@ -37,7 +37,8 @@ public sealed partial class StyleTests
     {
         // Delays are allowed in Eventually, which polls a condition until a timeout, and in Chaos, which waits between injected faults.
         var violations = Repository.CSharp("tests/")
-            .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal) && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal) && !file.StartsWith("tests/Chaos/", StringComparison.Ordinal))
+            .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal) && !file.StartsWith(
+                "tests/Tidy.Tests/", StringComparison.Ordinal) && !file.StartsWith("tests/Chaos/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
 
         Assert.Empty(violations);
@@ -46,16 +47,19 @@ public sealed partial class StyleTests
     [Fact]
     public void Every_test_project_of_the_solution_is_run_by_the_test_command()
     {
-        var projects = Repository.Files.Where(file => file.StartsWith("tests/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal));
+        var projects = Repository.Files.Where(file =>
+            file.StartsWith("tests/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal));
         var command = Repository.Read("test");
         var solution = Repository.Read("aspire.sln").Replace('\\', '/');
 
         // A project with special package dependencies can be left out of the solution if the test script runs a check script for it.
         Assert.All(projects, project => Assert.True(
-            solution.Contains(project, StringComparison.Ordinal) || command.Contains($"tests/{project.Split('/')[1]}/check-{project.Split('/')[1]}.sh", StringComparison.Ordinal), project));
+            solution.Contains(project, StringComparison.Ordinal)
+                || command.Contains($"tests/{project.Split('/')[1]}/check-{project.Split('/')[1]}.sh", StringComparison.Ordinal), project));
     }
 
-    [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX)\b|NotImplementedException|Skip\s*=\s*""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    [GeneratedRegex(
+        @"\b(TODO|FIXME|HACK|XXX)\b|NotImplementedException|Skip\s*=\s*""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Leftover();
 
     [GeneratedRegex(@"Thread\.Sleep|Task\.Delay", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]

@@ -12,7 +12,8 @@ public sealed partial class TestKitTests
         var examples = Example().Matches(Repository.Read("Testing/README.md")).Select(match => match.Groups["code"].Value).ToList();
 
         Assert.NotEmpty(examples);
-        Assert.All(examples, example => Assert.Contains(tests, test => test.Contains(WithoutIndentation(example), StringComparison.Ordinal)));
+        Assert.All(
+            examples, example => Assert.Contains(tests, test => test.Contains(WithoutIndentation(example), StringComparison.Ordinal)));
     }
 
     private static string WithoutIndentation(string code) => string.Join('\n', code.Split('\n').Select(line => line.Trim()));

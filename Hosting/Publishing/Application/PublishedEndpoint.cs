@@ -48,7 +48,8 @@ internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Sch
         return
         [
             .. declared.Select(
-                one => new PublishedEndpoint(one, plain.Contains(one) ? "http" : one.UriScheme, ports[one == sharedEndpoint ? http! : one]!.Value)),
+                one => new PublishedEndpoint(
+                    one, plain.Contains(one) ? "http" : one.UriScheme, ports[one == sharedEndpoint ? http! : one]!.Value)),
         ];
     }
 

@@ -95,7 +95,8 @@ internal sealed class ServiceReader(IServiceProvider services, PublicationLog lo
                 .. build.BuildArguments.Keys.Select(name => $"--build-arg {name}"),
                 .. build.BuildSecrets.Keys.Select(name => $"--secret id={name}"),
             ];
-            log.WarnIgnored(resource.Name, "WithDockerfile", $"Build {GetImage(resource)} with {string.Join(", ", inputs.OfType<string>())}.");
+            log.WarnIgnored(
+                resource.Name, "WithDockerfile", $"Build {GetImage(resource)} with {string.Join(", ", inputs.OfType<string>())}.");
         }
     }
 

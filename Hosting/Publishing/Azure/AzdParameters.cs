@@ -17,7 +17,8 @@ internal static partial class AzdParameters
     /// Returns the environment variable that azd reads a parameter from, such as <c>AZURE_MY_CACHE_CONNECTIONSTRING</c> for
     /// <c>myCache-connectionstring</c>.
     /// </summary>
-    public static string GetVariableName(string parameter) => $"AZURE_{WordBoundary().Replace(parameter, "_").Replace('-', '_').ToUpperInvariant()}";
+    public static string GetVariableName(string parameter) =>
+        $"AZURE_{WordBoundary().Replace(parameter, "_").Replace('-', '_').ToUpperInvariant()}";
 
     /// <summary>
     /// Returns the path of an azd environment file that sets the parameter, or null if there is none. The value isn't returned because azd

@@ -28,7 +28,8 @@ internal sealed class BicepValues(BicepParameters parameters)
     /// <summary>Returns the Bicep properties that set the value of a container app secret.</summary>
     /// <param name="value">The secret's value.</param>
     /// <param name="identity">The Bicep expression for the identity that reads from Key Vault.</param>
-    public string WriteSecret(PublishedValue value, string identity) => value.Parts is [var only] && GetVaultReference(only) is { } reference
+    public string WriteSecret(PublishedValue value, string identity) => value.Parts is [var only]
+        && GetVaultReference(only) is { } reference
         ? $"keyVaultUrl: {parameters.Declare(reference)}, identity: {identity}"
         : $"value: {Write(value)}";
 

@@ -39,7 +39,8 @@ internal static class NodeApps
         var ports = group.Ports;
         var image = GetImage(topology.Topology, isBuilt, parameters);
         var (identityLine, registryLines) = isBuilt ? WriteRegistryAccess(parameters) : (string.Empty, string.Empty);
-        var secretLines = string.Concat(secrets.Select(secret => $"  {{ name: '{GetSecretName(secret.Variable)}', value: {secret.Value} }}\n"));
+        var secretLines = string.Concat(
+            secrets.Select(secret => $"  {{ name: '{GetSecretName(secret.Variable)}', value: {secret.Value} }}\n"));
 
         // RaftNode exports telemetry to the environment's OTLP endpoint. redis-server has no OpenTelemetry support.
         var telemetryLine = topology.Topology.Settings.RaftNode == true

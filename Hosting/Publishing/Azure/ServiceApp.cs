@@ -44,7 +44,8 @@ internal static class ServiceApp
             : $"{{ name: {variable.Name}, value: {values.Write(variable.Value)} }}").ToList();
         if (!service.Environment.ContainsKey(ClientIdVariable))
         {
-            environment.Add($"{{ name: '{ClientIdVariable}', value: {parameters.Declare(AzureEnvironment.ClientId, defaultValue: "''")} }}");
+            environment.Add(
+                $"{{ name: '{ClientIdVariable}', value: {parameters.Declare(AzureEnvironment.ClientId, defaultValue: "''")} }}");
         }
 
         if (secrets.Length > 0)

@@ -65,7 +65,8 @@ internal sealed class ComposeService(PublishedApplication application, Published
 
         if (wait.ExitCode != 0)
         {
-            log.WarnIgnored(service.Name, $"The exit code in WaitForCompletion({name})", "Docker Compose treats only exit code 0 as success.");
+            log.WarnIgnored(
+                service.Name, $"The exit code in WaitForCompletion({name})", "Docker Compose treats only exit code 0 as success.");
         }
 
         if (wait.WaitType == WaitType.WaitUntilHealthy && wait.Resource.HasAnnotationOfType<HealthCheckAnnotation>())
@@ -73,6 +74,8 @@ internal sealed class ComposeService(PublishedApplication application, Published
             log.WarnIgnored(service.Name, $"The health check in WaitFor({name})", "The app waits only until that container has started.");
         }
 
-        return (PublishedName.Normalize(name), wait.WaitType == WaitType.WaitForCompletion ? "service_completed_successfully" : "service_started");
+        return (PublishedName.Normalize(name), wait.WaitType == WaitType.WaitForCompletion
+            ? "service_completed_successfully"
+            : "service_started");
     }
 }

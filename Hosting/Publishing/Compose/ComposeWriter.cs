@@ -45,7 +45,8 @@ internal static class ComposeWriter
         var services = groups.SelectMany(one => CreateNodeServices(one.Topology, one.Group))
             .Concat(application.Services.Select(
                 one => (one.HostName, (object?)new ComposeService(application, one, log).Write(ports[one.Name]))));
-        var volumes = groups.SelectMany(one => one.Group.Nodes).Concat(application.Services.SelectMany(service => service.PersistentVolumes))
+        var volumes = groups.SelectMany(one =>
+            one.Group.Nodes).Concat(application.Services.SelectMany(service => service.PersistentVolumes))
             .Distinct(StringComparer.Ordinal);
         var files = groups.ToDictionary(one => one.Group.ScriptFile, one => one.Group.Script, StringComparer.Ordinal);
         files.Add(ComposeFile, Header + Yaml.Write(Yaml.Map(
@@ -80,7 +81,8 @@ internal static class ComposeWriter
                 ("volumes", (string[])[$"{node}:/data"])))));
 
     private static IReadOnlyDictionary<string, object> CreateEnvironment(string node, TopologyDeployment topology) =>
-        Yaml.Map([(NodeGroup.NameVariable, node), .. topology.Secrets.Select(secret => (secret.Key, (object?)GetPlaceholder(secret.Value)))]);
+        Yaml.Map(
+            [(NodeGroup.NameVariable, node), .. topology.Secrets.Select(secret => (secret.Key, (object?)GetPlaceholder(secret.Value)))]);
 
     /// <summary>
     /// Returns the Compose variable reference for a parameter. The reference makes Compose fail if the value is empty, unless the

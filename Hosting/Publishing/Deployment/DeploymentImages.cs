@@ -30,7 +30,8 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
     /// </summary>
     public async Task CheckAsync(PublishedApplication application)
     {
-        if (NeedsRegistry && context.Settings.Registry is null && GetResourcesToBuild(context.Model, context.Configuration) is [var app, ..])
+        if (NeedsRegistry && context.Settings.Registry is null
+            && GetResourcesToBuild(context.Model, context.Configuration) is [var app, ..])
         {
             throw new DistributedApplicationException(
                 $"{app.Name}: Kubernetes can't pull an image that exists only locally. Set {DeploymentSettings.RegistryKey} to a "

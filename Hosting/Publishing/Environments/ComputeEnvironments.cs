@@ -49,7 +49,8 @@ internal static class ComputeEnvironments
         if (builder.Resources.FirstOrDefault(app => IsInOtherEnvironment(app, environment) && References(app, topology)) is { } externalApp)
         {
             throw new DistributedApplicationException(
-                $"{externalApp.Name} references {topology.Name}, whose nodes are reachable only inside the environment '{environment.Name}'. "
+                $"{externalApp.Name} references {topology.Name}, whose nodes are reachable only inside "
+                + $"the environment '{environment.Name}'. "
                 + $"Assign both to the same environment with WithComputeEnvironment, or {UseExistingServers}.");
         }
 

@@ -59,7 +59,8 @@ internal sealed class PublishedSecrets
     /// <summary>Returns the command-line arguments for a service, with parameters written as environment variable references.</summary>
     public static IReadOnlyList<string> GetArguments(PublishedService service) => [.. service.Arguments.Select(Write)];
 
-    private static string GetVariableName(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.GetVariableName(parameter.Name)}";
+    private static string GetVariableName(ParameterResource parameter) =>
+        $"PARAMETER_{PublishedApplication.GetVariableName(parameter.Name)}";
 
     private static string Write(PublishedValue value) => value.Write(parameter => $"$({GetVariableName(parameter)})");
 }

@@ -82,7 +82,8 @@ internal static class AnnotationTable
         var type = annotation.GetType().Name;
         return annotation is IProjectMetadata || type == "OrleansProviderTypeAnnotation" || names.Any(Applied.Contains)
             ? null
-            : names.Where(Entries.ContainsKey).Select(name => Entries[name]).FirstOrDefault(new AnnotationSupport(type, type, Targets.None, Unknown));
+            : names.Where(Entries.ContainsKey).Select(name => Entries[name])
+                .FirstOrDefault(new AnnotationSupport(type, type, Targets.None, Unknown));
     }
 
     /// <summary>

@@ -38,7 +38,8 @@ internal static class ResourceOmissions
             }
             else if (resource is ExecutableResource)
             {
-                log.WarnIgnored(resource.Name, "The executable", "To publish it, call PublishAsDockerFile() or replace it with a container.");
+                log.WarnIgnored(
+                    resource.Name, "The executable", "To publish it, call PublishAsDockerFile() or replace it with a container.");
             }
             else if (!PublishingTargets.Azure.HasFlag(log.Target))
             {

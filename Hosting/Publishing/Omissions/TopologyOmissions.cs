@@ -58,7 +58,8 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
             : "Azure Managed Redis is configured in managed-redis.bicep.";
         foreach (var (name, _) in GetSettings(topology).Where(setting => !Equals(setting.Value, _defaults[setting.Key])))
         {
-            var (method, ownServers) = Entries.GetValueOrDefault(name, ($"The setting {name}", "This package doesn't support publishing it."));
+            var (method, ownServers) = Entries.GetValueOrDefault(
+                name, ($"The setting {name}", "This package doesn't support publishing it."));
             if ((otherServers ?? ownServers) is { } advice)
             {
                 log.WarnIgnored(topology.Name, method, advice);

@@ -8,7 +8,8 @@ internal static class ParameterFile
     public static string Write(string header, IEnumerable<ParameterResource> parameters, PublicationLog log) => string.Concat(
     [
         $"# {header} Use only letters and digits in passwords, so that they work in any connection string.\n\n",
-        .. parameters.Select(one => $"{FormatComment(one.Description)}{PublishedApplication.GetVariableName(one.Name)}={FormatDefault(one, log)}\n"),
+        .. parameters.Select(one =>
+            $"{FormatComment(one.Description)}{PublishedApplication.GetVariableName(one.Name)}={FormatDefault(one, log)}\n"),
     ]);
 
     /// <summary>

@@ -35,7 +35,8 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
     /// </summary>
     public string GetMissingEntries(VariableFile published)
     {
-        var missing = string.Concat(published._entries.ExceptBy(Names, GetName, StringComparer.Ordinal).Select(entry => $"{entry.Value}\n"));
+        var missing = string.Concat(
+            published._entries.ExceptBy(Names, GetName, StringComparer.Ordinal).Select(entry => $"{entry.Value}\n"));
         var lines = missing.Length == 0 || text.Length == 0 || text.EndsWith('\n') ? missing : $"\n{missing}";
         return text.Contains("\r\n", StringComparison.Ordinal) ? lines.Replace("\n", "\r\n", StringComparison.Ordinal) : lines;
     }

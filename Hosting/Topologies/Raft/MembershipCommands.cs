@@ -63,7 +63,8 @@ internal static class MembershipCommands
             return CommandResults.Failure(error);
         }
 
-        return await controller.WaitForStateAsync(_ => IsVoting(controller.GetNodeDescription(name)), JoinTimeout, context.CancellationToken)
+        return await controller.WaitForStateAsync(
+            _ => IsVoting(controller.GetNodeDescription(name)), JoinTimeout, context.CancellationToken)
             .ConfigureAwait(false)
             ? CommandResults.Success($"{name} joined {group.Name}, which now has {membership.Members.Count} nodes")
             : CommandResults.Failure(

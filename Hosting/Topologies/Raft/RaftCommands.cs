@@ -52,7 +52,8 @@ internal static class RaftCommands
     private static async Task<ExecuteCommandResult> TakeSnapshotAsync(ExecuteCommandContext context, RedisTopologyResource group)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(group.Name);
-        var nodes = group.DataNodes.Where(node => controller.GetNodeDescription(node.Name) is { Role: not NodeRole.Unknown, Raft.Id: not 0 })
+        var nodes = group.DataNodes.Where(node =>
+            controller.GetNodeDescription(node.Name) is { Role: not NodeRole.Unknown, Raft.Id: not 0 })
             .ToArray();
         var replies = await Task.WhenAll(nodes.Select(node =>
             controller.QueryAsync(node.Name, RedisCommand.Create("RAFT.SNAPSHOT"), SnapshotTimeout, context.CancellationToken)))

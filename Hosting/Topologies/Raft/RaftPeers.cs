@@ -11,7 +11,8 @@ internal static class RaftPeers
 
     public static RedisCommand InfoCommand { get; } = RedisCommand.Create("RAFT.INFO");
 
-    public static IReadOnlyList<string> GetPeerIds(IReadOnlyDictionary<string, string> info) => [.. ParsePeers(info).Select(peer => peer["id"])];
+    public static IReadOnlyList<string> GetPeerIds(IReadOnlyDictionary<string, string> info) =>
+        [.. ParsePeers(info).Select(peer => peer["id"])];
 
     /// <summary>Returns the client addresses of the peers that the node is connected to.</summary>
     public static IReadOnlyList<string> GetConnectedPeers(IReadOnlyDictionary<string, string> info) =>

@@ -56,5 +56,6 @@ internal readonly record struct Denial(PermissionKind PermissionKind, Command Co
         PermissionKind == PermissionKind.Command || Position == 0 ? AclText.Encode(Command.Name) : request[Position];
 
     /// <summary>Determines whether this denial occurred at a later stage of the permission check than another denial.</summary>
-    public bool IsLaterThan(Denial other) => PermissionKind != other.PermissionKind ? PermissionKind > other.PermissionKind : Position > other.Position;
+    public bool IsLaterThan(Denial other) =>
+        PermissionKind != other.PermissionKind ? PermissionKind > other.PermissionKind : Position > other.Position;
 }

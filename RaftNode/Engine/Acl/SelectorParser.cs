@@ -20,7 +20,8 @@ internal sealed class SelectorParser(CommandTable? commands)
         ['d', 'b', '=', .. var numbers] => selector with { Databases = DatabaseRule.Parse(numbers) },
         _ when !AclText.IsWord(rule) => throw new RuleException(RuleException.Syntax),
         ['~' or '%', ..] => selector.HasAllKeys ? throw RedundantPattern("keys", "patterns") : WithKeys(selector, ParseKeyPattern(rule)),
-        ['&', ..] => selector.HasAllChannels ? throw RedundantPattern("channels", "channels") : WithChannel(selector, AclText.Encode(rule[1..])),
+        ['&', ..] =>
+            selector.HasAllChannels ? throw RedundantPattern("channels", "channels") : WithChannel(selector, AclText.Encode(rule[1..])),
         ['+' or '-', .. var subject] => selector with { Commands = selector.Commands.With(ParseCommandRule(rule[0] == '+', subject)) },
         _ => throw new RuleException(RuleException.Syntax),
     };

@@ -23,7 +23,8 @@ internal sealed class ArgumentSyntax
     private int _position;
 
     private ArgumentSyntax(string text) => _words = text
-        .Replace("[", " [ ").Replace("]", " ] ").Replace("(", " ( ").Replace(")", " ) ").Replace("|", " | ").Replace(Ellipsis, $" {Ellipsis} ")
+        .Replace("[", " [ ").Replace("]", " ] ").Replace("(", " ( ").Replace(")", " ) ").Replace("|", " | ")
+        .Replace(Ellipsis, $" {Ellipsis} ")
         .Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Parses the argument notation and returns the arguments in order.</summary>
@@ -74,7 +75,8 @@ internal sealed class ArgumentSyntax
     /// </summary>
     private CommandArgument ParseKeyword(string token)
     {
-        if (_position == _words.Length || _words[_position] is ")" or "]" or "|" or "[" or Ellipsis || (_words[_position] != "(" && IsToken(_words[_position])))
+        if (_position == _words.Length || _words[_position] is ")" or "]" or "|" or "[" or Ellipsis
+            || (_words[_position] != "(" && IsToken(_words[_position])))
         {
             return new CommandArgument(token.ToLowerInvariant(), ArgumentType.PureToken) { Token = token };
         }
@@ -113,7 +115,8 @@ internal sealed class ArgumentSyntax
     {
         var colon = word.IndexOf(':', StringComparison.Ordinal);
         var name = colon < 0 ? word : word[..colon];
-        return new CommandArgument(name, colon < 0 ? name == "key" ? ArgumentType.Key : ArgumentType.String : ParseType(word[(colon + 1)..]));
+        return new CommandArgument(
+            name, colon < 0 ? name == "key" ? ArgumentType.Key : ArgumentType.String : ParseType(word[(colon + 1)..]));
     }
 
     private static ArgumentType ParseType(string name) => name switch

@@ -60,7 +60,8 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     public ReadOnlyCheck? IsReadOnlyRequest { get; init; }
 
     /// <summary>
-    /// The read-only variant of this definition, used when <see cref="IsReadOnlyRequest"/> returns true. Both variants share the same statistics.
+    /// The read-only variant of this definition, used when <see cref="IsReadOnlyRequest"/> returns true. Both variants share the same
+    /// statistics.
     /// </summary>
     private Command? ReadOnlyVariant { get; init; }
 

@@ -188,7 +188,8 @@ internal sealed class CommandContext(
     public void Block(long deadline, Action<RespWriter> writeReply)
     {
         HasBlocked = true;
-        host.Block(Client, Database, new BlockedRequest(Command, _request.Copy(), default, 0, 0, deadline) { WriteTimeoutReply = writeReply });
+        host.Block(
+            Client, Database, new BlockedRequest(Command, _request.Copy(), default, 0, 0, deadline) { WriteTimeoutReply = writeReply });
     }
 
     /// <summary>Replies with an error and updates the error counters.</summary>

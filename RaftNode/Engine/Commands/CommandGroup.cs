@@ -38,5 +38,6 @@ internal sealed record CommandGroup(string Name, AclCategories Categories)
     public static CommandGroup Transactions { get; } = new("transactions", AclCategories.Transaction);
 
     /// <summary>Combines lists of command definitions, and assigns this group to each definition that doesn't specify its own.</summary>
-    public IEnumerable<Command> Of(params IEnumerable<Command>[] lists) => lists.SelectMany(definitions => definitions).Select(definition => definition.WithGroup(this));
+    public IEnumerable<Command> Of(params IEnumerable<Command>[] lists) =>
+        lists.SelectMany(definitions => definitions).Select(definition => definition.WithGroup(this));
 }

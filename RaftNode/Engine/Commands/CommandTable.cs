@@ -66,7 +66,8 @@ internal sealed class CommandTable
         var added = definitions.Where(definition => definition.Name != definitions.Key).ToArray();
         return added.Length == 0
             ? container
-            : container with { Subcommands = [.. container.Subcommands.Concat(added).OrderBy(definition => definition.Name, StringComparer.Ordinal)] };
+            : container with { Subcommands =
+                [.. container.Subcommands.Concat(added).OrderBy(definition => definition.Name, StringComparer.Ordinal)] };
     }
 
     /// <summary>

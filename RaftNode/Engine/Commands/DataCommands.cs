@@ -18,7 +18,8 @@ internal static class DataCommands
     public static IEnumerable<Command> Definitions(RdbSettings rdb) =>
     [
         .. CommandGroup.String.Of(
-            StringCommands.Definitions, CounterCommands.Definitions, SubstringCommands.Definitions, LcsCommand.Definitions, ComparisonCommands.Definitions, IncrexCommand.Definitions,
+            StringCommands.Definitions, CounterCommands.Definitions, SubstringCommands.Definitions, LcsCommand.Definitions,
+            ComparisonCommands.Definitions, IncrexCommand.Definitions,
             MsetexCommand.Definitions),
         .. CommandGroup.Bitmap.Of(BitmapCommands.Definitions, BitopCommand.Definitions, BitfieldCommands.Definitions),
         .. CommandGroup.Geo.Of(GeoCommands.Definitions, GeoSearchCommands.Definitions),
@@ -26,11 +27,21 @@ internal static class DataCommands
         .. CommandGroup.HyperLogLog.Of(HyperLogLogCommands.Definitions, HyperLogLogDebugging.Definitions),
         .. CommandGroup.List.Of(ListCommands.Definitions, ListPopCommands.Definitions, ListMoveCommands.Definitions),
         .. CommandGroup.Set.Of(SetCommands.Definitions, SetAlgebraCommands.Definitions),
-        .. CommandGroup.SortedSet.Of(SortedSetCommands.Definitions, AddCommands.Definitions, RangeCommands.Definitions, PopCommands.Definitions, AlgebraCommands.Definitions),
+        .. CommandGroup.SortedSet.Of(
+            SortedSetCommands.Definitions,
+            AddCommands.Definitions,
+            RangeCommands.Definitions,
+            PopCommands.Definitions,
+            AlgebraCommands.Definitions),
         .. CommandGroup.Stream.Of(
-            StreamCommands.Definitions, ReadCommands.Definitions, GroupCommands.Definitions, GroupReadCommands.Definitions, PendingCommands.Definitions, ClaimCommands.Definitions,
+            StreamCommands.Definitions, ReadCommands.Definitions, GroupCommands.Definitions, GroupReadCommands.Definitions,
+            PendingCommands.Definitions, ClaimCommands.Definitions,
             InfoCommands.Definitions, DeleteCommands.Definitions, ReleaseCommand.Definitions, ProducerCommands.Definitions),
         .. CommandGroup.Generic.Of(
-            KeyCommands.Definitions, ObjectCommands.Definitions, ExpiryCommands.Definitions, SortCommands.Definitions, new DumpCommands(rdb).Definitions),
+            KeyCommands.Definitions,
+            ObjectCommands.Definitions,
+            ExpiryCommands.Definitions,
+            SortCommands.Definitions,
+            new DumpCommands(rdb).Definitions),
     ];
 }

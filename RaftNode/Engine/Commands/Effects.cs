@@ -12,7 +12,8 @@ internal sealed class Effects
     public int Count => _requests.Count;
 
     /// <summary>
-    /// Gets the RESP encoding of the command at the given index, excluding any arguments that were sent ahead (see <see cref="GetReference"/>).
+    /// Gets the RESP encoding of the command at the given index, excluding any arguments that were sent ahead (see
+    /// <see cref="GetReference"/>).
     /// </summary>
     public ReadOnlySpan<byte> this[int index]
     {

@@ -18,7 +18,8 @@ internal static class SecretArguments
     /// A handler can't mark secrets when it doesn't run, which happens if the request is forwarded, rejected, or deduplicated.
     /// </remarks>
     public static IReadOnlyList<int> Find(in RespRequest request, IReadOnlyList<int> marked) =>
-        request.Count > InnerCommandIndex && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8) && MayCarryPassword(request[InnerCommandIndex])
+        request.Count > InnerCommandIndex && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8)
+            && MayCarryPassword(request[InnerCommandIndex])
             ? [.. Enumerable.Range(InnerCommandIndex + 1, request.Count - InnerCommandIndex - 1)]
             : HasRules(request) ? [.. Enumerable.Range(2, request.Count - 2)]
             : request.Count > MigrateRequest.FirstOption && Ascii.EqualsIgnoreCase(request[0], "MIGRATE"u8) ? FindInMigrate(request)

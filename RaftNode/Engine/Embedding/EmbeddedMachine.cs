@@ -28,5 +28,6 @@ internal sealed class EmbeddedMachine(TimeProvider? testClock, CancellationToken
 
     public Random CreateRandom() => new();
 
-    public IRaftEnvironment CreateRaftEnvironment(IPoller poller, ILogger log) => _environment = new RaftEnvironment(Network, poller, Time, log);
+    public IRaftEnvironment CreateRaftEnvironment(IPoller poller, ILogger log) =>
+        _environment = new RaftEnvironment(Network, poller, Time, log);
 }

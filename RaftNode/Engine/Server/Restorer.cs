@@ -31,7 +31,8 @@ internal static class Restorer
         var setup = ServerSetup.Read(CommandLine.Read([.. options.Settings, "--raft.enabled", "yes", "--save", ""]));
 
         // Reject ignored options. If a misspelled --until were ignored, the restore would include the mistake that the user wants to undo.
-        if (setup.IgnoredSettings.FirstOrDefault(line => line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })
+        if (setup.IgnoredSettings.FirstOrDefault(line =>
+            line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })
         {
             throw new ConfigurationException($"{unknown}: unknown option. --restore accepts --until, --list and server settings");
         }
@@ -65,7 +66,8 @@ internal static class Restorer
                 (CollectionsMarshal.GetValueRefOrAddDefault(groups, id, out _) ??= []).Add(parsed);
             }
         }).GetAwaiter().GetResult();
-        return [.. groups.Select(entry => (entry.Key, Catalog: new BackupCatalog(entry.Value))).OrderBy(entry => entry.Catalog.LastRun?.Time)];
+        return [.. groups.Select(entry => (entry.Key, Catalog: new BackupCatalog(entry.Value)))
+            .OrderBy(entry => entry.Catalog.LastRun?.Time)];
     }
 
     private static void Run(ServerSetup setup, BackupArchive archive, string group, BackupCatalog catalog, long? until, TextWriter output)
@@ -87,12 +89,14 @@ internal static class Restorer
         if (context.Services.RaftFields.Any(field => field.IsDataPartial))
         {
             throw new BackupException(
-                $"At {IsoTimestamp.Format(reached)} the Raft group was still importing its master's snapshot. Set --until to a different time");
+                $"At {IsoTimestamp.Format(reached)} the Raft group was still importing its master's snapshot. "
+                + "Set --until to a different time");
         }
 
         Save(server, directory.Bootstrap(server.Raft.Endpoints, context.Time));
         directory.Commit();
-        output.WriteLine($"Restored {context.Databases.Sum(keys => (long)keys.Count)} keys of group {group} as of {IsoTimestamp.Format(reached)}.");
+        output.WriteLine(
+            $"Restored {context.Databases.Sum(keys => (long)keys.Count)} keys of group {group} as of {IsoTimestamp.Format(reached)}.");
         output.WriteLine($"{server.Raft.DirectoryPath} contains the only node of the new Raft group {directory.Identity.Cluster}.");
         output.WriteLine("Start a server in that directory with --raft.enabled yes, then add empty servers with RAFT.CLUSTER JOIN.");
     }

@@ -58,7 +58,8 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     /// </remarks>
     public async Task<bool> RestoreCredentialsAsync(ServerState master)
     {
-        var credentials = _originalValues.Where(setting => !master.IsInGroup && setting.Key.Name is ("masteruser" or "masterauth")).ToArray();
+        var credentials = _originalValues.Where(setting => !master.IsInGroup && setting.Key.Name is ("masteruser" or "masterauth"))
+            .ToArray();
         await SendAsync(credentials).ConfigureAwait(false);
         return credentials.Length > 0;
     }
@@ -66,7 +67,8 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     public static RedisCommand Set(string name, string value) => RedisCommand.Create("CONFIG", "SET", name, value);
 
     private Task<NodeResponse[]> SendAsync(IEnumerable<KeyValuePair<(RedisEndpoint Server, string Name), string>> settings) =>
-        Task.WhenAll(settings.Select(setting => target.SendAsync(setting.Key.Server, Set(setting.Key.Name, setting.Value), CancellationToken.None)));
+        Task.WhenAll(
+            settings.Select(setting => target.SendAsync(setting.Key.Server, Set(setting.Key.Name, setting.Value), CancellationToken.None)));
 
     /// <summary>
     /// Returns the settings that the target needs to replicate from the source. A Raft group uses <c>raft.import-tls</c> because

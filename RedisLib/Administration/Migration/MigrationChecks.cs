@@ -26,7 +26,9 @@ internal static class MigrationChecks
     public static async Task CheckSourceAsync(MigrationSide source, ServerState master, CancellationToken cancellationToken)
     {
         Require(
-            master.IsWritable, source, $"{master.Endpoint} is a replica of {master.MasterEndpoint}. The source must be the side that accepts writes.");
+            master.IsWritable,
+            source,
+            $"{master.Endpoint} is a replica of {master.MasterEndpoint}. The source must be the side that accepts writes.");
         (string Name, RedisCommand Command)[] probes =
         [
             ("PSYNC", RedisCommand.Create("PSYNC")),
@@ -37,7 +39,8 @@ internal static class MigrationChecks
         {
             var response = await source.SendAsync(master.Endpoint, command, cancellationToken).ConfigureAwait(false);
             var isKnown = name == "PSYNC" && response.Error?.Contains("wrong number of arguments", StringComparison.Ordinal) == true;
-            Require(isKnown || response.Replies is not [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }], source, FormatCommandDenied(name));
+            Require(
+                isKnown || response.Replies is not [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }], source, FormatCommandDenied(name));
         }
 
         // Redis checks arity before permissions, so use ACL DRYRUN. If that is denied, a missing permission appears as a link error.
@@ -49,9 +52,11 @@ internal static class MigrationChecks
     /// <summary>Throws if the target has any keys or function libraries.</summary>
     public static async Task CheckEmptyAsync(MigrationSide target, ServerState master, CancellationToken cancellationToken)
     {
-        var info = (await target.RunAsync(master.Endpoint, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false)).AsString();
+        var info =
+            (await target.RunAsync(master.Endpoint, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false)).AsString();
         Require(InfoReply.Parse(info).GetNumber("loading") == 0, target, "It is loading its data. Try again when loading has finished.");
-        var listed = await target.SendAsync(master.Endpoint, RedisCommand.Create("FUNCTION", "LIST"), cancellationToken).ConfigureAwait(false);
+        var listed = await target.SendAsync(master.Endpoint, RedisCommand.Create("FUNCTION", "LIST"), cancellationToken)
+            .ConfigureAwait(false);
         var (keys, libraries) = (KeyCounts.Parse(info), listed.Error is null ? listed.Replies[0].AsArray().Count : 0);
         Require(
             keys + libraries == 0,

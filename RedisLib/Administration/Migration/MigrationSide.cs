@@ -35,7 +35,8 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
     public Task<ServerState?> InspectAsync(CancellationToken cancellationToken) => FindMasterAsync(FullInfo, cancellationToken);
 
     /// <summary>Returns the detailed state of the master or leader, waiting for an election if necessary.</summary>
-    public Task<ServerState> WaitForMasterAsync(CancellationToken cancellationToken) => WaitForMasterAsync(TimeSpan.Zero, cancellationToken);
+    public Task<ServerState> WaitForMasterAsync(CancellationToken cancellationToken) =>
+        WaitForMasterAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>
     /// Returns the detailed state of the master or leader, waiting up to the given timeout or the operation timeout, whichever is longer.
@@ -158,7 +159,8 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         var states = responses.Where(one => one.answer.Error is null)
             .Select(one => new ServerState(one.server, one.answer.Replies[0].AsString()));
         var state = ServerState.SelectMaster([.. states], options.Endpoints);
-        IsAccessDenied = responses.All(one => one.answer is { IsAuthFailure: true } or { Replies: [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }] });
+        IsAccessDenied = responses.All(one =>
+            one.answer is { IsAuthFailure: true } or { Replies: [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }] });
         if (state is null)
         {
             Error = responses.Select(one => one.answer.Error).FirstOrDefault(problem => problem is not null)

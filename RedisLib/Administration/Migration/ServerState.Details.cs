@@ -64,7 +64,8 @@ internal sealed partial class ServerState
 
     /// <summary>Gets the percentage of the snapshot that the replica has loaded, or null if it is unknown.</summary>
     public int? LoadedPercent => (IsInGroup ? Import == "loading" : IsCopying)
-        && double.TryParse(GetField(IsInGroup ? "import_loading_perc" : "loading_loaded_perc"), CultureInfo.InvariantCulture, out var percent)
+        && double.TryParse(
+            GetField(IsInGroup ? "import_loading_perc" : "loading_loaded_perc"), CultureInfo.InvariantCulture, out var percent)
         ? (int)Math.Min(percent, 100)
         : null;
 }

@@ -16,8 +16,8 @@ internal sealed partial class ServerState(RedisEndpoint endpoint, string info)
     public static RedisEndpoint RetiredMarker { get; } = new("127.0.0.1", 0);
 
     /// <summary>
-    /// Gets a placeholder master address like <see cref="RetiredMarker"/>. It marks a target that was detached to protect its data, as opposed to
-    /// one whose migration was canceled.
+    /// Gets a placeholder master address like <see cref="RetiredMarker"/>. It marks a target that was detached to protect its data, as
+    /// opposed to one whose migration was canceled.
     /// </summary>
     public static RedisEndpoint DetachedMarker { get; } = new("127.0.0.2", 0);
 
@@ -104,5 +104,6 @@ internal sealed partial class ServerState(RedisEndpoint endpoint, string info)
 
     private string? GetField(string name) => _fields.GetValueOrDefault(name) is { Length: > 0 } text ? text : null;
 
-    private RedisEndpoint Address(string prefix) => new(GetField($"{prefix}_host") ?? "", (int)_fields.GetNumber($"{prefix}_port", defaultValue: -1));
+    private RedisEndpoint Address(string prefix) =>
+        new(GetField($"{prefix}_host") ?? "", (int)_fields.GetNumber($"{prefix}_port", defaultValue: -1));
 }

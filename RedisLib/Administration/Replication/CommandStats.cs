@@ -23,7 +23,8 @@ internal static class CommandStats
         }
 
         var kinds = RedisCommand.Create("COMMAND", [(RedisArgument)"INFO", .. served.Select(name => (RedisArgument)name)]);
-        return served.Any(StateChangingCommands.Contains) || AnyWrites(await nodes.RunAsync(node, kinds, cancellationToken).ConfigureAwait(false));
+        return served.Any(StateChangingCommands.Contains)
+            || AnyWrites(await nodes.RunAsync(node, kinds, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>

@@ -43,5 +43,6 @@ internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long O
 
     /// <summary>Returns whether the other version is part of this version's current or previous replication history.</summary>
     private bool Includes(DatasetVersion other) =>
-        (other.ReplicationId == ReplicationId && other.Offset <= Offset) || (other.ReplicationId == PreviousId && other.Offset < PreviousEnd);
+        (other.ReplicationId == ReplicationId && other.Offset <= Offset)
+            || (other.ReplicationId == PreviousId && other.Offset < PreviousEnd);
 }

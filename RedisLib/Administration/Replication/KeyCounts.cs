@@ -18,8 +18,8 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
     public IReadOnlyList<RedisEndpoint> NodesWithKeys { get; } = [.. counts.Where(count => count.Keys > 0).Select(count => count.Node)];
 
     /// <summary>
-    /// Gets the error message for when <see cref="ChooseMaster"/> finds no suitable node. The message doesn't recommend one of several nodes,
-    /// because only the user can tell which has the newest data.
+    /// Gets the error message for when <see cref="ChooseMaster"/> finds no suitable node. The message doesn't recommend one of several
+    /// nodes, because only the user can tell which has the newest data.
     /// </summary>
     public string StaleDataError
     {

@@ -47,7 +47,8 @@ internal static class ReplicaSelection
             .ToList();
         if (candidates.Count == 0)
         {
-            throw new RedisAdministrationException($"No replica is known to have the master's data, so none can be promoted. {RecoveryHint}");
+            throw new RedisAdministrationException(
+                $"No replica is known to have the master's data, so none can be promoted. {RecoveryHint}");
         }
 
         var best = candidates.MaxBy(report => report.Role!.Offset)!;

@@ -57,7 +57,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         }
 
         // Prefer the last master over lagging copies. Fail if it has lost its data and only lagging copies remain.
-        return copies.ChooseMaster(lastMaster: nodes.DataNodes[0], _current) ?? throw new RedisAdministrationException(copies.StaleDataError);
+        return copies.ChooseMaster(lastMaster: nodes.DataNodes[0], _current)
+            ?? throw new RedisAdministrationException(copies.StaleDataError);
     }
 
     /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>

@@ -40,7 +40,8 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
     {
         var fields = InfoReply.Parse(replication);
         var wasInSync = fields.GetNumber("master_link_down_since_seconds", defaultValue: -1) >= 0;
-        return new StaleCopy(Math.Max(fields.GetNumber("master_repl_offset", defaultValue: -1), wasInSync ? 1 : 0), KeyCounts.Parse(keyspace));
+        return new StaleCopy(
+            Math.Max(fields.GetNumber("master_repl_offset", defaultValue: -1), wasInSync ? 1 : 0), KeyCounts.Parse(keyspace));
     }
 
     /// <summary>Returns whether this replica may have data that the best replica (by offset, then by key count) doesn't have.</summary>

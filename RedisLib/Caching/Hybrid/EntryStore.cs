@@ -88,7 +88,8 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
         var initialMs = entry.Sliding > TimeSpan.Zero ? Math.Min(totalMs, Milliseconds(entry.Sliding * SlidingMargin)) : totalMs;
         var (tags, sliding) = (TagVersion.Format(entry.Tags), (initialMs < totalMs ? entry.Sliding : TimeSpan.Zero).ToString());
         var replace = RedisCommand.Create(
-            "EVAL", ReplaceScript, 1, GetKey(key), expectedId, entry.Id, entry.Kind, tags, entry.Data, sliding, totalMs - initialMs, initialMs);
+            "EVAL", ReplaceScript, 1, GetKey(key), expectedId, entry.Id, entry.Kind, tags, entry.Data, sliding, totalMs - initialMs,
+            initialMs);
         return (await connection.ExecuteRepeatableAsync(replace, token).ConfigureAwait(false)).AsBoolean();
     }
 

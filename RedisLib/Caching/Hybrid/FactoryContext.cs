@@ -13,5 +13,6 @@ internal sealed class FactoryContext(HybridCacheEntryOptions? options, HybridCac
         HybridCacheCompat.ReadLocalSize(options) ?? HybridCacheCompat.ReadLocalSize(defaults)));
 
     /// <summary>Applies the factory's changes to the call's policy.</summary>
-    public EntryPolicy ApplyTo(EntryPolicy policy) => policy.WithOverrides(EntryPolicy.Create(HybridCacheCompat.ReadOptions(Value), defaults));
+    public EntryPolicy ApplyTo(EntryPolicy policy) =>
+        policy.WithOverrides(EntryPolicy.Create(HybridCacheCompat.ReadOptions(Value), defaults));
 }

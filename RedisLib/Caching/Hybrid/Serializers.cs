@@ -62,7 +62,8 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
         try
         {
             // Copy the data for byte[] values. The built-in serializer can return its input array, which the near cache owns.
-            var value = GetSerializer<T>().Deserialize(new ReadOnlySequence<byte>(typeof(T) == typeof(byte[]) ? [.. entry.Data] : entry.Data));
+            var value = GetSerializer<T>()
+                .Deserialize(new ReadOnlySequence<byte>(typeof(T) == typeof(byte[]) ? [.. entry.Data] : entry.Data));
             if (Traits<T>.IsImmutable)
             {
                 entry.SharedValue ??= new StrongBox<T>(value);

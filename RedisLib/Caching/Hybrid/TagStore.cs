@@ -32,8 +32,8 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
     public string[] GetKeys(IEnumerable<string>? tags) => [.. (tags ?? []).Append(Wildcard).Select(GetKey).Distinct()];
 
     /// <summary>
-    /// Returns the Redis key of the per-key tag that all <see cref="LocalOnlyEntries"/> for a cache key share. Setting or removing the shared
-    /// entry removes this tag.
+    /// Returns the Redis key of the per-key tag that all <see cref="LocalOnlyEntries"/> for a cache key share. Setting or removing the
+    /// shared entry removes this tag.
     /// </summary>
     public string GetPerKeyTag(string key) => $"{instanceName}hybrid-private:{key}";
 

@@ -29,7 +29,8 @@ internal static class CertificateError
         {
             return string.Create(CultureInfo.InvariantCulture,
                 $"the server certificate or its CA certificate is expired or not yet valid. The server certificate is valid from "
-                + $"{presented.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {presented.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} (UTC)");
+                + $"{presented.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} "
+                + $"to {presented.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} (UTC)");
         }
 
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))

@@ -15,7 +15,9 @@ internal static class ClusterFailover
             ? (replica, true)
             : (
                 ReplicaSelection.Choose(
-                    [.. reports.Select(report => new DataNodeReport(report.Endpoint, report.Role, report.Error))], requested, neverPromoted),
+                    [.. reports.Select(report => new DataNodeReport(report.Endpoint, report.Role, report.Error))],
+                    requested,
+                    neverPromoted),
                 false);
 
     /// <summary>Returns whether a failover must be forced because the replica's master is unreachable.</summary>

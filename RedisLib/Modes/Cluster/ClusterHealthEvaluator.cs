@@ -40,7 +40,8 @@ internal static class ClusterHealthEvaluator
         {
             OpenSlots =
             [
-                .. SlotRange.FromSlots(reports.SelectMany(report => report.Myself?.OpenSlots ?? []).Select(open => open.Slot).Distinct().Order()),
+                .. SlotRange.FromSlots(
+                    reports.SelectMany(report => report.Myself?.OpenSlots ?? []).Select(open => open.Slot).Distinct().Order()),
             ],
         };
     }

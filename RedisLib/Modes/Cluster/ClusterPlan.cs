@@ -194,7 +194,8 @@ internal static class ClusterPlan
     /// Returns the steps that give each new master a distinct configuration epoch, which avoids epoch collisions. Redis accepts
     /// SET-CONFIG-EPOCH only on a node that doesn't know any other nodes.
     /// </summary>
-    private static IEnumerable<ClusterStep> GetEpochSteps(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports) => reports
+    private static IEnumerable<ClusterStep> GetEpochSteps(
+        TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports) => reports
         .Take(specification.Masters)
         .Select((report, index) => (report, Epoch: index + 1))
         .Where(master => master.report.Nodes.Count == 1 && master.report.Myself!.ConfigEpoch == 0)

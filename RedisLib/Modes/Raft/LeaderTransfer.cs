@@ -37,7 +37,8 @@ internal static class LeaderTransfer
         return leader is not { IsServing: true } || leader.Endpoint != target
             ? $"{target} is not the leader yet"
             : reports.FirstOrDefault(
-                report => report.Info is { IsMember: true } && report != leader && !RaftHealthEvaluator.IsFollower(report, leader)) is { } late
+                report =>
+                    report.Info is { IsMember: true } && report != leader && !RaftHealthEvaluator.IsFollower(report, leader)) is { } late
                 ? $"{late.Endpoint} does not recognize the new leader yet"
                 : null;
     }

@@ -34,7 +34,9 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
                 }
 
                 var description = RaftHealthEvaluator.Describe(reports);
-                unresponsiveDeadline = RaftPlan.AreOnlyUnresponsiveLeft(reports) ? unresponsiveDeadline ?? new Deadline(TimeProvider.System, UnresponsiveTimeout) : null;
+                unresponsiveDeadline = RaftPlan.AreOnlyUnresponsiveLeft(reports)
+                    ? unresponsiveDeadline ?? new Deadline(TimeProvider.System, UnresponsiveTimeout)
+                    : null;
                 return description.Health == TopologyHealth.Healthy || unresponsiveDeadline is { HasPassed: true } ? null
                     : error is null ? description.ProblemText
                     : $"{description.ProblemText}; {error}";
@@ -94,7 +96,9 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
             async token =>
             {
                 reports = await ReadAsync(token).ConfigureAwait(false);
-                return RaftHealthEvaluator.FindLeader(reports) is { IsServing: true } ? null : RaftHealthEvaluator.Describe(reports).ProblemText;
+                return RaftHealthEvaluator.FindLeader(reports) is { IsServing: true }
+                    ? null
+                    : RaftHealthEvaluator.Describe(reports).ProblemText;
             },
             AdministeredNodes.FailoverTimeout,
             "finding the leader",

@@ -149,7 +149,8 @@ internal sealed class RaftConnection : SingleMasterConnection
 
             if (deadline.HasPassed)
             {
-                throw Unavailable(command, mayHaveBeenApplied: false, $"{WriteIdAllocator.MaxOutstanding} writes are already waiting for replies");
+                throw Unavailable(
+                    command, mayHaveBeenApplied: false, $"{WriteIdAllocator.MaxOutstanding} writes are already waiting for replies");
             }
 
             await spaceAvailable.WaitAsync(deadline.Remaining, Options.TimeProvider, cancellationToken)

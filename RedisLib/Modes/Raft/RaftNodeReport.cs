@@ -43,5 +43,8 @@ internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Inf
         (response.Error ?? (role.IsRoleDenied ? null : role.Error)) is { } problem
             ? new RaftNodeReport(endpoint, null, IsServing: false, problem) { IsAuthFailure = response.IsAuthFailure }
             : new RaftNodeReport(
-                endpoint, RaftInfoReply.Parse(response.Replies[0].AsString()), role.IsRoleDenied || role.Role?.Role == NodeRole.Master, null);
+                endpoint,
+                RaftInfoReply.Parse(response.Replies[0].AsString()),
+                role.IsRoleDenied || role.Role?.Role == NodeRole.Master,
+                null);
 }

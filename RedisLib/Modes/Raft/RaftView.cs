@@ -19,7 +19,9 @@ internal sealed record RaftView(RedisEndpoint? Leader, IReadOnlyList<RedisEndpoi
         return new RaftView(
             usesReportedLeader ? GetReportedLeader(followerReport!.Info!, reports) : own is { IsServing: true } ? own.Endpoint : null,
             usesReportedLeader ? [] : RaftHealthEvaluator.GetFollowers(reports, own),
-            (usesReportedLeader ? followerReport : own) is { } source ? GetKnownNodes(source, reports, configured) : before?.Known ?? configured);
+            (usesReportedLeader ? followerReport : own) is { } source
+                ? GetKnownNodes(source, reports, configured)
+                : before?.Known ?? configured);
     }
 
     /// <summary>

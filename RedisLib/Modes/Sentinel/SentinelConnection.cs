@@ -128,7 +128,8 @@ internal sealed class SentinelConnection : SingleMasterConnection
     /// Returns the master that the sentinels name if it confirms its role; otherwise, null. A previously confirmed master that doesn't
     /// respond is kept until a sentinel names another.
     /// </summary>
-    private RedisEndpoint? GetConfirmedMaster(DataNodeReport[] roles) => Array.Find(roles, report => report.Endpoint == _reportedMaster) switch
+    private RedisEndpoint? GetConfirmedMaster(
+        DataNodeReport[] roles) => Array.Find(roles, report => report.Endpoint == _reportedMaster) switch
     {
         { Role.Role: NodeRole.Master } => _reportedMaster,
         { Role: null } when Serving.Master?.Endpoint == _reportedMaster => _reportedMaster,

@@ -27,7 +27,8 @@ internal sealed class EtcdClient(int port) : IDisposable
     };
 
     /// <summary>Writes a key and waits until the write is committed.</summary>
-    public Task PutAsync(string key, byte[] value) => CallAsync("/etcdserverpb.KV/Put", [.. Field(1, Encoding.UTF8.GetBytes(key)), .. Field(2, value)]);
+    public Task PutAsync(string key, byte[] value) =>
+        CallAsync("/etcdserverpb.KV/Put", [.. Field(1, Encoding.UTF8.GetBytes(key)), .. Field(2, value)]);
 
     /// <summary>Reads a key with a linearizable read.</summary>
     public Task GetAsync(string key) => CallAsync("/etcdserverpb.KV/Range", Field(1, Encoding.UTF8.GetBytes(key)));

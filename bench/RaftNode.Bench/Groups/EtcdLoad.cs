@@ -10,7 +10,8 @@ internal static class EtcdLoad
     /// </summary>
     private const int CallersPerConnection = 16;
 
-    public static async Task<(double RequestsPerSecond, double P50Milliseconds, double P99Milliseconds)> RunAsync(int port, bool writes, int callers, int requests)
+    public static async Task<(double RequestsPerSecond, double P50Milliseconds, double P99Milliseconds)> RunAsync(
+        int port, bool writes, int callers, int requests)
     {
         var clients = Enumerable.Range(0, ((callers - 1) / CallersPerConnection) + 1).Select(_ => new EtcdClient(port)).ToArray();
         var value = new byte[] { 1, 2, 3 };

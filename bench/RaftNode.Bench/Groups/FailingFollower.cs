@@ -47,7 +47,8 @@ internal static class FailingFollower
     /// <param name="group">The Raft group.</param>
     /// <param name="rounds">The number of times to inject the fault into each follower.</param>
     /// <param name="injectFault">Injects the fault and returns a function that repairs it.</param>
-    private static async Task MeasureAsync(string name, RaftGroupServers group, int rounds, Func<RaftNodeProcess, Task<Func<Task>>> injectFault)
+    private static async Task MeasureAsync(
+        string name, RaftGroupServers group, int rounds, Func<RaftNodeProcess, Task<Func<Task>>> injectFault)
     {
         List<double> before = [];
         List<double> after = [];
@@ -75,11 +76,14 @@ internal static class FailingFollower
         {
             ArgumentList =
             {
-                "-f", "-qq", "-o", "/dev/null", "-p", $"{server.ProcessId}", "-e", "trace=fdatasync", "-e", $"inject=fdatasync:delay_exit={SyncDelay.TotalMicroseconds}",
+                "-f", "-qq", "-o", "/dev/null", "-p", $"{server.ProcessId}", "-e", "trace=fdatasync", "-e",
+                $"inject=fdatasync:delay_exit={SyncDelay.TotalMicroseconds}",
             },
         })!;
         await Eventually.Is(async () =>
-            double.Parse((await RaftGroupServers.InfoAsync(server, "raft_fsync_max_microseconds"))!, CultureInfo.InvariantCulture) >= SyncDelay.TotalMicroseconds);
+            double.Parse(
+                (await RaftGroupServers.InfoAsync(server, "raft_fsync_max_microseconds"))!,
+                CultureInfo.InvariantCulture) >= SyncDelay.TotalMicroseconds);
         return async () =>
         {
             Signals.Send(tracer.Id, Signals.Interrupt);

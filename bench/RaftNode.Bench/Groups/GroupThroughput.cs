@@ -56,7 +56,8 @@ internal static class GroupThroughput
         }
     }
 
-    private static async Task CompareAsync(RaftGroupServers group, RaftNodeProcess leader, RaftGroupServers? other, RedisEndpoint peer, EtcdGroup? etcd, Load load, int rounds)
+    private static async Task CompareAsync(
+        RaftGroupServers group, RaftNodeProcess leader, RaftGroupServers? other, RedisEndpoint peer, EtcdGroup? etcd, Load load, int rounds)
     {
         var benchmark = new BenchmarkLoad(load.Test, load.Clients, load.Pipeline, 3, load.Requests);
         await RedisBenchmark.RunAsync(leader.Endpoint, benchmark);

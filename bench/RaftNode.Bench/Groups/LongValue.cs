@@ -29,7 +29,8 @@ internal static class LongValue
         {
             foreach (var (request, run) in new (string, Func<NetworkStream, Task>)[] { ("SET", SetAsync), ("GET", GetAsync) })
             {
-                Console.WriteLine($"redis-server  {round,5}{request,9}{await MeasureAsync(peer.Endpoint, run)}           {Memory(peer.ProcessId)}");
+                Console.WriteLine(
+                    $"redis-server  {round,5}{request,9}{await MeasureAsync(peer.Endpoint, run)}           {Memory(peer.ProcessId)}");
                 var leader = await group.LeaderAsync();
                 var term = await TermAsync(leader);
                 var results = await MeasureAsync(leader.Endpoint, run);
@@ -48,7 +49,8 @@ internal static class LongValue
     {
         using var client = new TcpClient { NoDelay = true };
         await client.ConnectAsync(endpoint.Host, endpoint.Port);
-        await using var other = new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, CommandTimeout = TimeSpan.FromMinutes(2) });
+        await using var other = new NodeConnection(
+            new NodeConnectionOptions { Endpoint = endpoint, CommandTimeout = TimeSpan.FromMinutes(2) });
         await other.WaitUntilConnectedAsync();
         using var done = new CancellationTokenSource();
         var others = Task.Run(() => ProbeAsync(other, done.Token));

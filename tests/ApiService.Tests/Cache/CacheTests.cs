@@ -29,7 +29,8 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
 
         // Reads go to the master until a replica is known to have the write.
         JsonElement read = default;
-        await Eventually.Is(async () => Text(read = await _api.GetAsync($"/{mode}/cache?key={key}"), "servedBy") != Text(write, "servedBy"));
+        await Eventually.Is(async () =>
+            Text(read = await _api.GetAsync($"/{mode}/cache?key={key}"), "servedBy") != Text(write, "servedBy"));
         AssertResponse(read, mode, key, "v");
         Assert.NotEqual(Text(read, "master"), Text(read, "servedBy"));
     }
@@ -130,7 +131,8 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
         var key = new string('k', CacheLimits.MaxKeyBytes + 1);
 
         AssertInvalidField("key", await _api.GetAsync($"/cache?key={key}", HttpStatusCode.BadRequest));
-        AssertInvalidField("key", await _api.PostAsync("/cache", JsonSerializer.Serialize(new { key, value = "v" }), HttpStatusCode.BadRequest));
+        AssertInvalidField(
+            "key", await _api.PostAsync("/cache", JsonSerializer.Serialize(new { key, value = "v" }), HttpStatusCode.BadRequest));
     }
 
     [Theory]
@@ -149,7 +151,10 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     {
         var problem = await _api.GetAsync("/raffle/cache?key=k", HttpStatusCode.BadRequest);
 
-        Assert.Contains("master-replica, sentinel, cluster, raft", problem.GetProperty("errors").GetProperty("mode")[0].GetString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "master-replica, sentinel, cluster, raft",
+            problem.GetProperty("errors").GetProperty("mode")[0].GetString(),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -196,7 +201,8 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     public async Task A_body_is_decoded_with_its_declared_charset(string charset, string value)
     {
         var key = NewKey();
-        using var response = await PostAsync(charset, System.Text.Encoding.GetEncoding(charset.Trim('"')).GetBytes(JsonSerializer.Serialize(new { key, value })));
+        using var response = await PostAsync(
+            charset, System.Text.Encoding.GetEncoding(charset.Trim('"')).GetBytes(JsonSerializer.Serialize(new { key, value })));
 
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         Assert.Equal(value, Text(await ReadAsync($"/cache?key={key}"), "value"));
@@ -232,8 +238,11 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
 
     private void AssertResponse(JsonElement response, string mode, string key, string value)
     {
-        Assert.Equal(["mode", "key", "value", "servedBy", "master", "replica", "client"], response.EnumerateObject().Select(property => property.Name));
-        Assert.Equal((mode, key, value, client), (Text(response, "mode"), Text(response, "key"), Text(response, "value"), Text(response, "client")));
+        Assert.Equal(
+            ["mode", "key", "value", "servedBy", "master", "replica", "client"],
+            response.EnumerateObject().Select(property => property.Name));
+        Assert.Equal(
+            (mode, key, value, client), (Text(response, "mode"), Text(response, "key"), Text(response, "value"), Text(response, "client")));
         Assert.All(["servedBy", "master", "replica"], property => Assert.True(RedisEndpoint.TryParse(Text(response, property), out _)));
     }
 

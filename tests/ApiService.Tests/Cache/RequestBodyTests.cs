@@ -52,7 +52,8 @@ public sealed class RequestBodyTests
         await ReadAsync(first, new byte[80_000], maxBytes: 100_000, hasContentLength: true);
         using (var second = new RequestBody(memory))
         {
-            var busy = await Assert.ThrowsAsync<BusyException>(() => ReadAsync(second, new byte[180_000], maxBytes: 200_000, hasContentLength));
+            var busy = await Assert.ThrowsAsync<BusyException>(() =>
+                ReadAsync(second, new byte[180_000], maxBytes: 200_000, hasContentLength));
             Assert.Contains("Send fewer", busy.Message, StringComparison.Ordinal);
         }
 
@@ -70,7 +71,8 @@ public sealed class RequestBodyTests
 
     private static async Task<ReadOnlyMemory<byte>?> ReadAsync(RequestBody body, byte[] bytes, int maxBytes, bool hasContentLength)
     {
-        var context = new DefaultHttpContext { Request = { Body = new MemoryStream(bytes), ContentLength = hasContentLength ? bytes.Length : null } };
+        var context =
+            new DefaultHttpContext { Request = { Body = new MemoryStream(bytes), ContentLength = hasContentLength ? bytes.Length : null } };
         return await body.ReadAsync(context.Request, maxBytes, default);
     }
 }

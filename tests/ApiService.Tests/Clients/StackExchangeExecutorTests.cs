@@ -43,10 +43,15 @@ public sealed class StackExchangeExecutorTests
         await using var client = await ConnectionMultiplexer.ConnectAsync(server.Endpoint.ToString());
         using var loggers = LoggerFactory.Create(_ => { });
         await using var calls = new StackExchangeExecutor(
-            new RedisOptions { Mode = RedisMode.MasterReplica, Name = "cache", Endpoints = [server.Endpoint] }, () => client, loggers.CreateLogger<StackExchangeExecutor>());
+            new RedisOptions { Mode = RedisMode.MasterReplica, Name = "cache", Endpoints = [server.Endpoint] },
+            () => client,
+            loggers.CreateLogger<StackExchangeExecutor>());
 
         var exception = await Assert.ThrowsAsync<RedisLib.RedisServerException>(() => calls.RunAsync(
-            "EVAL", isWrite: true, redis => redis.ExecuteAsync("EVAL", "return redis.error_reply('BUSY the lock is held')", 0), CancellationToken.None));
+            "EVAL",
+            isWrite: true,
+            redis => redis.ExecuteAsync("EVAL", "return redis.error_reply('BUSY the lock is held')", 0),
+            CancellationToken.None));
 
         Assert.Equal("BUSY the lock is held", exception.ServerMessage);
     }

@@ -15,7 +15,8 @@ public sealed class OpenSlotTests
         const string Key = "moving";
         await using var servers = await ClusterServers.StartAsync();
         await Support.Topologies.FormAsync(servers);
-        await using var api = new RunningApi(new Dictionary<string, string>(Support.Topologies.SettingsFor(servers)) { ["Redis:Client"] = client, ["Redis:OperationTimeout"] = "00:00:10" });
+        await using var api = new RunningApi(new Dictionary<string, string>(
+            Support.Topologies.SettingsFor(servers)) { ["Redis:Client"] = client, ["Redis:OperationTimeout"] = "00:00:10" });
         await Eventually.Is(async () => (await api.GetAsync("/cluster/nodes")).GetArrayLength() == 6);
         await servers.OpenSlotAsync(HashSlot.Of(Key));
 

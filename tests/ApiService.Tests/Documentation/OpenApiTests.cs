@@ -52,7 +52,8 @@ public sealed class OpenApiTests : IAsyncLifetime, IDisposable
     {
         var schemas = _document.GetProperty("components").GetProperty("schemas");
 
-        Assert.Equal("string", schemas.GetProperty("CacheAnswer").GetProperty("properties").GetProperty("value").GetProperty("type").GetString());
+        Assert.Equal(
+            "string", schemas.GetProperty("CacheAnswer").GetProperty("properties").GetProperty("value").GetProperty("type").GetString());
         Assert.Equal("string", schemas.GetProperty("RedisEndpoint").GetProperty("type").GetString());
         Assert.Equal("integer", Parameter("/fillcluster", "count").GetProperty("schema").GetProperty("type").GetString());
         Assert.True(Parameter("/cache", "key").GetProperty("required").GetBoolean());

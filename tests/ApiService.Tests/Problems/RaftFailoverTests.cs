@@ -81,7 +81,8 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
 
     private Task<HttpResponseMessage> WriteAsync(int number) => Api.Client.PostAsync(
         new Uri("/cache", UriKind.Relative),
-        new StringContent($$"""{"key":"k{{number}}","value":"{{number}}"}""", new System.Net.Http.Headers.MediaTypeHeaderValue("application/json")));
+        new StringContent(
+            $$"""{"key":"k{{number}}","value":"{{number}}"}""", new System.Net.Http.Headers.MediaTypeHeaderValue("application/json")));
 }
 
 public sealed class RaftFailoverTestsOverRedisLib() : RaftFailoverTests("RedisLib");

@@ -39,7 +39,8 @@ public sealed class RedisFailureTests
     [InlineData(true)]
     [InlineData(false)]
     public void A_failure_reports_whether_the_write_may_have_been_applied(bool mayHaveBeenApplied) =>
-        Assert.Equal(mayHaveBeenApplied, RedisFailure.From(new RedisUnavailableException("x", default, mayHaveBeenApplied))!.MayHaveBeenApplied);
+        Assert.Equal(
+            mayHaveBeenApplied, RedisFailure.From(new RedisUnavailableException("x", default, mayHaveBeenApplied))!.MayHaveBeenApplied);
 
     [Fact]
     public void A_failure_reports_the_last_node_that_was_tried()

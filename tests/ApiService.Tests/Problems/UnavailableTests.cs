@@ -29,7 +29,8 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     {
         _servers = await MasterReplicaServers.StartAsync(replicas: 0);
         _api = new RunningApi(
-            new Dictionary<string, string>(Support.Topologies.SettingsFor(_servers)) { ["Redis:Client"] = client, ["Redis:OperationTimeout"] = "1000" },
+            new Dictionary<string, string>(
+                Support.Topologies.SettingsFor(_servers)) { ["Redis:Client"] = client, ["Redis:OperationTimeout"] = "1000" },
             host => host.ConfigureServices(services => services.AddSingleton<ILoggerProvider>(_logs)));
         await Eventually.Is(async () => (await Api.WriteAsync("/cache", "k", "before")).GetProperty("value").GetString() == "before");
     }
@@ -121,7 +122,8 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
         Assert.Equal("master-replica", entry.Fields["Topology"]);
         Assert.Equal(503, entry.Fields["Status"]);
         Assert.Equal((await ProblemAsync(response)).GetProperty("detail").GetString(), entry.Fields["Reason"]);
-        Assert.DoesNotContain(_logs.Entries, entry => entry.Level >= LogLevel.Error && !entry.Category.StartsWith("StackExchange", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            _logs.Entries, entry => entry.Level >= LogLevel.Error && !entry.Category.StartsWith("StackExchange", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -131,7 +133,8 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
 
         await Eventually.Is(async () => await StatusAsync("/health") == HttpStatusCode.ServiceUnavailable);
         var health = await Api.GetAsync("/health", HttpStatusCode.ServiceUnavailable);
-        var check = health.GetProperty("checks").EnumerateArray().Single(check => check.GetProperty("name").GetString() == "master-replica");
+        var check = health.GetProperty("checks").EnumerateArray()
+            .Single(check => check.GetProperty("name").GetString() == "master-replica");
         Assert.Equal("Unhealthy", check.GetProperty("status").GetString());
         Assert.Contains(Server.Endpoint.ToString(), check.GetProperty("description").GetString(), StringComparison.Ordinal);
         Assert.Equal("Unhealthy", (await Api.GetAsync("/topologies"))[0].GetProperty("health").GetString());
@@ -149,7 +152,8 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
         foreach (var path in new[] { "/sentinel/cache?key=k", "/cluster/cache?key=k", "/raft/cache?key=k", "/fillcluster", "/cluster/info", "/cluster/nodes" })
         {
             var problem = await Api.GetAsync(path, HttpStatusCode.BadRequest);
-            Assert.Contains("Set ConnectionStrings:", problem.GetProperty("errors").GetProperty("mode")[0].GetString(), StringComparison.Ordinal);
+            Assert.Contains(
+                "Set ConnectionStrings:", problem.GetProperty("errors").GetProperty("mode")[0].GetString(), StringComparison.Ordinal);
         }
     }
 

@@ -14,8 +14,20 @@ public sealed partial class StartupTests
     [InlineData("ConnectionStrings:cluster", "Redis:Mode", "Cluster", "ConnectionStrings:sentinel", "127.0.0.1:1,serviceName=mymaster")]
     [InlineData("ConnectionStrings:cluster", "Redis:Mode", "Cluster", "ConnectionStrings:cluster", "127.0.0.1:0")]
     [InlineData("serviceName", "Redis:Mode", "Sentinel", "ConnectionStrings:sentinel", "127.0.0.1:1")]
-    [InlineData("Redis:Client: 'Jedis' is not a supported client. Use RedisLib or StackExchange.", "Redis:Client", "Jedis", "ConnectionStrings:master-replica", "127.0.0.1:1")]
-    [InlineData("Redis:SentinelPassword", "Redis:Client", "StackExchange", "Redis:SentinelPassword", "s", "ConnectionStrings:master-replica", "127.0.0.1:1")]
+    [InlineData(
+        "Redis:Client: 'Jedis' is not a supported client. Use RedisLib or StackExchange.",
+        "Redis:Client",
+        "Jedis",
+        "ConnectionStrings:master-replica",
+        "127.0.0.1:1")]
+    [InlineData(
+        "Redis:SentinelPassword",
+        "Redis:Client",
+        "StackExchange",
+        "Redis:SentinelPassword",
+        "s",
+        "ConnectionStrings:master-replica",
+        "127.0.0.1:1")]
     [InlineData("Redis:OperationTimeout", "Redis:OperationTimeout", "soon", "ConnectionStrings:master-replica", "127.0.0.1:1")]
     public async Task An_invalid_setting_fails_startup_with_one_line_that_names_the_setting(string named, params string[] settings)
     {

@@ -59,7 +59,9 @@ internal sealed class RunningApi : WebApplicationFactory<Program>
     {
         var text = await response.Content.ReadAsStringAsync();
         Assert.True(response.StatusCode == status, $"Expected {status}, got {response.StatusCode}: {text}");
-        var expected = (int)status >= 400 && !text.Contains("\"checks\"", StringComparison.Ordinal) ? "application/problem+json" : "application/json";
+        var expected = (int)status >= 400 && !text.Contains("\"checks\"", StringComparison.Ordinal)
+            ? "application/problem+json"
+            : "application/json";
         Assert.Equal(expected, response.Content.Headers.ContentType?.MediaType);
         Assert.DoesNotContain("   at ", text, StringComparison.Ordinal);
         return JsonDocument.Parse(text).RootElement;

@@ -153,7 +153,8 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
         return start < 0 ? 0 : int.Parse(statistics[(start + Calls.Length)..].Split(',')[0], CultureInfo.InvariantCulture);
     }
 
-    private Task<Activity> RequestSpanAsync(ActivityTraceId trace) => SpanAsync(span => span.Kind == ActivityKind.Server && span.TraceId == trace);
+    private Task<Activity> RequestSpanAsync(ActivityTraceId trace) =>
+        SpanAsync(span => span.Kind == ActivityKind.Server && span.TraceId == trace);
 
     /// <summary>Waits for a span that matches a predicate. A span ends shortly after the response is received.</summary>
     private async Task<Activity> SpanAsync(Func<Activity, bool> predicate)

@@ -36,7 +36,8 @@ public abstract class TopologiesTests(Support.Topologies topologies, string clie
     {
         var all = await _api.GetAsync("/topologies");
 
-        var nodes = all.EnumerateArray().Single(topology => topology.GetProperty("mode").GetString() == "raft").GetProperty("nodes").EnumerateArray().ToList();
+        var nodes = all.EnumerateArray().Single(topology =>
+            topology.GetProperty("mode").GetString() == "raft").GetProperty("nodes").EnumerateArray().ToList();
         var leader = nodes.Single(node => Role(node) == "master").GetProperty("raft");
         Assert.Equal("leader", leader.GetProperty("role").GetString());
         Assert.True(leader.GetProperty("term").GetInt64() > 0);
@@ -53,7 +54,8 @@ public abstract class TopologiesTests(Support.Topologies topologies, string clie
         Assert.Equal("Healthy", health.GetProperty("status").GetString());
         Assert.Equal(
             ["cluster", "master-replica", "raft", "self", "sentinel"],
-            health.GetProperty("checks").EnumerateArray().Select(check => check.GetProperty("name").GetString()!).Order(StringComparer.Ordinal));
+            health.GetProperty("checks").EnumerateArray().Select(check => check.GetProperty("name").GetString()!)
+                .Order(StringComparer.Ordinal));
     }
 
     [Fact]

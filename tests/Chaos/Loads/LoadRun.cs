@@ -82,7 +82,8 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
                 await server.StopAsync();
                 await group.RestartAsync(server);
                 var leader = await group.LeaderAsync();
-                await Eventually.Is(async () => await GetCommitIndexAsync(leader) - await GetCommitIndexAsync(server) < 100, CatchUpTimeout);
+                await Eventually.Is(
+                    async () => await GetCommitIndexAsync(leader) - await GetCommitIndexAsync(server) < 100, CatchUpTimeout);
             }
         }
 
@@ -100,7 +101,8 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         CatchUpTimeout);
 
     private static async Task<string> GetTermAsync(RaftGroupServers group) =>
-        string.Join(' ', (await Task.WhenAll(group.Servers.Select(server => RaftGroupServers.InfoAsync(server, "raft_current_term")))).Distinct());
+        string.Join(
+            ' ', (await Task.WhenAll(group.Servers.Select(server => RaftGroupServers.InfoAsync(server, "raft_current_term")))).Distinct());
 
     private static async Task<long> GetCommitIndexAsync(RaftNodeProcess server) =>
         long.Parse(await RaftGroupServers.InfoAsync(server, "raft_commit_index") ?? "0", CultureInfo.InvariantCulture);

@@ -103,7 +103,10 @@ internal sealed class Writers : IAsyncDisposable
             }
             catch (RedisException exception)
             {
-                _errors.AddOrUpdate(exception is RedisUnavailableException { MayHaveBeenApplied: true } ? "unknown outcome" : exception.GetType().Name, 1, (_, count) => count + 1);
+                _errors.AddOrUpdate(
+                    exception is RedisUnavailableException { MayHaveBeenApplied: true } ? "unknown outcome" : exception.GetType().Name,
+                    1,
+                    (_, count) => count + 1);
             }
 
             RecordLatency(Stopwatch.GetElapsedTime(start).Ticks);

@@ -48,7 +48,8 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     [Theory]
     [MemberData(nameof(Malformed))]
     public async Task A_malformed_frame_gets_the_same_reply_as_in_Redis(string bytes) =>
-        Assert.Equal(await GetResponseAsync(servers.Redis, Notation.Parse(bytes)), await GetResponseAsync(servers.RaftNode, Notation.Parse(bytes)));
+        Assert.Equal(
+            await GetResponseAsync(servers.Redis, Notation.Parse(bytes)), await GetResponseAsync(servers.RaftNode, Notation.Parse(bytes)));
 
     [Fact]
     public async Task An_unterminated_line_is_rejected_when_it_exceeds_the_limit()
@@ -71,14 +72,16 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
             await server.ExecuteAsync("FLUSHALL\r\n"u8.ToArray());
         }
 
-        var names = Notation.Format(await raftNode.ExecuteAsync("COMMAND LIST\r\n"u8.ToArray())).Split('|').Where(line => line.Length > 0 && line[0] is not ('*' or '$')).ToList();
+        var names = Notation.Format(await raftNode.ExecuteAsync("COMMAND LIST\r\n"u8.ToArray())).Split('|').Where(line =>
+            line.Length > 0 && line[0] is not ('*' or '$')).ToList();
         Assert.True(names.Count > 150, $"COMMAND LIST returned only {names.Count} commands.");
         var known = (await CommandDefinition.ReadAsync(servers.Redis)).Keys.Select(name => name.Split('|')[0]);
         var differences = new List<string>();
         foreach (var name in names.Intersect(known).Except(WithoutArguments))
         {
             var request = Encoding.ASCII.GetBytes($"{name}\r\n");
-            var (expected, actual) = (Notation.Format(await redis.ExecuteAsync(request)), Notation.Format(await raftNode.ExecuteAsync(request)));
+            var (expected, actual) =
+                (Notation.Format(await redis.ExecuteAsync(request)), Notation.Format(await raftNode.ExecuteAsync(request)));
             if (expected != actual)
             {
                 differences.Add($"{name}: expected {expected}, actual {actual}");
@@ -266,7 +269,8 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
 
     private long ResidentBytes()
     {
-        var line = File.ReadLines($"/proc/{servers.RaftNodeProcessId}/status").First(text => text.StartsWith("VmRSS:", StringComparison.Ordinal));
+        var line = File.ReadLines($"/proc/{servers.RaftNodeProcessId}/status")
+            .First(text => text.StartsWith("VmRSS:", StringComparison.Ordinal));
         return 1024 * long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
     }
 }

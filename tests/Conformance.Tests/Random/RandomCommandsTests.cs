@@ -48,7 +48,8 @@ public sealed partial class RandomCommandsTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Corrupted_HyperLogLogs_are_rejected_as_in_Redis(int seed) => CompareAsync(seed, [.. RandomTemplates.HyperLogLogs, .. RandomTemplates.Corruptions]);
+    public Task Corrupted_HyperLogLogs_are_rejected_as_in_Redis(int seed) =>
+        CompareAsync(seed, [.. RandomTemplates.HyperLogLogs, .. RandomTemplates.Corruptions]);
 
     [Theory]
     [InlineData(1)]
@@ -98,7 +99,8 @@ public sealed partial class RandomCommandsTests
         return
         [
             .. text.Split("\r\n")
-                .Where(line => line.StartsWith("keyspace_", StringComparison.Ordinal) || line.StartsWith("errorstat_", StringComparison.Ordinal) || line.StartsWith("cmdstat_", StringComparison.Ordinal))
+                .Where(line => line.StartsWith("keyspace_", StringComparison.Ordinal)
+                    || line.StartsWith("errorstat_", StringComparison.Ordinal) || line.StartsWith("cmdstat_", StringComparison.Ordinal))
                 .Select(line => Times().Replace(line, ""))
                 .Order(StringComparer.Ordinal),
         ];
@@ -141,13 +143,15 @@ public sealed partial class RandomCommandsTests
                     "+zset|" => await QueryAsync($"ZRANGE {key} 0 -1 WITHSCORES"),
                     _ => throw new InvalidOperationException($"{key} is of type {type}"),
                 };
-                data.Append(key).Append(' ').Append(type).Append(await QueryAsync($"OBJECT ENCODING {key}")).Append(await QueryAsync($"PEXPIRETIME {key}")).Append(content).Append('\n');
+                data.Append(key).Append(' ').Append(type).Append(await QueryAsync($"OBJECT ENCODING {key}"))
+                    .Append(await QueryAsync($"PEXPIRETIME {key}")).Append(content).Append('\n');
             }
         }
 
         data.Append(await QueryAsync("DEBUG DIGEST"));
         return data.ToString();
 
-        async Task<string> QueryAsync(string request) => Notation.Format(await connection.ExecuteAsync(Encoding.ASCII.GetBytes(request + "\r\n")));
+        async Task<string> QueryAsync(string request) =>
+            Notation.Format(await connection.ExecuteAsync(Encoding.ASCII.GetBytes(request + "\r\n")));
     }
 }

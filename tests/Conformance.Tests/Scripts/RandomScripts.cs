@@ -11,14 +11,19 @@ internal sealed class RandomScripts(int seed)
     private const int MaxDepth = 3;
     private static readonly string[] Variables = ["a", "b", "c", "d"];
     private static readonly string[] Operators = ["+", "-", "*", "/", "%", "^", "..", "==", "~=", "<", "<=", ">", ">=", "and", "or"];
-    private static readonly string[] Constants = ["nil", "true", "false", "0", "1", "2", "3.5", "10", "-1", "'x'", "'10'", "'abc'", "\"\"", "{}", "{1,2,3}", "{k='v',7}"];
+    private static readonly string[] Constants =
+        ["nil", "true", "false", "0", "1", "2", "3.5", "10", "-1", "'x'", "'10'", "'abc'", "\"\"", "{}", "{1,2,3}", "{k='v',7}"];
 
     private static readonly string[] Functions =
     [
-        "tostring({0})", "tonumber({0})", "type({0})", "#tostring({0})", "math.floor(tonumber({0}) or 0)", "string.rep(tostring({0}),2)", "string.sub(tostring({0}),2,-2)",
-        "string.upper(tostring({0}))", "string.format('%s|%s',tostring({0}),tostring({1}))", "select('#',{0},{1})", "(select(2,{0},{1}))", "math.max(tonumber({0}) or 1,tonumber({1}) or 2)",
-        "string.find(type({0}),type({1}),1,true)", "({0})[{1}]", "({0}).k", "bit.band(tonumber({0}) or 7,tonumber({1}) or 3)", "cjson.encode({{{0},{1}}})",
-        "(string.gsub(tostring({0}),'%w',{{a='A',['1']='one'}}))", "string.byte(type({0}),2)", "rawequal({0},{1})", "#{{{0},{1}}}", "next({{{0}}})",
+        "tostring({0})", "tonumber({0})", "type({0})", "#tostring({0})", "math.floor(tonumber({0}) or 0)", "string.rep(tostring({0}),2)",
+        "string.sub(tostring({0}),2,-2)",
+        "string.upper(tostring({0}))", "string.format('%s|%s',tostring({0}),tostring({1}))", "select('#',{0},{1})", "(select(2,{0},{1}))",
+        "math.max(tonumber({0}) or 1,tonumber({1}) or 2)",
+        "string.find(type({0}),type({1}),1,true)", "({0})[{1}]", "({0}).k", "bit.band(tonumber({0}) or 7,tonumber({1}) or 3)",
+        "cjson.encode({{{0},{1}}})",
+        "(string.gsub(tostring({0}),'%w',{{a='A',['1']='one'}}))", "string.byte(type({0}),2)", "rawequal({0},{1})", "#{{{0},{1}}}",
+        "next({{{0}}})",
     ];
 
     private readonly System.Random _random = new(seed);
@@ -59,7 +64,8 @@ internal sealed class RandomScripts(int seed)
                 script.Append(CultureInfo.InvariantCulture, $"return {Expression(1)} end)({Expression(2)},{Expression(2)}) ");
                 break;
             case 8:
-                script.Append(CultureInfo.InvariantCulture, $"{Pick(Variables)},{Pick(Variables)}=pcall(function() return {Expression(0)} end) ");
+                script.Append(
+                    CultureInfo.InvariantCulture, $"{Pick(Variables)},{Pick(Variables)}=pcall(function() return {Expression(0)} end) ");
                 break;
             case 4:
                 script.Append(CultureInfo.InvariantCulture, $"if type(c)=='table' then c[{Expression(2)}]={Expression(1)} end ");

@@ -20,7 +20,8 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
     [InlineData("redis.txt")]
     public async Task Scripts_return_the_same_replies_as_in_Redis(string file)
     {
-        var scripts = (await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Scripts", file))).TrimEnd('\n').Split("\n--==\n");
+        var scripts = (await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Scripts", file))).TrimEnd('\n')
+            .Split("\n--==\n");
 
         await CompareAsync(scripts);
     }

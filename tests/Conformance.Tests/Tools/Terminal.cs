@@ -27,7 +27,8 @@ internal sealed class Terminal : IDisposable
 
     public static Terminal Start(string command)
     {
-        var start = new ProcessStartInfo("script", ["--quiet", "--return", "--command", $"stty cols {Columns} rows {Rows} && {command}", "/dev/null"])
+        var start = new ProcessStartInfo(
+            "script", ["--quiet", "--return", "--command", $"stty cols {Columns} rows {Rows} && {command}", "/dev/null"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -24,8 +24,10 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     {
         string[][] requests =
         [
-            ["SET", "cli", "a b"], ["GET", "cli"], ["GET", "missing"], ["RPUSH", "cli-list", "1", "2"], ["LRANGE", "cli-list", "0", "-1"], ["INCR", "cli"],
-            ["HSET", "cli-hash", "f", "v"], ["-3", "HGETALL", "cli-hash"], ["--json", "HGETALL", "cli-hash"], ["--csv", "LRANGE", "cli-list", "0", "-1"], ["NOSUCH"],
+            ["SET", "cli", "a b"], ["GET", "cli"], ["GET", "missing"], ["RPUSH", "cli-list", "1", "2"], ["LRANGE", "cli-list", "0", "-1"],
+            ["INCR", "cli"],
+            ["HSET", "cli-hash", "f", "v"], ["-3", "HGETALL", "cli-hash"], ["--json", "HGETALL", "cli-hash"],
+            ["--csv", "LRANGE", "cli-list", "0", "-1"], ["NOSUCH"],
         ];
         foreach (var request in requests)
         {
@@ -42,8 +44,10 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
         await terminal.ExpectAsync($"127.0.0.1:{Port}> ");
         foreach (var (line, reply, prompt) in ((string, string, string)[])
         [
-            ("SET terminal 1", "OK", $"127.0.0.1:{Port}> "), ("INCR terminal", "(integer) 2", "> "), ("HELP GET", "Get the value of a key", "> "),
-            ("SELECT 3", "OK", $"127.0.0.1:{Port}[3]> "), ("MULTI", "OK", "(TX)> "), ("GET nothing", "QUEUED", "(TX)> "), ("EXEC", "1) (nil)", "[3]> "),
+            ("SET terminal 1", "OK", $"127.0.0.1:{Port}> "), ("INCR terminal", "(integer) 2", "> "),
+            ("HELP GET", "Get the value of a key", "> "),
+            ("SELECT 3", "OK", $"127.0.0.1:{Port}[3]> "), ("MULTI", "OK", "(TX)> "), ("GET nothing", "QUEUED", "(TX)> "),
+            ("EXEC", "1) (nil)", "[3]> "),
         ])
         {
             await terminal.TypeAsync(line);
@@ -57,7 +61,10 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     {
         var requests = string.Concat(Enumerable.Range(0, 1000).Select(number => $"SET piped:{number} {number}\r\n"));
 
-        Assert.Contains("errors: 0, replies: 1000", await Tool.RunAsync("redis-cli", ["-p", Port, "--pipe"], input: requests), StringComparison.Ordinal);
+        Assert.Contains(
+            "errors: 0, replies: 1000",
+            await Tool.RunAsync("redis-cli", ["-p", Port, "--pipe"], input: requests),
+            StringComparison.Ordinal);
 
         var scanned = await Tool.RunAsync("redis-cli", ["-p", Port, "--scan", "--pattern", "piped:*"]);
         Assert.Equal(1000, scanned.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct().Count());
@@ -68,7 +75,8 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     public async Task Redis_cli_finds_the_biggest_keys_by_length_and_by_memory()
     {
         await Tool.RunAsync("redis-cli", ["-p", Port, "-n", "9", "--pipe"], input: string.Concat(
-            "SET small 1\r\n", $"SET big {new string('x', 5000)}\r\n", "RPUSH list a b c\r\n", "HSET hash a 1 b 2\r\n", "SADD set a b c d\r\n", "ZADD zset 1 a\r\n"));
+            "SET small 1\r\n", $"SET big {new string('x', 5000)}\r\n", "RPUSH list a b c\r\n", "HSET hash a 1 b 2\r\n",
+            "SADD set a b c d\r\n", "ZADD zset 1 a\r\n"));
 
         var byElements = await Tool.RunAsync("redis-cli", ["-p", Port, "-n", "9", "--bigkeys"]);
         var byMemory = await Tool.RunAsync("redis-cli", ["-p", Port, "-n", "9", "--memkeys", "--memkeys-samples", "0"]);

@@ -65,7 +65,8 @@ public sealed class TlsModelTests
     [InlineData("other", "NOPASS +get", "as a parameter")]
     public void An_invalid_ACL_user_is_rejected(string name, string rules, string advice)
     {
-        var exception = Assert.Throws<DistributedApplicationException>(() => Server("cache").WithUser("shop", "+get").WithUser(name, rules));
+        var exception = Assert.Throws<DistributedApplicationException>(() =>
+            Server("cache").WithUser("shop", "+get").WithUser(name, rules));
         Assert.Contains(advice, exception.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", exception.Message, StringComparison.Ordinal);
     }

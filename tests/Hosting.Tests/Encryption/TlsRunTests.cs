@@ -18,7 +18,8 @@ public sealed class TlsRunTests
         UseAsync(Enum.GetValues<RedisMode>(), topology => topology.WithRuntime(RedisRuntime.Process));
 
     [Fact]
-    public Task Replication_on_RaftNode_supports_TLS_and_ACL_users() => UseAsync([RedisMode.MasterReplica], topology => topology.WithRaftNode());
+    public Task Replication_on_RaftNode_supports_TLS_and_ACL_users() =>
+        UseAsync([RedisMode.MasterReplica], topology => topology.WithRaftNode());
 
     [ContainerFact]
     public Task Containers_support_TLS_and_ACL_users() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
@@ -148,7 +149,8 @@ public sealed class TlsRunTests
         await Eventually.Is(() => WritesAsync(redis, "shop:1"), WaitTimeout);
         await Eventually.Is(() => RunsAsync(cache.Resource.Failover.Name), WaitTimeout);
         await Eventually.Is(async () => (await redis.ReadAsync("shop:1")).Text == "value", WaitTimeout);
-        await Eventually.Is(async () => (await redis.DescribeAsync()).Health == RedisLib.Administration.TopologyHealth.Healthy, WaitTimeout);
+        await Eventually.Is(
+            async () => (await redis.DescribeAsync()).Health == RedisLib.Administration.TopologyHealth.Healthy, WaitTimeout);
         await Eventually.Is(
             async () => await Record.ExceptionAsync(() => WritesAsync(redis, "all:1")) is RedisServerException { Code: "NOPERM" },
             WaitTimeout);

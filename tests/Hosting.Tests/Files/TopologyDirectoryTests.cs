@@ -73,7 +73,8 @@ public sealed class TopologyDirectoryTests : IDisposable
         CreatePersistent().WriteState(State);
         using var other = new TopologyDirectory(_path, "other", isPersistent: true);
         Assert.Contains("'cache'", Assert.Throws<DistributedApplicationException>(() => other.ReadState(RedisMode.MasterReplica)).Message);
-        Assert.Contains("(Cluster)", Assert.Throws<DistributedApplicationException>(() => CreatePersistent().ReadState(RedisMode.Cluster)).Message);
+        Assert.Contains(
+            "(Cluster)", Assert.Throws<DistributedApplicationException>(() => CreatePersistent().ReadState(RedisMode.Cluster)).Message);
     }
 
     [Fact]

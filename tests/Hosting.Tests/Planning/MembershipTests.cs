@@ -46,7 +46,8 @@ public sealed class MembershipTests
 
     [Fact]
     public void Persisted_state_without_a_membership_list_defaults_to_the_initial_nodes() =>
-        Assert.Equal(["cache-1", "cache-2", "cache-3"], Membership.Create(Group, "cache", CreateState("cache-1", "cache-2", "cache-3")).Members);
+        Assert.Equal(
+            ["cache-1", "cache-2", "cache-3"], Membership.Create(Group, "cache", CreateState("cache-1", "cache-2", "cache-3")).Members);
 
     private static PersistedState CreateState(params string[] nodes) => new(
         "cache",

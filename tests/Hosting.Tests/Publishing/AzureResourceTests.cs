@@ -169,5 +169,6 @@ public sealed class AzureResourceTests : IDisposable
         (string?)FindByName(app["template"]!["containers"]![0]!["env"], name)["value"];
 
     private static JsonNode GetSecret(JsonNode app, string variable) =>
-        FindByName(app["configuration"]!["secrets"], (string?)FindByName(app["template"]!["containers"]![0]!["env"], variable)["secretRef"]);
+        FindByName(
+            app["configuration"]!["secrets"], (string?)FindByName(app["template"]!["containers"]![0]!["env"], variable)["secretRef"]);
 }

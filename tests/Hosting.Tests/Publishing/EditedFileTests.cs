@@ -110,7 +110,8 @@ public sealed class EditedFileTests : IDisposable
             await File.ReadAllTextAsync(Settings));
     }
 
-    private static string GetDocPath([CallerFilePath] string file = "") => Path.GetFullPath($"{file}/../../../../docs/reference/deployment.md");
+    private static string GetDocPath([CallerFilePath] string file = "") =>
+        Path.GetFullPath($"{file}/../../../../docs/reference/deployment.md");
 
     private void Publish(PublishingTargets target = PublishingTargets.Compose) => OutputDirectory.Write(
         _folder.Path,

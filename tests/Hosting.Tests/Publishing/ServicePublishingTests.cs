@@ -87,7 +87,8 @@ public sealed class ServicePublishingTests
     [Fact]
     public async Task Azure_names_are_lowercased_and_names_that_are_too_long_are_rejected()
     {
-        var files = await PublishAsync("manifest", builder => builder.AddProject("Admin", Project, launchProfileName: null), isSelfHosted: true);
+        var files = await PublishAsync(
+            "manifest", builder => builder.AddProject("Admin", Project, launchProfileName: null), isSelfHosted: true);
 
         Assert.Contains("name: 'admin'", files["Admin.bicep"], StringComparison.Ordinal);
 

@@ -80,7 +80,8 @@ public sealed class TopologyStatisticsTests
     [InlineData(999, "999 B")]
     [InlineData(9_940, "9.9 kB")]
     [InlineData(45_600_000, "46 MB")]
-    public void Sizes_are_shown_with_two_significant_digits(long bytes, string text) => Assert.Equal(text, TopologyStatistics.FormatBytes(bytes));
+    public void Sizes_are_shown_with_two_significant_digits(long bytes, string text) =>
+        Assert.Equal(text, TopologyStatistics.FormatBytes(bytes));
 
     [Theory]
     [InlineData(19, "under 20")]

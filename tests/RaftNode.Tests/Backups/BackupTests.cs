@@ -213,7 +213,8 @@ public sealed class BackupTests : IDisposable
     public void An_in_process_server_rejects_a_cloud_location_and_names_the_alternative() =>
         Assert.Contains(
             "Run RaftNode as a process",
-            Assert.ThrowsAny<IOException>(() => Restorer.Run(["--restore", "s3://bucket", "--dir", NewDirectory()], TextWriter.Null)).Message);
+            Assert.ThrowsAny<IOException>(() =>
+                Restorer.Run(["--restore", "s3://bucket", "--dir", NewDirectory()], TextWriter.Null)).Message);
 
     private string NewDirectory() => Directory.CreateDirectory(Path.Combine(_root.Path, $"{Guid.NewGuid():n}")).FullName;
 

@@ -66,7 +66,8 @@ public sealed class LayoutTests
 
         Assert.Equal([new BackupWindow(100, 399)], catalog.Windows);
         Assert.Equal([10, 20, 30, 40], catalog.GetLogsAfter(5).Select(range => range.Last));
-        Assert.Equal([0, 1, 1, 2, 2, 0], new long[] { 99, 100, 299, 300, 399, 400 }.Select(timestamp => catalog.FindBases(timestamp).Count));
+        Assert.Equal(
+            [0, 1, 1, 2, 2, 0], new long[] { 99, 100, 299, 300, 399, 400 }.Select(timestamp => catalog.FindBases(timestamp).Count));
     }
 
     [Fact]

@@ -82,7 +82,8 @@ public sealed class PointInTimeRestoreTests(ITestOutputHelper output)
         if (group.Servers.FirstOrDefault(server => server != leader) is { } follower)
         {
             await follower.StopAsync();
-            await Eventually.Is(async () => (await SendForTextAsync(leader, "SET", "key", "uncommitted")).Contains("CLUSTERDOWN"), WaitTimeout);
+            await Eventually.Is(
+                async () => (await SendForTextAsync(leader, "SET", "key", "uncommitted")).Contains("CLUSTERDOWN"), WaitTimeout);
         }
 
         await leader.StopAsync();
@@ -95,7 +96,8 @@ public sealed class PointInTimeRestoreTests(ITestOutputHelper output)
     {
         var reply = "";
         await Eventually.Is(
-            async () => IsoTimestamp.Parse(reply = (await SendAsync(await group.LeaderAsync(), "RAFT.BACKUP")).AsString()) is not null, WaitTimeout);
+            async () => IsoTimestamp.Parse(reply = (await SendAsync(await group.LeaderAsync(), "RAFT.BACKUP")).AsString()) is not null,
+            WaitTimeout);
         return reply;
     }
 

@@ -47,7 +47,8 @@ internal static class DataSet
             "string" => Text(Send(send, "GET", key)),
             "list" => Text(Send(send, "LRANGE", key, "0", "-1")),
             "set" => Sorted(Send(send, "SMEMBERS", key).AsArray().Select(Text)),
-            "hash" => Sorted(Send(send, "HGETALL", key).AsArray().Chunk(2).Select(pair => $"{Text(pair[0])}={Text(pair[1])}{DescribeExpiry(send, key, pair[0].AsBytes())}")),
+            "hash" => Sorted(Send(send, "HGETALL", key).AsArray().Chunk(2)
+                .Select(pair => $"{Text(pair[0])}={Text(pair[1])}{DescribeExpiry(send, key, pair[0].AsBytes())}")),
             "zset" => Text(Send(send, "ZRANGE", key, "0", "-1", "WITHSCORES")),
             "stream" => StreamDescriber.Describe(send, key),
             _ => throw new FormatException($"Unknown data type {type}."),
@@ -59,13 +60,15 @@ internal static class DataSet
     /// Returns a hash field's expiration time as text, or an empty string if the field has no TTL or the server doesn't support field TTLs.
     /// </summary>
     private static string DescribeExpiry(RequestSender send, byte[] key, byte[] field) =>
-        send(["HPEXPIRETIME"u8.ToArray(), key, "FIELDS"u8.ToArray(), "1"u8.ToArray(), field]) is { IsError: false } reply && reply.AsArray()[0].AsInt64() is > 0 and var expiresAt
+        send(["HPEXPIRETIME"u8.ToArray(), key, "FIELDS"u8.ToArray(), "1"u8.ToArray(), field]) is { IsError: false } reply
+            && reply.AsArray()[0].AsInt64() is > 0 and var expiresAt
             ? $" until {expiresAt}"
             : "";
 
     private static string Sorted(IEnumerable<string> elements) => string.Join(' ', elements.Order(StringComparer.Ordinal));
 
-    private static RespValue Send(RequestSender send, string command, string argument) => Send(send, command, Encoding.UTF8.GetBytes(argument));
+    private static RespValue Send(RequestSender send, string command, string argument) =>
+        Send(send, command, Encoding.UTF8.GetBytes(argument));
 
     private static RespValue Send(RequestSender send, string command, byte[] key, params string[] rest) =>
         send([Encoding.UTF8.GetBytes(command), key, .. rest.Select(Encoding.UTF8.GetBytes)]);

@@ -100,7 +100,9 @@ public sealed class PropagationTests
     [InlineData("XADD s 9 a 1", "XADD s 9 a 1")]
     [InlineData("XADD s MAXLEN ~ 1 LIMIT 5 * a 1", "XADD s MAXLEN = 3 1000000-0 a 1")]
     [InlineData("XTRIM s MAXLEN ~ 1", "")]
-    [InlineData("XREADGROUP GROUP g c COUNT 1 STREAMS s >", "[XGROUP CREATECONSUMER s g c;XCLAIM s g c 0 4-0 TIME 1000000 RETRYCOUNT 1 FORCE JUSTID;XGROUP SETID s g 4-0 ENTRIESREAD 1]")]
+    [InlineData(
+        "XREADGROUP GROUP g c COUNT 1 STREAMS s >",
+        "[XGROUP CREATECONSUMER s g c;XCLAIM s g c 0 4-0 TIME 1000000 RETRYCOUNT 1 FORCE JUSTID;XGROUP SETID s g 4-0 ENTRIESREAD 1]")]
     [InlineData("XREADGROUP GROUP g c NOACK STREAMS s >", "[XGROUP CREATECONSUMER s g c;XGROUP SETID s g 5-0 ENTRIESREAD 2]")]
     [InlineData("XREADGROUP GROUP g c BLOCK 0 STREAMS missing >", "")]
     [InlineData("XREAD STREAMS s 0", "")]

@@ -9,7 +9,8 @@ namespace RaftNode.Tests.Commands;
 /// </summary>
 internal static class StreamDescriber
 {
-    private static readonly string[] InfoFields = ["length", "last-generated-id", "max-deleted-entry-id", "entries-added", "recorded-first-entry-id", "entries"];
+    private static readonly string[] InfoFields =
+        ["length", "last-generated-id", "max-deleted-entry-id", "entries-added", "recorded-first-entry-id", "entries"];
 
     /// <summary>
     /// The XINFO fields for idempotent producers. Redis 7.0 doesn't report them, so they are omitted when they have their default values.

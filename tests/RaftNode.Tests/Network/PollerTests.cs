@@ -183,7 +183,8 @@ public sealed class PollerTests
     public void A_Unix_socket_connection_reports_its_path(string name)
     {
         var path = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.sock");
-        using var listener = CreateNetwork(name).CreateListener(ListeningSocket.CreateUnix(path, UnixFileMode.UserRead | UnixFileMode.UserWrite, backlog: 1), path);
+        using var listener = CreateNetwork(name)
+            .CreateListener(ListeningSocket.CreateUnix(path, UnixFileMode.UserRead | UnixFileMode.UserWrite, backlog: 1), path);
         Assert.Equal(AcceptResult.NonePending, listener.TryAccept(out _));
         using var far = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         far.Connect(new UnixDomainSocketEndPoint(path));

@@ -39,7 +39,8 @@ internal sealed class ByteConnection(int port) : IDisposable
         for (var left = replies; left > 0;)
         {
             var count = _client.GetStream().Read(buffer);
-            ReadOnlySpan<byte> unread = buffer.AsSpan(0, count > 0 ? count : throw new IOException("The server has closed the connection."));
+            ReadOnlySpan<byte> unread = buffer.AsSpan(
+                0, count > 0 ? count : throw new IOException("The server has closed the connection."));
             received.Append(Encoding.Latin1.GetString(unread));
             while (_splitter.TryEnd(ref unread))
             {

@@ -46,7 +46,8 @@ public sealed class ClientLimitsTests
         await using var publisher = await TextClient.ConnectAsync(server.Endpoint);
         var message = new string('m', Megabyte / 2);
 
-        await Eventually.Is(async () => await publisher.ExecuteAsync($"*3\r\n$7\r\nPUBLISH\r\n$1\r\nc\r\n${message.Length}\r\n{message}") == ":0");
+        await Eventually.Is(async () =>
+            await publisher.ExecuteAsync($"*3\r\n$7\r\nPUBLISH\r\n$1\r\nc\r\n${message.Length}\r\n{message}") == ":0");
     }
 
     [Fact]
@@ -60,7 +61,8 @@ public sealed class ClientLimitsTests
 
         Assert.Empty(await client.ReadAllLinesAsync());
         await using var other = await TextClient.ConnectAsync(server.Endpoint);
-        Assert.Contains("client_output_buffer_limit_disconnections:1\r\n", await other.GetTextAsync("INFO stats"), StringComparison.Ordinal);
+        Assert.Contains(
+            "client_output_buffer_limit_disconnections:1\r\n", await other.GetTextAsync("INFO stats"), StringComparison.Ordinal);
         Assert.Equal("$102000", await other.ExecuteAsync("GETRANGE k 0 101999"));
     }
 
@@ -74,16 +76,19 @@ public sealed class ClientLimitsTests
         await waiting.SendAsync("CLIENT SETNAME waiting\r\nBLPOP queue 0\r\nPING\r\n");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         var message = new string('m', 8 * Megabyte);
-        await Eventually.Is(async () => await client.ExecuteAsync($"*3\r\n$7\r\nPUBLISH\r\n$1\r\nc\r\n${message.Length}\r\n{message}") == ":1");
+        await Eventually.Is(async () =>
+            await client.ExecuteAsync($"*3\r\n$7\r\nPUBLISH\r\n$1\r\nc\r\n${message.Length}\r\n{message}") == ":1");
         await Eventually.Is(async () => (await GetClientLineAsync("waiting")).Contains(" flags=b ", StringComparison.Ordinal));
 
         var slow = await GetClientLineAsync("slow");
         Assert.Matches(" obl=0 oll=1 omem=[0-9]{6,} ", slow);
         Assert.Matches(" qbuf=6 qbuf-free=[0-9]+ argv-mem=11 ", await GetClientLineAsync("waiting"));
-        Assert.Matches(" qbuf=26 qbuf-free=[0-9]+ argv-mem=10 .* obl=0 oll=0 omem=0 ", await client.GetTextAsync("*2\r\n$6\r\nCLIENT\r\n$4\r\nINFO"));
+        Assert.Matches(
+            " qbuf=26 qbuf-free=[0-9]+ argv-mem=10 .* obl=0 oll=0 omem=0 ", await client.GetTextAsync("*2\r\n$6\r\nCLIENT\r\n$4\r\nINFO"));
 
         async Task<string> GetClientLineAsync(string name) =>
-            (await client.GetTextAsync("CLIENT LIST")).Split('\n').Single(line => line.Contains($" name={name} ", StringComparison.Ordinal));
+            (await client.GetTextAsync("CLIENT LIST")).Split('\n')
+                .Single(line => line.Contains($" name={name} ", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -258,7 +263,8 @@ public sealed class ClientLimitsTests
         await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
-        Assert.Equal("-ERR Client names cannot be longer than 1024 bytes.", await client.ExecuteAsync($"{command} {new string('n', 1025)}"));
+        Assert.Equal(
+            "-ERR Client names cannot be longer than 1024 bytes.", await client.ExecuteAsync($"{command} {new string('n', 1025)}"));
         Assert.Equal("$-1", await client.ExecuteAsync("CLIENT GETNAME"));
         Assert.Equal("+OK", await client.ExecuteAsync($"CLIENT SETNAME {new string('n', 1024)}"));
         Assert.Equal("$1024", await client.ExecuteAsync("CLIENT GETNAME"));

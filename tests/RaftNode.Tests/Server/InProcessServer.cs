@@ -62,7 +62,8 @@ internal sealed class InProcessServer : IDisposable
         var start = TimeProvider.System.GetTimestamp();
         do
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < ShutdownTimeout, $"The server did not shut down within {ShutdownTimeout}.");
+            Assert.True(
+                TimeProvider.System.GetElapsedTime(start) < ShutdownTimeout, $"The server did not shut down within {ShutdownTimeout}.");
             _server.Stop();
         }
         while (!_server.Stopped.Wait(TimeSpan.FromMilliseconds(200)));

@@ -24,7 +24,8 @@ internal sealed class TextClient : IAsyncDisposable
         ConnectAsync(new Socket(SocketType.Stream, ProtocolType.Tcp), socket => socket.ConnectAsync(endpoint.Host, endpoint.Port));
 
     public static Task<TextClient> ConnectAsync(string path) => ConnectAsync(
-        new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified), socket => socket.ConnectAsync(new UnixDomainSocketEndPoint(path)));
+        new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified),
+        socket => socket.ConnectAsync(new UnixDomainSocketEndPoint(path)));
 
     public async Task SendAsync(string text)
     {

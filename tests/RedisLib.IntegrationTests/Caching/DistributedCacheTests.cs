@@ -50,7 +50,8 @@ public sealed class DistributedCacheTests
         await using var connection = topology.ConnectWithLongTimeouts();
         var cache = new RedisDistributedCache(connection, "", TimeProvider.System);
 
-        await cache.SetAsync("short", Value, new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromMilliseconds(50) });
+        await cache.SetAsync(
+            "short", Value, new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromMilliseconds(50) });
         await Eventually.Is(async () => await cache.GetAsync("short") is null);
 
         await cache.SetAsync("sliding", Value, new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromHours(1) });
@@ -114,10 +115,13 @@ public sealed class DistributedCacheTests
     public async Task Entries_are_interchangeable_with_the_StackExchange_Redis_cache()
     {
         await using var server = await RedisProcess.StartAsync();
-        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
-        using var theirs = new RedisCache(Options.Create(new RedisCacheOptions { Configuration = server.Endpoint.ToString(), InstanceName = "shop:" }));
+        await using var connection = RedisConnection.Create(
+            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
+        using var theirs = new RedisCache(
+            Options.Create(new RedisCacheOptions { Configuration = server.Endpoint.ToString(), InstanceName = "shop:" }));
         var ours = new RedisDistributedCache(connection, "shop:", TimeProvider.System);
-        var options = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromMinutes(10), AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(5) };
+        var options = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromMinutes(
+            10), AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(5) };
 
         await theirs.SetAsync("theirs", Value, options);
         await ours.SetAsync("ours", Value, options);
@@ -137,7 +141,8 @@ public sealed class DistributedCacheTests
     public async Task Entries_are_interchangeable_with_StackExchange_Redis_despite_clock_skew_and_time_zones()
     {
         await using var server = await RedisProcess.StartAsync();
-        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
+        await using var connection = RedisConnection.Create(
+            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
         using var theirs = new RedisCache(Options.Create(new RedisCacheOptions { Configuration = server.Endpoint.ToString() }));
         var cases =
             from minutesAhead in new[] { -20, 0, 9, 20 }

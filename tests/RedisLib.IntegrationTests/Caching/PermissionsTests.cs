@@ -17,11 +17,14 @@ public sealed class PermissionsTests
         await using var topology = await FormedTopology.CreateAsync(mode);
         foreach (var server in topology.Servers.DataNodes)
         {
-            await topology.RunAsync(server.Endpoint, RedisCommand.Create("ACL", "SETUSER", "shop", "on", ">secret", "~shop:*", "+@all", "-@admin", "-@dangerous"));
+            await topology.RunAsync(
+                server.Endpoint,
+                RedisCommand.Create("ACL", "SETUSER", "shop", "on", ">secret", "~shop:*", "+@all", "-@admin", "-@dangerous"));
         }
 
         await using var connection = RedisConnection.Create(
-            FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts() with { User = "shop", Password = "secret", SentinelPassword = "" });
+            FormedTopology.OptionsFor(topology.Servers)
+                .WithLongTimeouts() with { User = "shop", Password = "secret", SentinelPassword = "" });
         var cache = new RedisDistributedCache(connection, "shop:", TimeProvider.System);
         var store = new RedisOutputCacheStore(connection, "shop:", TimeProvider.System);
 
@@ -32,7 +35,8 @@ public sealed class PermissionsTests
         await store.SetAsync("page", [1], ["tag"], TimeSpan.FromHours(1), CancellationToken.None);
         await store.EvictByTagAsync("tag", CancellationToken.None);
         Assert.Null(await store.GetAsync("page", CancellationToken.None));
-        await using var held = await new RedisLocks(connection) { InstanceName = "shop:" }.TryAcquireAsync("orders", TimeSpan.FromSeconds(10), TimeSpan.Zero);
+        await using var held = await new RedisLocks(connection) { InstanceName = "shop:" }
+            .TryAcquireAsync("orders", TimeSpan.FromSeconds(10), TimeSpan.Zero);
         Assert.NotNull(held);
     }
 }

@@ -33,7 +33,8 @@ public sealed class EncryptionTests : IDisposable
     {
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Certificates = _certificates, Password = "p@ss" });
         var options = RedisConnectionString.Parse(RedisMode.MasterReplica, $"rediss://:p@ss@{server.Endpoint}");
-        await using var connection = RedisConnection.Create(options with { Tls = options.Tls! with { AuthorityFile = _certificates.AuthorityFile } });
+        await using var connection = RedisConnection.Create(
+            options with { Tls = options.Tls! with { AuthorityFile = _certificates.AuthorityFile } });
 
         await connection.WriteAsync("key", "value"u8.ToArray());
 
@@ -139,7 +140,8 @@ public sealed class EncryptionTests : IDisposable
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = new NodeConnection(
-            new NodeConnectionOptions { Endpoint = server.Endpoint, Tls = _certificates.Tls, ConnectTimeout = TimeSpan.FromMilliseconds(300) });
+            new NodeConnectionOptions { Endpoint = server.Endpoint, Tls = _certificates.Tls, ConnectTimeout = TimeSpan.FromMilliseconds(
+                300) });
 
         Assert.Contains("Check that the port uses TLS", await GetConnectErrorAsync(connection), StringComparison.Ordinal);
     }

@@ -25,7 +25,8 @@ public sealed class NodeConnectionTests
     public async Task Reaches_a_server_by_an_IPv6_address_and_by_a_name(string host)
     {
         await using var server = await RedisProcess.StartAsync("bind 127.0.0.1 ::1");
-        await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = new RedisEndpoint(host, server.Endpoint.Port) });
+        await using var connection = new NodeConnection(
+            new NodeConnectionOptions { Endpoint = new RedisEndpoint(host, server.Endpoint.Port) });
         await connection.WaitUntilConnectedAsync();
 
         Assert.Equal("PONG", (await connection.ExecuteAsync(Ping)).AsString());
@@ -68,7 +69,8 @@ public sealed class NodeConnectionTests
         await using var connection = await ConnectAsync(server);
 
         var batches = await Task.WhenAll(Enumerable.Range(0, 50).Select(i => connection.SendBatchAsync(
-            [RedisCommand.Create("MULTI"), RedisCommand.Create("INCR", "n"), RedisCommand.Create("INCR", "n"), RedisCommand.Create("EXEC")]).AsTask()));
+            [RedisCommand.Create("MULTI"), RedisCommand.Create("INCR", "n"), RedisCommand.Create("INCR", "n"), RedisCommand.Create("EXEC")])
+                .AsTask()));
 
         Assert.All(batches, replies =>
         {
@@ -98,7 +100,8 @@ public sealed class NodeConnectionTests
     public async Task A_paused_server_is_detected_by_the_command_timeout_and_used_again_after_it_resumes()
     {
         await using var server = await RedisProcess.StartAsync();
-        await using var connection = await ConnectAsync(server, options => options with { CommandTimeout = ShortTimeout, ConnectTimeout = ShortTimeout });
+        await using var connection = await ConnectAsync(
+            server, options => options with { CommandTimeout = ShortTimeout, ConnectTimeout = ShortTimeout });
 
         server.Pause();
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(async () => await connection.SendAsync(Ping));
@@ -117,7 +120,8 @@ public sealed class NodeConnectionTests
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = await ConnectAsync(
-            server, options => options with { CommandTimeout = ShortTimeout, HeartbeatInterval = ShortTimeout, ConnectTimeout = ShortTimeout });
+            server,
+            options => options with { CommandTimeout = ShortTimeout, HeartbeatInterval = ShortTimeout, ConnectTimeout = ShortTimeout });
 
         server.Pause();
 
@@ -241,7 +245,8 @@ public sealed class NodeConnectionTests
         var value = new byte[16 * 1024 * 1024];
         server.Pause();
 
-        var sends = await Task.Run(() => Enumerable.Range(0, 3).Select(_ => connection.SendAsync(RedisCommand.Create("SET", "big", value)).AsTask()).ToList())
+        var sends = await Task.Run(() =>
+            Enumerable.Range(0, 3).Select(_ => connection.SendAsync(RedisCommand.Create("SET", "big", value)).AsTask()).ToList())
             .WaitAsync(Eventually.DefaultDeadline);
 
         connection.Drop("all senders are free");

@@ -32,14 +32,18 @@ public sealed class StressTests
             while (!stop.IsCancellationRequested)
             {
                 await Eventually.Is(() => connection.IsConnected);
-                await connection.SendAsync(RedisCommand.Create("PING"), CancellationToken.None).AsTask().ContinueWith(_ => { }, TaskScheduler.Default);
+                await connection.SendAsync(RedisCommand.Create("PING"), CancellationToken.None).AsTask()
+                    .ContinueWith(_ => { }, TaskScheduler.Default);
                 connection.Drop($"drop {Interlocked.Increment(ref drops)}");
             }
         });
         var callers = Task.WhenAll(Enumerable.Range(0, Callers).Select(caller =>
             Task.Run(() => CallAsync(connection, caller, () => Interlocked.Increment(ref replies), stop.Token))));
 
-        await Eventually.Is(() => Volatile.Read(ref drops) >= MinDrops && Volatile.Read(ref replies) >= MinReplies, Timeout, $"enough drops and replies, seed {Seed}");
+        await Eventually.Is(
+            () => Volatile.Read(ref drops) >= MinDrops && Volatile.Read(ref replies) >= MinReplies,
+            Timeout,
+            $"enough drops and replies, seed {Seed}");
         await stop.CancelAsync();
         await callers.WaitAsync(Timeout);
         await dropper.WaitAsync(Timeout);

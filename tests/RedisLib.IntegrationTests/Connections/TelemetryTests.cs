@@ -40,7 +40,8 @@ public sealed class TelemetryTests
 
         var batch = Assert.Single(spans.Ended, span => span.DisplayName == "PIPELINE GET");
         Assert.Equal(2, batch.GetTagItem("db.operation.batch.size"));
-        Assert.DoesNotContain(spans.Ended.SelectMany(span => span.TagObjects), tag => $"{tag.Value}".Contains("my-", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            spans.Ended.SelectMany(span => span.TagObjects), tag => $"{tag.Value}".Contains("my-", StringComparison.Ordinal));
 
         Assert.Equal(["SET in 0", "INCR in 0", "PIPELINE GET in 0"], spans.Sampled);
         Assert.Equal(["SET", "INCR", "PIPELINE GET"], durations.Recorded.Select(tags => tags["db.operation.name"]));

@@ -78,7 +78,8 @@ public sealed class LockTests
         await using var outside = CreateApp(",user=locks,password=pw", WithCache);
         var last = 0L;
 
-        foreach (var (owner, rival) in new[] { plain, inPrefix, outside, inPrefix }.SelectMany(other => new[] { (both, other), (other, both) }))
+        foreach (var (owner, rival) in new[] { plain, inPrefix, outside, inPrefix }.SelectMany(other =>
+            new[] { (both, other), (other, both) }))
         {
             await using var held = await AcquireAsync(owner);
             Assert.Null(await AcquireAsync(rival));

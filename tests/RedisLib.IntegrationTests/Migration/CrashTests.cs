@@ -49,18 +49,21 @@ public sealed class CrashTests
         from direction in Enum.GetValues<Direction>()
         from party in Enum.GetValues<Party>()
         from crashPoint in Enum.GetValues<CrashPoint>()
-        where (direction, crashPoint) != (Direction.OutOfGroup, CrashPoint.BeforeSavingRole) && (direction != Direction.BetweenServers || party != Party.Source)
+        where (direction, crashPoint) != (Direction.OutOfGroup, CrashPoint.BeforeSavingRole)
+            && (direction != Direction.BetweenServers || party != Party.Source)
         select new object[] { direction, party, crashPoint };
 
     [Theory]
     [MemberData(nameof(Cases))]
     [Trait("Duration", "Long")]
-    public Task A_migration_survives_any_crash(Direction direction, Party party, CrashPoint crashPoint) => SurviveAsync(direction, party, crashPoint);
+    public Task A_migration_survives_any_crash(Direction direction, Party party, CrashPoint crashPoint) =>
+        SurviveAsync(direction, party, crashPoint);
 
     [Theory]
     [InlineData(Direction.IntoGroup, Party.Source, CrashPoint.AfterRetirement)]
     [InlineData(Direction.OutOfGroup, Party.Target, CrashPoint.AfterPromotion)]
-    public Task A_migration_survives_a_crash_during_the_switch(Direction direction, Party party, CrashPoint crashPoint) => SurviveAsync(direction, party, crashPoint);
+    public Task A_migration_survives_a_crash_during_the_switch(Direction direction, Party party, CrashPoint crashPoint) =>
+        SurviveAsync(direction, party, crashPoint);
 
     private static async Task SurviveAsync(Direction direction, Party party, CrashPoint crashPoint)
     {

@@ -19,7 +19,8 @@ public sealed class RestartedSourceTests
 
         await source.KillAsync();
         var running = migration.RunAsync(overwrite: true);
-        await Eventually.Is(async () => (await target.SendAsync("INFO", "replication")).Contains("master_port:0", StringComparison.Ordinal));
+        await Eventually.Is(async () =>
+            (await target.SendAsync("INFO", "replication")).Contains("master_port:0", StringComparison.Ordinal));
         await source.RestartAsync();
 
         await AssertRejectedAsync("has restarted", running);
@@ -38,7 +39,8 @@ public sealed class RestartedSourceTests
         await using var group = mode == RedisMode.Raft ? await InProcess.FormGroupAsync(1) : null;
         await using var server = group is null ? await InProcess.StartAsync() : null;
         var target = server ?? group!.Servers[0];
-        await using var proxy = new FaultProxy(target.Endpoint) { EditReply = reply => reply.Replace("redis_version:8", "redis_version:7") };
+        await using var proxy = new FaultProxy(
+            target.Endpoint) { EditReply = reply => reply.Replace("redis_version:8", "redis_version:7") };
         var options = new RedisOptions { Mode = mode, Endpoints = [proxy.Endpoint] }.WithLongTimeouts();
         await using var migration = new RedisMigration(source.Options().To(options));
         await CopyAsync(migration, () => source.SendAsync("SET", "key", 1));
@@ -51,7 +53,8 @@ public sealed class RestartedSourceTests
         await AssertRejectedAsync("has restarted", running);
         Assert.Equal(MigrationPhase.SourceRestarted, await migration.ReadPhaseAsync());
         await migration.KeepTargetAsync();
-        Assert.Equal(("2", "READONLY"), (await RaftGroupServers.SendForTextAsync(target, "INCR", "key"), await source.SendAsync("INCR", "key")));
+        Assert.Equal(
+            ("2", "READONLY"), (await RaftGroupServers.SendForTextAsync(target, "INCR", "key"), await source.SendAsync("INCR", "key")));
     }
 
     [Fact]

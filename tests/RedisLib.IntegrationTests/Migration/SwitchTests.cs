@@ -205,7 +205,8 @@ public sealed class SwitchTests : IAsyncLifetime
         await AssertOnlyWritableAsync(_source);
     }
 
-    private RedisMigration CreateWithShortPause() => new(_source.Options().To(_target.Options()) with { MaxPause = TimeSpan.FromMilliseconds(20) });
+    private RedisMigration CreateWithShortPause() =>
+        new(_source.Options().To(_target.Options()) with { MaxPause = TimeSpan.FromMilliseconds(20) });
 
     private async Task CatchUpAsync()
     {

@@ -20,7 +20,8 @@ internal sealed class AnyTopology : IAsyncDisposable
 
     public IRedisConnection Connection => _topology?.Connection ?? _group!.Connection;
 
-    private RedisOptions Options => _topology is null ? RaftGroup.OptionsFor(_group!.Servers) : FormedTopology.OptionsFor(_topology.Servers);
+    private RedisOptions Options =>
+        _topology is null ? RaftGroup.OptionsFor(_group!.Servers) : FormedTopology.OptionsFor(_topology.Servers);
 
     public static async Task<AnyTopology> CreateAsync(RedisMode mode) => mode == RedisMode.Raft
         ? new AnyTopology(await RaftGroup.CreateAsync())

@@ -88,7 +88,9 @@ internal sealed class FormedTopology : IAsyncDisposable
     {
         RedisEndpoint? master = null;
         await Eventually.Is(
-            async () => (master = (await WriteAsync("after", "2")).ServedBy) != before, FailoverDeadline, "a write is acknowledged by another master");
+            async () => (master = (await WriteAsync("after", "2")).ServedBy) != before,
+            FailoverDeadline,
+            "a write is acknowledged by another master");
         return master!.Value;
     }
 

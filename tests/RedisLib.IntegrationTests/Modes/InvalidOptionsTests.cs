@@ -10,7 +10,8 @@ public sealed class InvalidOptionsTests
     public void Invalid_endpoints_are_rejected(RedisMode mode)
     {
         var valid = ValidOptions(mode);
-        IReadOnlyList<RedisEndpoint>[] lists = [[], [new("", 6379)], [new(" ", 6379)], [valid.Endpoints[0], new("127.0.0.1", 0)], [new("127.0.0.1", 65_536)]];
+        IReadOnlyList<RedisEndpoint>[] lists =
+            [[], [new("", 6379)], [new(" ", 6379)], [valid.Endpoints[0], new("127.0.0.1", 0)], [new("127.0.0.1", 65_536)]];
 
         Assert.All(lists, endpoints => Assert.Equal("Redis:ConnectionString", GetRejectedSetting(valid with { Endpoints = endpoints })));
     }
@@ -42,7 +43,8 @@ public sealed class InvalidOptionsTests
     [Fact]
     public void An_undefined_mode_is_rejected() => Assert.Equal("Redis:Mode", GetRejectedSetting(ValidOptions((RedisMode)99)));
 
-    private static RedisOptions ValidOptions(RedisMode mode) => new() { Mode = mode, Endpoints = [new("127.0.0.1", 6379)], ServiceName = "mymaster" };
+    private static RedisOptions ValidOptions(RedisMode mode) =>
+        new() { Mode = mode, Endpoints = [new("127.0.0.1", 6379)], ServiceName = "mymaster" };
 
     private static string GetRejectedSetting(RedisOptions options) =>
         Assert.Throws<RedisConfigurationException>(() => RedisConnection.Create(options)).Setting;

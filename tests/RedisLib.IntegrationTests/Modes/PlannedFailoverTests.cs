@@ -53,7 +53,8 @@ public sealed class PlannedFailoverTests
         await using var second = RedisConnection.Create(options);
         using var stop = new CancellationTokenSource();
         IRedisConnection[] clients = [first, second];
-        var writing = Enumerable.Range(0, Writers).Select(writer => CountAsync(clients[writer % clients.Length], $"count:{writer}", stop.Token)).ToList();
+        var writing = Enumerable.Range(0, Writers).Select(writer =>
+            CountAsync(clients[writer % clients.Length], $"count:{writer}", stop.Token)).ToList();
 
         for (var iteration = 0; iteration < Failovers; iteration++)
         {
@@ -78,7 +79,8 @@ public sealed class PlannedFailoverTests
         Assert.Equal(second, (await topology.Administrator.FailOverAsync(replica: null, CancellationToken.None)).NewMaster);
 
         await topology.RunAsync(topology.Servers.DataNodes[0].Endpoint, RedisCommand.Create("CONFIG", "SET", "replica-priority", 0));
-        await Assert.ThrowsAsync<RedisAdministrationException>(() => topology.Administrator.FailOverAsync(replica: null, CancellationToken.None));
+        await Assert.ThrowsAsync<RedisAdministrationException>(() =>
+            topology.Administrator.FailOverAsync(replica: null, CancellationToken.None));
         Assert.Equal(first, (await topology.Administrator.FailOverAsync(first, CancellationToken.None)).NewMaster);
     }
 

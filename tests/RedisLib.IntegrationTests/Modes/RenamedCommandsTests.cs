@@ -42,11 +42,13 @@ public sealed class RenamedCommandsTests
     {
         await using var servers = await StartAsync(mode, command);
         using var logs = new RecordedLogs();
-        await using var connection = RedisConnection.Create(servers.Options with { ClientName = "test", ReadFrom = ReadPreference.Replica }, logs);
+        await using var connection = RedisConnection.Create(
+            servers.Options with { ClientName = "test", ReadFrom = ReadPreference.Replica }, logs);
 
         await Eventually.Is(async () => (await connection.WriteAsync("key", "value"u8.ToArray())).ServedBy == connection.MasterEndpoint);
         await Eventually.Is(async () =>
-            await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy == connection.MasterEndpoint == (command == "READONLY"));
+            await connection.ReadAsync("key") is { Text: "value" } read
+                && read.ServedBy == connection.MasterEndpoint == (command == "READONLY"));
 
         // The client may still be connecting to a newly discovered replica when the master serves the read, so wait for the log entry.
         int CountLogEntries() => logs.Entries.Count(entry => Equals(entry.Fields.GetValueOrDefault("Command"), command));
@@ -88,7 +90,10 @@ public sealed class RenamedCommandsTests
             ],
         });
         return new RunningTopology(
-            new RedisOptions { Mode = mode, Endpoints = [sentinel.Endpoint], ServiceName = SentinelServers.ServiceName }, master, replica, sentinel);
+            new RedisOptions { Mode = mode, Endpoints = [sentinel.Endpoint], ServiceName = SentinelServers.ServiceName },
+            master,
+            replica,
+            sentinel);
     }
 
     private static async Task FormAsync(TopologySpecification specification)

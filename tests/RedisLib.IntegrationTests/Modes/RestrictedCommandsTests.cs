@@ -47,12 +47,15 @@ public sealed class RestrictedCommandsTests
         await using var server = await RedisProcess.StartAsync("rename-command HELLO \"\"", "rename-command AUTH \"\"");
         using var logs = new RecordedLogs();
         await using var connection = RedisConnection.Create(
-            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint], Password = "SECRET" }.WithShortTimeout(), logs);
+            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint], Password = "SECRET" }.WithShortTimeout(),
+            logs);
 
-        var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.WriteAsync("key", "value"u8.ToArray()));
+        var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () =>
+            await connection.WriteAsync("key", "value"u8.ToArray()));
 
         Assert.Contains("unknown command 'AUTH'", exception.ToString(), StringComparison.Ordinal);
-        Assert.DoesNotContain("SECRET", string.Join('\n', logs.Entries.Select(entry => entry.Text).Append(exception.ToString())), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "SECRET", string.Join('\n', logs.Entries.Select(entry => entry.Text).Append(exception.ToString())), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -61,21 +64,25 @@ public sealed class RestrictedCommandsTests
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync(replicas: 1, password: "p"));
         foreach (var sentinel in topology.Servers.Sentinels)
         {
-            await topology.RunAsync(sentinel.Endpoint, RedisCommand.Create("ACL", "SETUSER", "watcher", "on", ">secret", "&*", "-@all", "+hello", "+ping", "+subscribe", "+sentinel"));
+            await topology.RunAsync(sentinel.Endpoint, RedisCommand.Create(
+                "ACL", "SETUSER", "watcher", "on", ">secret", "&*", "-@all", "+hello", "+ping", "+subscribe", "+sentinel"));
         }
 
         await using var connection = RedisConnection.Create(
             FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts() with { SentinelUser = "watcher", SentinelPassword = "secret" });
 
         Assert.Equal(topology.Connection.MasterEndpoint, (await connection.WriteAsync("key", "value"u8.ToArray())).ServedBy);
-        await Eventually.Is(async () => await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != connection.MasterEndpoint);
+        await Eventually.Is(async () =>
+            await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != connection.MasterEndpoint);
     }
 
     [Fact]
     public async Task A_single_endpoint_is_treated_as_the_master_if_its_role_cannot_be_queried()
     {
-        await using var server = await RedisProcess.StartAsync("rename-command ROLE \"\"", "rename-command INFO \"\"", "rename-command HELLO \"\"");
-        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
+        await using var server = await RedisProcess.StartAsync(
+            "rename-command ROLE \"\"", "rename-command INFO \"\"", "rename-command HELLO \"\"");
+        await using var connection = RedisConnection.Create(
+            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.WithLongTimeouts());
 
         Assert.Equal(server.Endpoint, (await connection.WriteAsync("key", "value"u8.ToArray())).ServedBy);
         Assert.Equal("value", (await connection.ReadAsync("key")).Text);
@@ -84,7 +91,8 @@ public sealed class RestrictedCommandsTests
     [Fact]
     public async Task A_cluster_without_READONLY_is_read_from_its_masters()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(configLines: "rename-command READONLY \"\""), options => options);
+        await using var topology = await FormedTopology.CreateAsync(
+            await ClusterServers.StartAsync(configLines: "rename-command READONLY \"\""), options => options);
 
         var write = await topology.WriteAsync("key", "value");
 
@@ -96,11 +104,13 @@ public sealed class RestrictedCommandsTests
         foreach (var server in topology.Servers.DataNodes)
         {
             await topology.RunAsync(
-                server.Endpoint, RedisCommand.Create("ACL", ["SETUSER", user, "on", ">secret", "~*", .. rules.Split(' ').Select(rule => (RedisArgument)rule)]));
+                server.Endpoint, RedisCommand.Create(
+                    "ACL", ["SETUSER", user, "on", ">secret", "~*", .. rules.Split(' ').Select(rule => (RedisArgument)rule)]));
         }
 
         await using var connection = RedisConnection.Create(
-            FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts() with { User = user, Password = "secret", SentinelPassword = "" });
+            FormedTopology.OptionsFor(topology.Servers)
+                .WithLongTimeouts() with { User = user, Password = "secret", SentinelPassword = "" });
 
         var master = (await connection.WriteAsync("key", "value"u8.ToArray())).ServedBy;
         await Eventually.Is(async () => await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != master);

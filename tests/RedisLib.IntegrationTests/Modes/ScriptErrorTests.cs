@@ -18,8 +18,10 @@ public sealed class ScriptErrorTests
         await using var topology = await FormedTopology.CreateAsync(mode, TestTimeouts.WithLongTimeouts);
         string[] errors =
         [
-            "BUSY the lock is held", "LOADING the truck", "READONLY account", "MASTERDOWN by night", "CLUSTERDOWN for repairs", "TRYAGAIN later", "NOREPLICAS wanted",
-            "NOTLEADER of this team", "NOCLUSTER of grapes", "TIMEOUT of the order", "MOVED away", "MOVED 7 127.0.0.1:1", "ASK 7 127.0.0.1:1", "ASK me",
+            "BUSY the lock is held", "LOADING the truck", "READONLY account", "MASTERDOWN by night", "CLUSTERDOWN for repairs",
+            "TRYAGAIN later", "NOREPLICAS wanted",
+            "NOTLEADER of this team", "NOCLUSTER of grapes", "TIMEOUT of the order", "MOVED away", "MOVED 7 127.0.0.1:1",
+            "ASK 7 127.0.0.1:1", "ASK me",
         ];
         foreach (var error in errors)
         {
@@ -38,7 +40,8 @@ public sealed class ScriptErrorTests
         const string Library = "#!lua name=counting\nredis.register_function('count', function(keys) redis.call('INCR', keys[1]) return redis.error_reply('BUSY counting') end)";
         await topology.Connection.ExecuteAsync(RedisCommand.Create("FUNCTION", "LOAD", Library));
 
-        await Assert.ThrowsAsync<RedisServerException>(async () => await topology.Connection.ExecuteAsync(RedisCommand.Create("FCALL", "count", 1, "count")));
+        await Assert.ThrowsAsync<RedisServerException>(async () =>
+            await topology.Connection.ExecuteAsync(RedisCommand.Create("FCALL", "count", 1, "count")));
 
         Assert.Equal(1, (await topology.Connection.ExecuteAsync(RedisCommand.Create("GET", "count"))).AsInt64());
     }
@@ -56,7 +59,8 @@ public sealed class ScriptErrorTests
         await topology.RunAsync(master.Endpoint, RedisCommand.Create("CONFIG", "RESETSTAT"));
 
         var count = topology.Connection.ExecuteAsync(RedisCommand.Create("EVAL", script, 1, "count")).AsTask();
-        await Eventually.Is(async () => (await topology.RunAsync(master.Endpoint, RedisCommand.Create("INFO", "errorstats"))).AsString().Contains("NOREPLICAS", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await topology.RunAsync(master.Endpoint, RedisCommand.Create("INFO", "errorstats"))).AsString()
+            .Contains("NOREPLICAS", StringComparison.Ordinal));
         await topology.RunAsync(master.Endpoint, RedisCommand.Create("CONFIG", "SET", "min-replicas-to-write", 0));
 
         Assert.Equal(1, (await count).AsInt64());

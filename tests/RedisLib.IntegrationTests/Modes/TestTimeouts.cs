@@ -8,7 +8,8 @@ internal static class TestTimeouts
 {
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(30);
 
-    public static RedisOptions WithLongTimeouts(this RedisOptions options) => options with { CommandTimeout = LongTimeout, OperationTimeout = LongTimeout };
+    public static RedisOptions WithLongTimeouts(this RedisOptions options) =>
+        options with { CommandTimeout = LongTimeout, OperationTimeout = LongTimeout };
 
     /// <summary>
     /// Sets a short operation timeout for calls that are expected to fail. The default timeout is long enough to wait for a failover.

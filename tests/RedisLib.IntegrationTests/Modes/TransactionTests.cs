@@ -14,7 +14,8 @@ public sealed class TransactionTests
         await using var topology = await AnyTopology.CreateAsync(mode);
         await using var connection = topology.ConnectWithLongTimeouts();
 
-        var replies = await connection.ExecuteTransactionAsync([RedisCommand.Create("SET", "{cart}:text", "x"), RedisCommand.Create("INCR", "{cart}:text"), Count]);
+        var replies = await connection.ExecuteTransactionAsync(
+            [RedisCommand.Create("SET", "{cart}:text", "x"), RedisCommand.Create("INCR", "{cart}:text"), Count]);
 
         Assert.Equal("OK", replies[0].AsString());
         Assert.True(replies[1].IsError);
@@ -29,7 +30,8 @@ public sealed class TransactionTests
         await using var topology = await AnyTopology.CreateAsync(mode);
         await using var connection = topology.ConnectWithLongTimeouts();
 
-        var error = await Assert.ThrowsAsync<RedisServerException>(async () => await connection.ExecuteTransactionAsync([Count, RedisCommand.Create("SET", "{cart}:text")]));
+        var error = await Assert.ThrowsAsync<RedisServerException>(async () =>
+            await connection.ExecuteTransactionAsync([Count, RedisCommand.Create("SET", "{cart}:text")]));
 
         Assert.Contains("wrong number of arguments", error.ServerMessage, StringComparison.Ordinal);
         Assert.True((await connection.QueryAsync(RedisCommand.Create("GET", "{cart}:count"))).IsNull);
@@ -58,7 +60,8 @@ public sealed class TransactionTests
         var replies = await topology.Connection.ExecuteTransactionAsync([Count, Count]);
 
         Assert.Equal(2, replies[1].AsInt64());
-        Assert.Equal(1, (await topology.RunAsync(target, RedisCommand.Create("CLUSTER", "COUNTKEYSINSLOT", HashSlot.Of("cart")))).AsInt64());
+        Assert.Equal(
+            1, (await topology.RunAsync(target, RedisCommand.Create("CLUSTER", "COUNTKEYSINSLOT", HashSlot.Of("cart")))).AsInt64());
     }
 
     [Fact]
@@ -66,6 +69,7 @@ public sealed class TransactionTests
     {
         await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster, TestTimeouts.WithLongTimeouts);
 
-        await Assert.ThrowsAsync<ArgumentException>(async () => await topology.Connection.ExecuteTransactionAsync([Count, RedisCommand.Create("INCR", "elsewhere")]));
+        await Assert.ThrowsAsync<ArgumentException>(async () =>
+            await topology.Connection.ExecuteTransactionAsync([Count, RedisCommand.Create("INCR", "elsewhere")]));
     }
 }

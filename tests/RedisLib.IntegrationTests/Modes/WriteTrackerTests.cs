@@ -70,7 +70,8 @@ public sealed class WriteTrackerTests
         var later = Task.WhenAll(numbers.Select(number => connection.ExecuteAsync(RedisCommand.Create("APPEND", "{a}1", number)).AsTask()));
         if (mode == RedisMode.MasterReplica)
         {
-            await Task.WhenAll(replicas.Select(replica => Eventually.Is(async () => await GetCallCountAsync(topology, replica, "pttl") == 2)));
+            await Task.WhenAll(
+                replicas.Select(replica => Eventually.Is(async () => await GetCallCountAsync(topology, replica, "pttl") == 2)));
             await topology.Administrator.FailOverAsync(replica: null, CancellationToken.None);
         }
 

@@ -16,7 +16,8 @@ internal static class CachingClients
         TimeSpan.FromSeconds(60),
         $"{key} is {value ?? "missing"} in the near cache");
 
-    public static ValueTask<RespValue> RunAsync(this IRedisConnection connection, string name, params ReadOnlySpan<RedisArgument> arguments) =>
+    public static ValueTask<RespValue> RunAsync(
+        this IRedisConnection connection, string name, params ReadOnlySpan<RedisArgument> arguments) =>
         connection.ExecuteAsync(RedisCommand.Create(name, arguments));
 
     /// <summary>Asserts that reads bypass the near cache and that the reason is logged exactly once.</summary>

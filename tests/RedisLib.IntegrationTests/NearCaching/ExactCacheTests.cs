@@ -56,7 +56,8 @@ public sealed class ExactCacheTests
         await Eventually.Is(async () => (await reader.ReadFieldsAsync("hash", fields)).IsLocal);
 
         async Task SetUserAsync(params string[] rules) =>
-            Assert.Equal("OK", (await RaftGroupServers.SendAsync(group.Servers.Servers[0], ["ACL", "SETUSER", "app", .. rules])).AsString());
+            Assert.Equal(
+                "OK", (await RaftGroupServers.SendAsync(group.Servers.Servers[0], ["ACL", "SETUSER", "app", .. rules])).AsString());
     }
 
     /// <summary>Caches a key, injects a fault and overwrites the key, then asserts that the next read returns the new value.</summary>

@@ -29,7 +29,8 @@ public sealed class ReplyTests
     [Fact]
     public void A_node_without_an_address_has_no_endpoint_and_an_empty_host_defaults_to_the_queried_host()
     {
-        var nodes = ClusterNodesReply.Parse("a :0@0 slave,noaddr b 0 0 1 disconnected\nb :7001@17001 myself,master - 0 0 1 connected\n", Queried);
+        var nodes = ClusterNodesReply.Parse(
+            "a :0@0 slave,noaddr b 0 0 1 disconnected\nb :7001@17001 myself,master - 0 0 1 connected\n", Queried);
 
         Assert.Null(nodes[0].Endpoint);
         Assert.Equal("b", nodes[0].MasterId);
@@ -54,7 +55,9 @@ public sealed class ReplyTests
     public void ROLE_on_a_master_lists_its_replicas()
     {
         var role = RoleReply.Parse(Array(
-            RespValue.BulkString("master"), RespValue.Integer(42), Array(Array(RespValue.BulkString("r"), RespValue.BulkString("1"), RespValue.BulkString("40")))));
+            RespValue.BulkString("master"),
+            RespValue.Integer(42),
+            Array(Array(RespValue.BulkString("r"), RespValue.BulkString("1"), RespValue.BulkString("40")))));
 
         Assert.Equal((NodeRole.Master, 42), (role.Role, role.Offset));
         Assert.Equal([new RedisEndpoint("r", 1)], role.Replicas);
@@ -67,7 +70,11 @@ public sealed class ReplyTests
     public void ROLE_on_a_replica_reports_its_master_and_link_state(string state, bool isLinkUp, bool isCopying)
     {
         var role = RoleReply.Parse(Array(
-            RespValue.BulkString("slave"), RespValue.BulkString("m"), RespValue.Integer(1), RespValue.BulkString(state), RespValue.Integer(7)));
+            RespValue.BulkString("slave"),
+            RespValue.BulkString("m"),
+            RespValue.Integer(1),
+            RespValue.BulkString(state),
+            RespValue.Integer(7)));
 
         Assert.Equal(new RedisEndpoint("m", 1), role.Master);
         Assert.Equal((isLinkUp, isCopying), (role.IsLinkUp, role.IsCopying));
@@ -83,14 +90,20 @@ public sealed class ReplyTests
 
         Assert.Equal((NodeRole.Master, 42), (master.Role, master.Offset));
         Assert.Equal([new RedisEndpoint("r", 1)], master.Replicas);
-        Assert.Equal((NodeRole.Replica, new RedisEndpoint("m", 1), false, true, 7), (replica.Role, replica.Master, replica.IsLinkUp, replica.IsCopying, replica.Offset));
+        Assert.Equal(
+            (NodeRole.Replica, new RedisEndpoint("m", 1), false, true, 7),
+            (replica.Role, replica.Master, replica.IsLinkUp, replica.IsCopying, replica.Offset));
         Assert.Null(RoleReply.ParseInfo("# Server\r\nredis_version:7.4.0\r\n"));
     }
 
     [Fact]
     public void HELLO_reports_the_role_but_not_the_link_state()
     {
-        var role = RoleReply.ParseHello(Array(RespValue.BulkString("mode"), RespValue.BulkString("standalone"), RespValue.BulkString("role"), RespValue.BulkString("replica")))!;
+        var role = RoleReply.ParseHello(Array(
+            RespValue.BulkString("mode"),
+            RespValue.BulkString("standalone"),
+            RespValue.BulkString("role"),
+            RespValue.BulkString("replica")))!;
 
         Assert.Equal((NodeRole.Replica, false), (role.Role, role.IsLinkKnown));
     }

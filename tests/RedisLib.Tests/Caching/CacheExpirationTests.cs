@@ -21,7 +21,8 @@ public sealed class CacheExpirationTests
     public void The_earlier_of_absolute_and_sliding_expiration_applies()
     {
         var expiration = CacheExpiration.FromOptions(
-            new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(3), SlidingExpiration = TimeSpan.FromMinutes(2) }, Now);
+            new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(
+                3), SlidingExpiration = TimeSpan.FromMinutes(2) }, Now);
 
         Assert.Equal(120_000, expiration.RemainingMilliseconds(Now));
         Assert.Equal(60_000, expiration.RemainingMilliseconds(Now + TimeSpan.FromMinutes(2)));
@@ -31,7 +32,8 @@ public sealed class CacheExpirationTests
     [Fact]
     public void An_absolute_expiration_in_another_time_zone_is_converted_to_UTC()
     {
-        var expiration = CacheExpiration.FromOptions(new DistributedCacheEntryOptions { AbsoluteExpiration = Now.AddMinutes(1).ToOffset(TimeSpan.FromHours(5)) }, Now);
+        var expiration = CacheExpiration.FromOptions(
+            new DistributedCacheEntryOptions { AbsoluteExpiration = Now.AddMinutes(1).ToOffset(TimeSpan.FromHours(5)) }, Now);
 
         Assert.Equal(Now.AddMinutes(1).Ticks, expiration.AbsoluteTicks);
         Assert.Equal(60_000, expiration.RemainingMilliseconds(Now));
@@ -39,14 +41,17 @@ public sealed class CacheExpirationTests
 
     [Fact]
     public void An_absolute_expiration_in_the_past_is_rejected() =>
-        Assert.Throws<ArgumentOutOfRangeException>(() => CacheExpiration.FromOptions(new DistributedCacheEntryOptions { AbsoluteExpiration = Now }, Now));
+        Assert.Throws<ArgumentOutOfRangeException>(() =>
+            CacheExpiration.FromOptions(new DistributedCacheEntryOptions { AbsoluteExpiration = Now }, Now));
 
     [Fact]
     public void A_stored_expiration_round_trips()
     {
         var expiration = new CacheExpiration(Now, TimeSpan.FromSeconds(5));
 
-        Assert.Equal(expiration, CacheExpiration.Read(RespValue.BulkString($"{expiration.AbsoluteTicks}"), RespValue.BulkString($"{expiration.SlidingTicks}")));
+        Assert.Equal(
+            expiration,
+            CacheExpiration.Read(RespValue.BulkString($"{expiration.AbsoluteTicks}"), RespValue.BulkString($"{expiration.SlidingTicks}")));
         Assert.Equal(default, CacheExpiration.Read(RespValue.BulkString("-1"), RespValue.Null));
     }
 }

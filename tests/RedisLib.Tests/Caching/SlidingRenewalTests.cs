@@ -17,7 +17,8 @@ public sealed class SlidingRenewalTests
     [Fact]
     public async Task PEXPIRE_options_are_omitted_after_a_server_older_than_Redis_7_rejects_them()
     {
-        await RefreshAsync(times: 2, () => throw new RedisServerException("ERR", "ERR wrong number of arguments for 'pexpire' command", default));
+        await RefreshAsync(
+            times: 2, () => throw new RedisServerException("ERR", "ERR wrong number of arguments for 'pexpire' command", default));
 
         Assert.Equal(["60000 GT", "60000", "60000"], _expireArguments);
     }
@@ -124,7 +125,8 @@ public sealed class SlidingRenewalTests
                 return RespValue.Aggregate(RespType.Array, [RespValue.Null, RespValue.Integer(_sliding.Ticks)]);
             }
 
-            _expireArguments.Add(string.Join(' ', Enumerable.Range(1, command.ArgumentCount - 1).Select(i => Encoding.UTF8.GetString(command.Argument(i)))));
+            _expireArguments.Add(
+                string.Join(' ', Enumerable.Range(1, command.ArgumentCount - 1).Select(i => Encoding.UTF8.GetString(command.Argument(i)))));
             if (_expireArguments.Count == 1)
             {
                 onFirstExpire();

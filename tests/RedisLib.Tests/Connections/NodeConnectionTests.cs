@@ -110,7 +110,8 @@ public sealed class NodeConnectionTests
             await session.HoldOpenAsync();
         });
         await using var connection = Connect(
-            peer, options => options with { ConnectTimeout = LongTimeout, OptionalSetupCommands = [RedisCommand.Create("RAFT.READS", "FOLLOWER")] });
+            peer, options =>
+                options with { ConnectTimeout = LongTimeout, OptionalSetupCommands = [RedisCommand.Create("RAFT.READS", "FOLLOWER")] });
 
         var connecting = connection.WaitUntilConnectedAsync();
 

@@ -85,7 +85,8 @@ internal sealed class ScriptedPeer : IAsyncDisposable
             while (true)
             {
                 var all = Encoding.UTF8.GetString([.. _read]);
-                var ends = texts.Select(text => (Start: all.IndexOf(text, StringComparison.Ordinal), text.Length)).Where(found => found.Start >= 0).ToList();
+                var ends = texts.Select(text =>
+                    (Start: all.IndexOf(text, StringComparison.Ordinal), text.Length)).Where(found => found.Start >= 0).ToList();
                 if (ends.Count > 0)
                 {
                     var (start, length) = ends.Min();

@@ -34,9 +34,11 @@ internal sealed class ScriptedTopology : IRedisConnection
 
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
-    public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+    public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
 
-    public ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+    public ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
 
     public ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) => new(Respond(command));
 

@@ -95,7 +95,8 @@ public sealed class TraceTests : IDisposable
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = peer.Endpoint });
         await connection.WaitUntilConnectedAsync();
 
-        var replies = await connection.SendBatchAsync([RedisCommand.Create("MULTI"), RedisCommand.Create("GET", "k"), RedisCommand.Create("EXEC")]);
+        var replies = await connection.SendBatchAsync(
+            [RedisCommand.Create("MULTI"), RedisCommand.Create("GET", "k"), RedisCommand.Create("EXEC")]);
 
         Assert.Equal(["OK", "QUEUED", "[v]"], replies.Select(reply => reply.ToString()));
         Assert.Equal($"*1\r\n$5\r\nMULTI\r\n{Get}*2\r\n$10\r\nRAFT.TRACE\r\n$55\r\n{_command!.Id}\r\n*1\r\n$4\r\nEXEC\r\n", sent);

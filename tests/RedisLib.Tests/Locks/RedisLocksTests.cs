@@ -69,7 +69,8 @@ public sealed class RedisLocksTests
         Assert.Null(await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero));
 
         _server.IsOwner = null;
-        await Assert.ThrowsAsync<RedisUnavailableException>(async () => await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero));
+        await Assert.ThrowsAsync<RedisUnavailableException>(async () =>
+            await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero));
     }
 
     [Theory]
@@ -77,8 +78,10 @@ public sealed class RedisLocksTests
     [InlineData("name", 99, 0)]
     [InlineData("name", 86_400_001, 0)]
     [InlineData("name", 1000, -1)]
-    public async Task An_empty_name_or_an_invalid_lease_or_wait_time_is_rejected(string name, int lease, int wait) => await Assert.ThrowsAnyAsync<ArgumentException>(
-        async () => await new RedisLocks(_server, _clock).TryAcquireAsync(name, TimeSpan.FromMilliseconds(lease), TimeSpan.FromMilliseconds(wait)));
+    public async Task An_empty_name_or_an_invalid_lease_or_wait_time_is_rejected(
+        string name, int lease, int wait) => await Assert.ThrowsAnyAsync<ArgumentException>(
+        async () =>
+            await new RedisLocks(_server, _clock).TryAcquireAsync(name, TimeSpan.FromMilliseconds(lease), TimeSpan.FromMilliseconds(wait)));
 
     private async Task<RedisLock> AcquireAsync() =>
         await new RedisLocks(_server, _clock).TryAcquireAsync("name", Lease, TimeSpan.Zero)

@@ -20,11 +20,13 @@ public sealed class TopologyModesTests
 
     [Fact]
     public void Creating_a_connection_rejects_an_unknown_mode() => Assert.Equal(
-        "Redis:Mode", Assert.Throws<RedisConfigurationException>(() => RedisConnection.Create(new() { Mode = Unknown, Endpoints = [new("h", 1)] })).Setting);
+        "Redis:Mode", Assert.Throws<RedisConfigurationException>(() =>
+            RedisConnection.Create(new() { Mode = Unknown, Endpoints = [new("h", 1)] })).Setting);
 
     [Fact]
     public void Creating_an_administrator_rejects_an_unknown_mode() => Assert.Equal(
-        "Mode", Assert.Throws<RedisConfigurationException>(() => TopologyAdministrator.Create(new() { Mode = Unknown, DataNodes = [new(new("h", 1))] })).Setting);
+        "Mode", Assert.Throws<RedisConfigurationException>(() =>
+            TopologyAdministrator.Create(new() { Mode = Unknown, DataNodes = [new(new("h", 1))] })).Setting);
 
     [Fact]
     public void An_unknown_mode_has_no_name() => Assert.Throws<ArgumentOutOfRangeException>(() => ModeNames.Of(Unknown));

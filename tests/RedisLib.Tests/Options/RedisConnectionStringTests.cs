@@ -6,7 +6,8 @@ public sealed class RedisConnectionStringTests
     public void Endpoints_and_options_are_read_in_any_order()
     {
         var options = RedisConnectionString.Parse(
-            RedisMode.Sentinel, "a:1,serviceName=mymaster, b:2 ,password=p=w,user=u,name=me,connectTimeout=250,syncTimeout=2000,abortConnect=false");
+            RedisMode.Sentinel,
+            "a:1,serviceName=mymaster, b:2 ,password=p=w,user=u,name=me,connectTimeout=250,syncTimeout=2000,abortConnect=false");
 
         Assert.Equal([new RedisEndpoint("a", 1), new RedisEndpoint("b", 2)], options.Endpoints);
         Assert.Equal("mymaster", options.ServiceName);
@@ -51,7 +52,8 @@ public sealed class RedisConnectionStringTests
     [InlineData("a:1,connectTimeout=soon", "connectTimeout")]
     public void An_invalid_or_unsupported_option_is_rejected_with_the_setting_and_option_name(string text, string named)
     {
-        var exception = Assert.Throws<RedisConfigurationException>(() => RedisConnectionString.Parse(RedisMode.Cluster, text, "ConnectionStrings:cluster"));
+        var exception = Assert.Throws<RedisConfigurationException>(() =>
+            RedisConnectionString.Parse(RedisMode.Cluster, text, "ConnectionStrings:cluster"));
         Assert.Equal("ConnectionStrings:cluster", exception.Setting);
         Assert.Contains(named, exception.Message, StringComparison.Ordinal);
     }
@@ -105,7 +107,8 @@ public sealed class RedisConnectionStringTests
     {
         var options = RedisConnectionString.Parse(RedisMode.Sentinel, "a:1,password=SECRET,sentinelPassword=SECRET");
         var node = new RedisLib.Connections.NodeConnectionOptions { Endpoint = options.Endpoints[0], Password = options.Password };
-        var specification = new RedisLib.Administration.TopologySpecification { Mode = options.Mode, DataNodes = [new(options.Endpoints[0])], Password = options.Password };
+        var specification = new RedisLib.Administration.TopologySpecification { Mode =
+            options.Mode, DataNodes = [new(options.Endpoints[0])], Password = options.Password };
 
         Assert.DoesNotContain("SECRET", $"{options} {node} {specification}", StringComparison.Ordinal);
     }

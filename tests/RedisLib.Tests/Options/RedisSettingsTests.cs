@@ -40,7 +40,8 @@ public sealed class RedisSettingsTests
     public void Quotes_and_line_endings_from_env_files_are_trimmed()
     {
         var options = RedisSettings.Read(Settings(
-            ("Redis:Mode", "Sentinel\r"), ("ConnectionStrings:sentinel", "\"a:1,password=old\"\r\n"), ("Redis:ServiceName", "'m'"), ("Redis:Password", " p\"w \r"),
+            ("Redis:Mode", "Sentinel\r"), ("ConnectionStrings:sentinel", "\"a:1,password=old\"\r\n"), ("Redis:ServiceName", "'m'"),
+            ("Redis:Password", " p\"w \r"),
             ("Redis:OperationTimeout", " 00:00:02\r"), ("Redis:ReadFrom", "\"Master\"")));
 
         Assert.Equal([new RedisEndpoint("a", 1)], options.Endpoints);
@@ -53,7 +54,11 @@ public sealed class RedisSettingsTests
     [Fact]
     public void TLS_can_be_configured_outside_the_connection_string()
     {
-        var options = RedisSettings.Read(Settings(("Redis:Mode", "cluster"), ("Redis:ConnectionString", "10.0.0.1:6380"), ("Redis:Tls", "true"), ("Redis:TlsHost", "redis.example")));
+        var options = RedisSettings.Read(Settings(
+            ("Redis:Mode", "cluster"),
+            ("Redis:ConnectionString", "10.0.0.1:6380"),
+            ("Redis:Tls", "true"),
+            ("Redis:TlsHost", "redis.example")));
         Assert.Equal(new RedisTls { Host = "redis.example" }, options.Tls);
     }
 
@@ -72,7 +77,11 @@ public sealed class RedisSettingsTests
     public void A_named_connection_uses_its_own_settings_and_falls_back_to_the_shared_settings()
     {
         var options = RedisSettings.Read(
-            Settings(("Redis:orders:Mode", "cluster"), ("ConnectionStrings:orders", "a:1"), ("Redis:Password", "p"), ("Redis:orders:CommandTimeout", "100")),
+            Settings(
+                ("Redis:orders:Mode", "cluster"),
+                ("ConnectionStrings:orders", "a:1"),
+                ("Redis:Password", "p"),
+                ("Redis:orders:CommandTimeout", "100")),
             "orders");
         Assert.Equal(RedisMode.Cluster, options.Mode);
         Assert.Equal("orders", options.Name);
@@ -132,7 +141,8 @@ public sealed class RedisSettingsTests
     public void A_connection_string_that_Aspire_injects_under_two_names_is_one_connection() => Assert.Equal(
         ["master-replica", "order-cache"],
         RedisSettings.Names(Settings(
-            ("ConnectionStrings:master-replica", "a:1"), ("ConnectionStrings:master_replica", "a:1"), ("MASTER_REPLICA_MODE", "master-replica"),
+            ("ConnectionStrings:master-replica", "a:1"), ("ConnectionStrings:master_replica", "a:1"),
+            ("MASTER_REPLICA_MODE", "master-replica"),
             ("ConnectionStrings:order-cache", "b:1"), ("ConnectionStrings:order_cache", "b:1"), ("ORDER_CACHE_MODE", "cluster"))));
 
     [Theory]
@@ -156,6 +166,7 @@ public sealed class RedisSettingsTests
     }
 
     private static IConfiguration Settings(params (string Key, string Value)[] settings) => new ConfigurationBuilder()
-        .AddInMemoryCollection(settings.Where(setting => setting.Value.Length > 0).ToDictionary(setting => setting.Key, setting => (string?)setting.Value))
+        .AddInMemoryCollection(
+            settings.Where(setting => setting.Value.Length > 0).ToDictionary(setting => setting.Key, setting => (string?)setting.Value))
         .Build();
 }

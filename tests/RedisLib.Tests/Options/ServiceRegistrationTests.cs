@@ -27,7 +27,8 @@ public sealed class ServiceRegistrationTests
         Assert.IsType<RedisOutputCacheStore>(services.GetRequiredService<IOutputCacheStore>());
         Assert.NotNull(services.GetRequiredService<RedisLocks>());
         Assert.Single(services.GetKeyedServices<IRedisConnection>("cache"));
-        Assert.Equal("RedisLib_cache", Assert.Single(services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations).Name);
+        Assert.Equal(
+            "RedisLib_cache", Assert.Single(services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations).Name);
     }
 
     [Fact]
@@ -61,12 +62,15 @@ public sealed class ServiceRegistrationTests
 
         await using var services = builder.Services.BuildServiceProvider();
 
-        Assert.Same(services.GetRequiredKeyedService<IRedisConnection>("cache"), services.GetKeyedServices<IRedisConnection>("cache").Last());
+        Assert.Same(
+            services.GetRequiredKeyedService<IRedisConnection>("cache"), services.GetKeyedServices<IRedisConnection>("cache").Last());
     }
 
     [Fact]
     public void A_missing_connection_string_is_reported_at_registration() =>
-        Assert.Equal("ConnectionStrings:nothing", Assert.Throws<RedisConfigurationException>(() => CreateBuilder().AddRedisDistributedCache("nothing")).Setting);
+        Assert.Equal(
+            "ConnectionStrings:nothing",
+            Assert.Throws<RedisConfigurationException>(() => CreateBuilder().AddRedisDistributedCache("nothing")).Setting);
 
     private static HostApplicationBuilder CreateBuilder()
     {

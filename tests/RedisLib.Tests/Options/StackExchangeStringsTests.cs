@@ -24,9 +24,11 @@ public sealed class StackExchangeStringsTests
 
     private static readonly (string Name, string[] Values)[] Options =
     [
-        ("ssl", Flags), ("ssl", [.. Flags, "maybe", ""]), ("abortConnect", Flags), ("allowAdmin", Flags), ("checkCertificateRevocation", Flags),
+        ("ssl", Flags), ("ssl", [.. Flags, "maybe", ""]), ("abortConnect", Flags), ("allowAdmin", Flags),
+        ("checkCertificateRevocation", Flags),
         ("connectTimeout", Times), ("syncTimeout", [.. Times, "0", "3s"]), ("asyncTimeout", [.. Times, "-1", "1.5"]), ("keepAlive", Times),
-        ("user", Texts), ("password", Texts), ("serviceName", Texts), ("tiebreaker", Texts), ("name", ["", "shop"]), ("sslHost", ["", "b.example"]),
+        ("user", Texts), ("password", Texts), ("serviceName", Texts), ("tiebreaker", Texts), ("name", ["", "shop"]),
+        ("sslHost", ["", "b.example"]),
         ("defaultDatabase", ["0", "00", "+0", "first"]), ("proxy", ["None", "none", "0"]), ("version", ["7.0"]), ("$CONFIG", [""]),
     ];
 
@@ -45,7 +47,8 @@ public sealed class StackExchangeStringsTests
     [InlineData("host,asyncTimeout=100,syncTimeout=200")]
     [InlineData("host,,host, password = a b ,")]
     [InlineData("host,pasword=x")]
-    public void Both_clients_parse_a_connection_string_the_same_way(string text) => Assert.Equal(ParseWithStackExchange(text), ParseWithRedisLib(text));
+    public void Both_clients_parse_a_connection_string_the_same_way(string text) =>
+        Assert.Equal(ParseWithStackExchange(text), ParseWithRedisLib(text));
 
     [Fact]
     public void Both_clients_parse_random_connection_strings_the_same_way()
@@ -53,12 +56,15 @@ public sealed class StackExchangeStringsTests
         var random = new Random(22);
         for (var i = 0; i < 5000; i++)
         {
-            var endpoints = random.GetItems(Hosts, random.Next(1, 4)).DistinctBy(host => host.ToUpperInvariant()).Select(host => host + Any(Ports));
+            var endpoints = random.GetItems(Hosts, random.Next(1, 4)).DistinctBy(host => host.ToUpperInvariant())
+                .Select(host => host + Any(Ports));
             var options = random.GetItems(Options, random.Next(7)).Select(option =>
                 $"{Any([option.Name, option.Name.ToUpperInvariant()])}{Any(Blanks)}={Any(Blanks)}{Any(option.Values)}");
             var text = string.Join(',', endpoints.Concat(options).Select(part => Any(Blanks) + part + Any(Blanks)));
 
-            Assert.True(ParseWithStackExchange(text) == ParseWithRedisLib(text), $"{text}\ntheirs: {ParseWithStackExchange(text)}\nours: {ParseWithRedisLib(text)}");
+            Assert.True(
+                ParseWithStackExchange(text) == ParseWithRedisLib(text),
+                $"{text}\ntheirs: {ParseWithStackExchange(text)}\nours: {ParseWithRedisLib(text)}");
         }
 
         string Any(string[] choices) => choices[random.Next(choices.Length)];
@@ -100,5 +106,6 @@ public sealed class StackExchangeStringsTests
     /// Prepends explicit values for the options whose defaults differ between the two clients. The input can override them because the last
     /// occurrence of an option wins.
     /// </summary>
-    private static string WithEqualDefaults(string text) => $"connectTimeout=9,syncTimeout=9,checkCertificateRevocation=false,sslHost=,{text}";
+    private static string WithEqualDefaults(string text) =>
+        $"connectTimeout=9,syncTimeout=9,checkCertificateRevocation=false,sslHost=,{text}";
 }

@@ -13,7 +13,8 @@ public sealed class RedisCommandTests
         Assert.Equal("SET", command.Name);
         Assert.Equal(6, command.ArgumentCount);
         Assert.Equal(
-            "*7\r\n$3\r\nSET\r\n$8\r\nключ\r\n$2\r\n\0ÿ\r\n$2\r\n42\r\n$2\r\n-1\r\n$3\r\n2.5\r\n$3\r\ninf\r\n".Replace("ÿ", "?", StringComparison.Ordinal),
+            "*7\r\n$3\r\nSET\r\n$8\r\nключ\r\n$2\r\n\0ÿ\r\n$2\r\n42\r\n$2\r\n-1\r\n$3\r\n2.5\r\n$3\r\ninf\r\n".Replace(
+                "ÿ", "?", StringComparison.Ordinal),
             Encoding.UTF8.GetString(command.Wire).Replace("\uFFFD", "?", StringComparison.Ordinal));
     }
 
@@ -46,7 +47,8 @@ public sealed class RedisCommandTests
     [InlineData("CLUSTER INFO")]
     [InlineData("GET\r\n")]
     [InlineData("ÉCHO")]
-    public void A_command_name_must_be_a_single_ASCII_word(string name) => Assert.ThrowsAny<ArgumentException>(() => RedisCommand.Create(name));
+    public void A_command_name_must_be_a_single_ASCII_word(string name) =>
+        Assert.ThrowsAny<ArgumentException>(() => RedisCommand.Create(name));
 
     [Fact]
     public void ToString_does_not_include_arguments() =>

@@ -70,6 +70,7 @@ internal static class RespSamples
     /// <summary>Returns whether two values have the same type and bytes. RESP2 and RESP3 nulls are considered equal.</summary>
     public static bool AreSame(RespValue left, RespValue right) =>
         left.Type == right.Type && (left.IsAggregate
-            ? left.AsArray().Count == right.AsArray().Count && left.AsArray().Zip(right.AsArray()).All(pair => AreSame(pair.First, pair.Second))
+            ? left.AsArray().Count == right.AsArray().Count
+                && left.AsArray().Zip(right.AsArray()).All(pair => AreSame(pair.First, pair.Second))
             : left.IsNull || left.AsBytes().AsSpan().SequenceEqual(right.AsBytes()));
 }

@@ -6,7 +6,8 @@ namespace RedisLib.Tests.Resp;
 public sealed class RespSplitterTests
 {
     /// <summary>All samples except streamed values, which have no length prefix.</summary>
-    private static readonly string[] Values = [.. RespSamples.All.Select(sample => sample.Key).Where(text => !text.Contains('?', StringComparison.Ordinal))];
+    private static readonly string[] Values =
+        [.. RespSamples.All.Select(sample => sample.Key).Where(text => !text.Contains('?', StringComparison.Ordinal))];
 
     [Fact]
     public void Value_boundaries_are_found_for_any_chunk_size()

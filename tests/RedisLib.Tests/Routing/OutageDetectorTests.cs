@@ -61,7 +61,8 @@ public sealed class OutageDetectorTests
             return Eventually.Is(() => Volatile.Read(ref _refreshes) > before + 2);
         }
 
-        public override ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        public override ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) =>
+            throw new NotSupportedException();
 
         protected override Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken)
         {

@@ -42,5 +42,6 @@ public sealed class RedirectionTests
     [InlineData("UNKNOWN", 7, true)]
     public void A_script_is_redirected_only_for_the_slot_of_its_keys(string command, int slot, bool isRedirection) => Assert.Equal(
         isRedirection,
-        Redirection.Parse(RedisCommand.Create(command), RespValue.Error($"MOVED {slot} shelf:3"), Responder, commandSlot: 3999, out _) is not null);
+        Redirection.Parse(
+            RedisCommand.Create(command), RespValue.Error($"MOVED {slot} shelf:3"), Responder, commandSlot: 3999, out _) is not null);
 }

@@ -25,7 +25,10 @@ public sealed class ReplicationViewTests : IAsyncLifetime
     [Fact]
     public void A_disconnected_replica_serves_stale_reads_only_if_it_has_synced_since_startup()
     {
-        var serving = ReplicationView.GetServingNodes(null, [UnresponsiveNode(1), Replica(2, of: 1, isLinkUp: false, offset: 7), Replica(3, of: 1, isLinkUp: false, offset: 0)], _nodes);
+        var serving = ReplicationView.GetServingNodes(
+            null,
+            [UnresponsiveNode(1), Replica(2, of: 1, isLinkUp: false, offset: 7), Replica(3, of: 1, isLinkUp: false, offset: 0)],
+            _nodes);
 
         Assert.Empty(serving.Replicas);
         Assert.Equal([At(2)], serving.StaleReplicas.Select(node => node.Endpoint));
@@ -34,7 +37,8 @@ public sealed class ReplicationViewTests : IAsyncLifetime
     [Fact]
     public void An_in_sync_cluster_replica_serves_reads_until_its_connection_is_lost()
     {
-        var replicas = ClusterReplicas.None.With([Replica(2, of: 1), Replica(3, of: 1, isLinkUp: false), Replica(4, of: 1, isLinkUp: false, offset: 0)]);
+        var replicas = ClusterReplicas.None.With(
+            [Replica(2, of: 1), Replica(3, of: 1, isLinkUp: false), Replica(4, of: 1, isLinkUp: false, offset: 0)]);
 
         Assert.Equal([At(2)], replicas.InSync);
         Assert.Equal([At(3)], replicas.Stale);

@@ -28,7 +28,9 @@ public sealed class ReplyVerdictTests
     [InlineData("TIMEOUT of the order")]
     [InlineData("MOVED to another shelf")]
     public void An_error_from_a_script_function_or_module_is_final_regardless_of_its_code(string error) =>
-        Assert.All(["EVAL", "EVALSHA", "EVAL_RO", "FCALL", "fcall_ro", "JSON.SET"], command => Assert.Equal(ReplyVerdict.Final, ReplyVerdicts.Of(command, error)));
+        Assert.All(
+            ["EVAL", "EVALSHA", "EVAL_RO", "FCALL", "fcall_ro", "JSON.SET"],
+            command => Assert.Equal(ReplyVerdict.Final, ReplyVerdicts.Of(command, error)));
 
     [Theory]
     [InlineData("READONLY You can't write against a read only slave.", ReplyVerdict.RolesMoved)]

@@ -35,7 +35,8 @@ public sealed class ServingNodesTests : IAsyncLifetime
         }
 
         var endpoints = _peers.Select(peer => peer.Endpoint).Append(new RedisEndpoint("127.0.0.1", FreePorts.Next()));
-        _nodes = [.. endpoints.Select(endpoint => new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, HeartbeatInterval = TimeSpan.FromHours(1) }))];
+        _nodes = [.. endpoints.Select(endpoint =>
+            new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, HeartbeatInterval = TimeSpan.FromHours(1) }))];
         await Task.WhenAll(_nodes[..4].Select(node => node.WaitUntilConnectedAsync()));
     }
 
@@ -56,7 +57,8 @@ public sealed class ServingNodesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Reads_are_spread_over_the_replicas_in_sync() => Assert.Equal([First, Second, First, Second, First, Second], ChooseRepeatedly(Access.Read, All));
+    public void Reads_are_spread_over_the_replicas_in_sync() =>
+        Assert.Equal([First, Second, First, Second, First, Second], ChooseRepeatedly(Access.Read, All));
 
     [Fact]
     public void Reads_fall_back_to_the_master_and_then_to_stale_replicas()
@@ -68,7 +70,8 @@ public sealed class ServingNodesTests : IAsyncLifetime
 
     [Fact]
     public void Reads_are_spread_evenly_over_the_remaining_replicas_if_one_is_dead() =>
-        Assert.Equal([First, Second, First, Second, First, Second], ChooseRepeatedly(Access.Read, All with { Replicas = [First, Dead, Second] }));
+        Assert.Equal(
+            [First, Second, First, Second, First, Second], ChooseRepeatedly(Access.Read, All with { Replicas = [First, Dead, Second] }));
 
     [Fact]
     public void Reads_from_anywhere_are_spread_over_the_master_too() =>

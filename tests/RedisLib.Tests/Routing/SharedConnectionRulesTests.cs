@@ -26,7 +26,8 @@ public sealed class SharedConnectionRulesTests
     [InlineData("CLIENT", "KILL", "REPLY")]
     [InlineData("XREAD", "STREAMS", "block", "0")]
     [InlineData("LPOP", "BLOCK")]
-    public void Commands_that_are_safe_on_a_shared_connection_are_allowed(params string[] words) => Assert.Null(SharedConnectionRules.GetError(Command(words)));
+    public void Commands_that_are_safe_on_a_shared_connection_are_allowed(params string[] words) =>
+        Assert.Null(SharedConnectionRules.GetError(Command(words)));
 
     private static RedisCommand Command(string[] words) =>
         RedisCommand.Create(words[0], [.. words[1..].Select(word => (RedisArgument)word)]);

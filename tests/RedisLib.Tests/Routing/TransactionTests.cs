@@ -11,7 +11,8 @@ public sealed class TransactionTests
 
     [Fact]
     public void A_transaction_begins_with_MULTI_and_ends_with_EXEC() => Assert.Equal(
-        ["MULTI", "GET", "INCR", "EXEC"], new Transaction([RedisCommand.Create("GET", "a"), RedisCommand.Create("INCR", "a")]).Commands.Select(command => command.Name));
+        ["MULTI", "GET", "INCR", "EXEC"],
+        new Transaction([RedisCommand.Create("GET", "a"), RedisCommand.Create("INCR", "a")]).Commands.Select(command => command.Name));
 
     [Fact]
     public void A_transaction_that_is_empty_or_contains_a_disallowed_command_is_rejected()
@@ -42,7 +43,8 @@ public sealed class TransactionTests
     [Fact]
     public void The_error_for_a_denied_MULTI_says_that_the_commands_ran_individually()
     {
-        var reply = Transaction.GetResult([RespValue.Error("NOPERM no MULTI"), RespValue.Integer(1), RespValue.Error("ERR EXEC without MULTI")]);
+        var reply = Transaction.GetResult(
+            [RespValue.Error("NOPERM no MULTI"), RespValue.Integer(1), RespValue.Error("ERR EXEC without MULTI")]);
 
         Assert.Equal("NOPERM", reply.ErrorCode);
         Assert.Contains("ran individually", reply.AsString(), StringComparison.Ordinal);
@@ -55,6 +57,7 @@ public sealed class TransactionTests
         Assert.Throws<ArgumentException>(() => Slot("a", "b"));
         Assert.Equal(CommandKeys.NoSlot, new Transaction([RedisCommand.Create("PING")]).GetSlot(CommandKeys.GetSlot));
 
-        static int Slot(params string[] keys) => new Transaction([.. keys.Select(key => RedisCommand.Create("GET", key))]).GetSlot(CommandKeys.GetSlot);
+        static int Slot(params string[] keys) =>
+            new Transaction([.. keys.Select(key => RedisCommand.Create("GET", key))]).GetSlot(CommandKeys.GetSlot);
     }
 }

@@ -23,7 +23,9 @@ public sealed class ClusterSlotsReplyTests
     public void An_empty_or_missing_host_defaults_to_the_queried_host()
     {
         var claims = ClusterSlotsReply.Parse(
-            Array(Range(0, 1, Node("", 7002, "m")), Range(2, 3, Array(RespValue.Null, RespValue.Integer(7003), RespValue.BulkString("n")))), Queried, _ => 0).ToList();
+            Array(Range(0, 1, Node("", 7002, "m")), Range(2, 3, Array(RespValue.Null, RespValue.Integer(7003), RespValue.BulkString("n")))),
+            Queried,
+            _ => 0).ToList();
 
         Assert.Equal(new RedisEndpoint("here", 7002), claims[0].Shard.Master);
         Assert.Equal(new RedisEndpoint("here", 7003), claims[1].Shard.Master);
@@ -38,7 +40,9 @@ public sealed class ClusterSlotsReplyTests
     {
         var node = Array([.. Node("?", 7002, "m").AsArray(), Array(RespValue.BulkString("ip"), RespValue.BulkString("10.0.0.7"))]);
 
-        Assert.Equal(new RedisEndpoint("10.0.0.7", 7002), Assert.Single(ClusterSlotsReply.Parse(Array(Range(0, 1, node)), Queried, _ => 0)).Shard.Master);
+        Assert.Equal(
+            new RedisEndpoint("10.0.0.7", 7002),
+            Assert.Single(ClusterSlotsReply.Parse(Array(Range(0, 1, node)), Queried, _ => 0)).Shard.Master);
     }
 
     private static RespValue Array(params RespValue[] items) => RespValue.Aggregate(RespType.Array, items);

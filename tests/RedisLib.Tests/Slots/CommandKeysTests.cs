@@ -19,7 +19,8 @@ public sealed class CommandKeysTests
     [InlineData("BLPOP k 5")]
     [InlineData("ZUNIONSTORE k 2 {k}a {k}b WEIGHTS 1 2")]
     [InlineData("SOMETHINGNEW k")]
-    public void The_slot_is_computed_from_the_commands_keys(string text) => Assert.Equal(HashSlot.Of("k"), CommandKeys.GetSlot(Parse(text)));
+    public void The_slot_is_computed_from_the_commands_keys(string text) =>
+        Assert.Equal(HashSlot.Of("k"), CommandKeys.GetSlot(Parse(text)));
 
     [Theory]
     [InlineData("PING")]

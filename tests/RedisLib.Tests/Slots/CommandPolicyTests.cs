@@ -22,7 +22,11 @@ public sealed class CommandPolicyTests
 
     [Fact]
     public void Array_replies_are_concatenated() => Assert.Equal(
-        ["a", "b", "c"], Combine("KEYS", List(RespValue.BulkString("a"), RespValue.BulkString("b")), List(), List(RespValue.BulkString("c"))).AsArray().Select(key => key.AsString()));
+        ["a", "b", "c"], Combine(
+            "KEYS",
+            List(RespValue.BulkString("a"), RespValue.BulkString("b")),
+            List(),
+            List(RespValue.BulkString("c"))).AsArray().Select(key => key.AsString()));
 
     [Fact]
     public void A_script_exists_only_if_all_nodes_have_it() => Assert.Equal(

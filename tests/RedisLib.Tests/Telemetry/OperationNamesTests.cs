@@ -13,7 +13,8 @@ public sealed class OperationNamesTests
     [InlineData("MULTI", "MULTI EXEC", 0)]
     public void Batch_names_follow_the_OpenTelemetry_conventions_for_Redis(string name, string commands, int size)
     {
-        Assert.Equal(name, OperationNames.GetName([.. commands.Split(' ').Select(command => RedisCommand.Create(command))], out var batchSize));
+        Assert.Equal(
+            name, OperationNames.GetName([.. commands.Split(' ').Select(command => RedisCommand.Create(command))], out var batchSize));
         Assert.Equal(size, batchSize);
     }
 }

@@ -6,9 +6,12 @@ public sealed class ExecutionScripts
     /// <summary>A sample of write commands for the main data types, including commands that depend on randomness or the clock.</summary>
     private static readonly string[] Writes =
     [
-        "SET s v", "APPEND s w", "SETRANGE s 1 x", "SETEX t 100 v", "GETEX t PX 5000", "MSET a 1 b 2", "INCR a", "INCRBYFLOAT a 0.1", "GETDEL b",
-        "RPUSH l a b c d", "LPOP l", "LMOVE l k LEFT RIGHT", "LSET l 0 z", "SADD set a b c d", "SMOVE set other a", "SPOP set", "HSET h f 1 g 2",
-        "HINCRBYFLOAT h f 0.5", "HDEL h g", "ZADD z 1 a 2 b", "ZINCRBY z 3 a", "ZPOPMIN z", "COPY s c", "RENAME c d", "PEXPIRE d 5000", "PERSIST d", "UNLINK d",
+        "SET s v", "APPEND s w", "SETRANGE s 1 x", "SETEX t 100 v", "GETEX t PX 5000", "MSET a 1 b 2", "INCR a", "INCRBYFLOAT a 0.1",
+        "GETDEL b",
+        "RPUSH l a b c d", "LPOP l", "LMOVE l k LEFT RIGHT", "LSET l 0 z", "SADD set a b c d", "SMOVE set other a", "SPOP set",
+        "HSET h f 1 g 2",
+        "HINCRBYFLOAT h f 0.5", "HDEL h g", "ZADD z 1 a 2 b", "ZINCRBY z 3 a", "ZPOPMIN z", "COPY s c", "RENAME c d", "PEXPIRE d 5000",
+        "PERSIST d", "UNLINK d",
         "FLUSHALL",
     ];
 

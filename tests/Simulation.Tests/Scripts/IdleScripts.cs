@@ -47,7 +47,8 @@ public sealed class IdleScripts
     [Fact]
     public void A_node_with_a_full_disk_rejects_snapshots_and_recovers_when_space_is_freed()
     {
-        using var script = new ScriptedSimulation(nodeCount: 3, new Tuning { Log = new LogLimits { SegmentBytes = 500, IndexSpacingBytes = 10 } });
+        using var script = new ScriptedSimulation(
+            nodeCount: 3, new Tuning { Log = new LogLimits { SegmentBytes = 500, IndexSpacingBytes = 10 } });
         var full = script.Followers.First();
         full.HasDiskFault = true;
         full.Disk.FreeBytes = 0;
@@ -56,7 +57,8 @@ public sealed class IdleScripts
 
         Assert.StartsWith("-ERR cannot take a snapshot", script.Execute(full, "RAFT.SNAPSHOT"), StringComparison.Ordinal);
 
-        Assert.StartsWith("-CLUSTERDOWN No raft leader: this node's disk is full", script.Execute(full, "GET", "a"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "-CLUSTERDOWN No raft leader: this node's disk is full", script.Execute(full, "GET", "a"), StringComparison.Ordinal);
         Assert.Contains("raft_problem:this node's disk is full", script.Execute(full, "RAFT.INFO"), StringComparison.Ordinal);
 
         // Free enough space for the node to restart, but not for the entries that it missed.

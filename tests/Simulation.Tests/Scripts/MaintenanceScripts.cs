@@ -127,5 +127,6 @@ public sealed class MaintenanceScripts : IDisposable
     public void An_invalid_request_gets_an_error_with_the_correct_usage(string words, string hint) =>
         Assert.Contains(hint, _script.Execute(_script.Leader, $"CLIENT MAINT_NOTIFICATIONS {words}".Split(' ')), StringComparison.Ordinal);
 
-    private void TransferLeadership(SimulatedNode next) => Assert.Equal("+OK", _script.Execute(_script.Leader, "RAFT.TRANSFER_LEADER", $"{next.Id}"));
+    private void TransferLeadership(SimulatedNode next) =>
+        Assert.Equal("+OK", _script.Execute(_script.Leader, "RAFT.TRANSFER_LEADER", $"{next.Id}"));
 }

@@ -22,7 +22,8 @@ public sealed class MembershipScripts
 
         new OperatorNemesis(script.Simulator, new NetworkNemesis(script.Simulator)).Add();
         var added = script.Simulator.Nodes[3];
-        script.Simulator.RunUntil(() => script.Simulator.Members.IsVoter(added.Id) || added.Group?.Phase == RaftPhase.Removed, "a new voter");
+        script.Simulator.RunUntil(
+            () => script.Simulator.Members.IsVoter(added.Id) || added.Group?.Phase == RaftPhase.Removed, "a new voter");
 
         Assert.Equal(RaftPhase.Up, added.Group!.Phase);
         script.WaitForCatchUp();

@@ -34,7 +34,8 @@ internal sealed class ScriptedSimulation : IDisposable
 
     /// <summary>Sends a command to a server without waiting for the reply.</summary>
     public void Send(SimulatedNode node, string[] words, Action<string> onReply) =>
-        Simulator.Clients.Send(node, Operation.Request(words), replies: 1, reply => onReply(reply is { } value ? Operation.FormatReply(value) : "nothing"));
+        Simulator.Clients.Send(
+            node, Operation.Request(words), replies: 1, reply => onReply(reply is { } value ? Operation.FormatReply(value) : "nothing"));
 
     /// <summary>
     /// Opens a connection to a server and returns a function that sends a command on that connection and waits for the reply.
@@ -42,7 +43,8 @@ internal sealed class ScriptedSimulation : IDisposable
     public Func<string[], string> Connect(SimulatedNode node)
     {
         string? result = null;
-        var connection = new Connection(Simulator, node, "script:1", reply => result = Operation.FormatReply(reply), _ => result = "nothing");
+        var connection = new Connection(
+            Simulator, node, "script:1", reply => result = Operation.FormatReply(reply), _ => result = "nothing");
         return words =>
         {
             result = null;

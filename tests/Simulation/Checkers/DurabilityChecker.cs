@@ -12,7 +12,8 @@ internal static class DurabilityChecker
     /// <summary>Checks a complete history, which must end with a read of every key.</summary>
     public static void Check(IReadOnlyList<Operation> operations)
     {
-        foreach (var keys in operations.Where(operation => operation is { HasFailed: false, Keys.Length: > 0 }).GroupBy(operation => operation.Keys, StringComparer.Ordinal))
+        foreach (var keys in operations.Where(operation => operation is { HasFailed: false, Keys.Length: > 0 })
+            .GroupBy(operation => operation.Keys, StringComparer.Ordinal))
         {
             if (keys.Key[0] == 'n')
             {
@@ -39,12 +40,14 @@ internal static class DurabilityChecker
 
     private static void CheckList(string key, Operation[] operations)
     {
-        if (operations.Any(operation => operation.Commands[0][0] == "DEL" || (operation.Commands[0][0] is "LPOP" or "BLPOP" && operation.Result is null)))
+        if (operations.Any(operation =>
+            operation.Commands[0][0] == "DEL" || (operation.Commands[0][0] is "LPOP" or "BLPOP" && operation.Result is null)))
         {
             return;
         }
 
-        var results = string.Join(' ', operations.Where(operation => operation == operations[^1] || operation.Commands[0][0] is "LPOP" or "BLPOP").Select(operation => operation.Result));
+        var results = string.Join(' ', operations.Where(operation =>
+            operation == operations[^1] || operation.Commands[0][0] is "LPOP" or "BLPOP").Select(operation => operation.Result));
         var items = results.Split(' ', '[', ']', '$').ToHashSet(StringComparer.Ordinal);
         foreach (var pushed in operations.Where(operation => operation.Commands[0][0] == "RPUSH" && operation.Result is not null))
         {

@@ -8,7 +8,8 @@ namespace Simulation.Checkers;
 /// </remarks>
 internal static class ErrorChecker
 {
-    private static readonly string[] Definite = ["MOVED ", "CLUSTERDOWN ", "LOADING ", "NOCLUSTER ", "UNBLOCKED ", "EXECABORT ", "NOTLEADER "];
+    private static readonly string[] Definite =
+        ["MOVED ", "CLUSTERDOWN ", "LOADING ", "NOCLUSTER ", "UNBLOCKED ", "EXECABORT ", "NOTLEADER "];
 
     /// <summary>Determines whether an error means that the command may or may not have been applied.</summary>
     public static bool IsUnknown(string error) => error.StartsWith("TIMEOUT ", StringComparison.Ordinal);

@@ -49,10 +49,12 @@ internal sealed class Linearizability
     private Linearizability(IReadOnlyList<Operation> operations)
     {
         var results = string.Join(' ', operations.Select(operation => operation.Result));
-        _operations = [.. operations.Where(operation => !operation.HasFailed).Select(operation => MaskUnreadValue(operation, results)).OrderBy(operation => operation.InvokedAt)];
+        _operations = [.. operations.Where(operation => !operation.HasFailed).Select(operation => MaskUnreadValue(operation, results))
+            .OrderBy(operation => operation.InvokedAt)];
         _done = new ExecutedSet([.. _operations.Select(operation => operation.Result is null)]);
         _duplicates = FindDuplicates(_operations);
-        _expiring = [.. _operations.Where(operation => operation.Commands is [["SET", _, _, .., "PX", _]]).Select(operation => $"{operation.Commands[0][1]}=${operation.Commands[0][2]}")];
+        _expiring = [.. _operations.Where(operation => operation.Commands is [["SET", _, _, .., "PX", _]])
+            .Select(operation => $"{operation.Commands[0][1]}=${operation.Commands[0][2]}")];
     }
 
     /// <summary>Checks that the operations on a group of keys are linearizable.</summary>
@@ -72,7 +74,8 @@ internal sealed class Linearizability
     /// interchangeable, which shrinks the search.
     /// </summary>
     private static Operation MaskUnreadValue(Operation operation, string results) =>
-        operation is { Result: null, Commands: [[("SET" or "RPUSH" or "FUNCTION") and var name, var key, var value, .. var rest]] } && !results.Contains(value, StringComparison.Ordinal)
+        operation is { Result: null, Commands: [[("SET" or "RPUSH" or "FUNCTION") and var name, var key, var value, .. var rest]] }
+            && !results.Contains(value, StringComparison.Ordinal)
             ? operation with { Commands = [[name, key, new string(rest.Contains("PX") ? '!' : '?', value.Length), .. rest]] }
             : operation;
 

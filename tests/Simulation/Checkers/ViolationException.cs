@@ -20,7 +20,8 @@ internal sealed class ViolationException(string invariant, string violation) : E
     /// Throws a <see cref="ViolationException"/> if the condition is false. The message is formatted only on failure, because checks run on
     /// every event loop iteration.
     /// </summary>
-    public static void Require(bool condition, string invariant, [InterpolatedStringHandlerArgument(nameof(condition))] ref Text violation) =>
+    public static void Require(
+        bool condition, string invariant, [InterpolatedStringHandlerArgument(nameof(condition))] ref Text violation) =>
         Require(condition, invariant, condition ? "" : violation.Take());
 
     [InterpolatedStringHandler]

@@ -22,7 +22,8 @@ internal sealed class ClientGroup(Simulator simulator)
     public void Start(int count, Workload workload)
     {
         var readers = 40 * simulator.Random.Next(3);
-        _clients.AddRange(Enumerable.Range(1, count).Select(number => new SimulatedClient(simulator, workload, number, onlyReads: simulator.Random.Next(100) < readers)));
+        _clients.AddRange(Enumerable.Range(1, count)
+            .Select(number => new SimulatedClient(simulator, workload, number, onlyReads: simulator.Random.Next(100) < readers)));
     }
 
     /// <summary>

@@ -31,7 +31,12 @@ internal sealed class ForwardingLinks(Simulator simulator)
                 line!.Send(bytes);
             }
         }) { IsConnecting = true };
-        line = new SimulatedLink(simulator, to, $"{from.Name}:1", OnReceived, isCut: () => simulator.Network.IsCut(from.Id, to.Id) || simulator.Network.IsCut(to.Id, from.Id));
+        line = new SimulatedLink(
+            simulator,
+            to,
+            $"{from.Name}:1",
+            OnReceived,
+            isCut: () => simulator.Network.IsCut(from.Id, to.Id) || simulator.Network.IsCut(to.Id, from.Id));
         _links.Add((from, to, line));
         return socket;
 

@@ -25,10 +25,12 @@ internal static class LuaWrappers
     /// <summary>
     /// Gets the requests that load the script and function libraries before the clients start. These requests are idempotent.
     /// </summary>
-    public static IEnumerable<string[]> Loads { get; } = [["SCRIPT", "LOAD", Script], BuildLoadRequest(Library), BuildRequest(["FUNCTION", "version", FirstVersion])];
+    public static IEnumerable<string[]> Loads { get; } =
+        [["SCRIPT", "LOAD", Script], BuildLoadRequest(Library), BuildRequest(["FUNCTION", "version", FirstVersion])];
 
     /// <summary>Determines whether the commands can be run from a script or function.</summary>
-    public static bool CanRun(string[][] commands) => !commands.Any(command => command[0] is "BLPOP" or "XGROUP" or "SCRIPT" or "FUNCTION" or "FCALL_RO");
+    public static bool CanRun(string[][] commands) =>
+        !commands.Any(command => command[0] is "BLPOP" or "XGROUP" or "SCRIPT" or "FUNCTION" or "FCALL_RO");
 
     /// <summary>Builds the request that executes a command.</summary>
     /// <param name="command">
@@ -39,7 +41,8 @@ internal static class LuaWrappers
     public static string[] BuildRequest(string[] command, Runner runner = Runner.Client, bool isRead = false) => (runner, command) switch
     {
         (Runner.Script, [var name, var key, .. var rest]) => [isRead ? "EVALSHA_RO" : "EVALSHA", Hash, "1", key, name, .. rest],
-        (Runner.Function, [var name, var key, .. var rest]) => [.. isRead ? (string[])["FCALL_RO", "read"] : ["FCALL", "run"], "1", key, name, .. rest],
+        (Runner.Function, [var name, var key, .. var rest]) =>
+            [.. isRead ? (string[])["FCALL_RO", "read"] : ["FCALL", "run"], "1", key, name, .. rest],
         (_, ["FUNCTION", var name, var text]) => BuildLoadRequest($"#!lua name={name}\nredis.register_function{{function_name='{name}', callback=function() return '{text}' end, flags={{'no-writes'}}}}"),
         _ => command,
     };

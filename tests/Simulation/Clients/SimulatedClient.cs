@@ -208,7 +208,8 @@ internal sealed class SimulatedClient
 
     /// <summary>Resends an acknowledged write later to simulate a delayed duplicate. The duplicate must have no effect.</summary>
     private void SendDuplicate(Operation operation) => _simulator.Scheduler.Schedule(
-        ReplyTimeout * _simulator.Random.NextDouble(), () => _simulator.Clients.Send(_simulator.PickNode(_ => true), operation.ToBytes(), operation.Replies, _ => { }));
+        ReplyTimeout * _simulator.Random.NextDouble(),
+        () => _simulator.Clients.Send(_simulator.PickNode(_ => true), operation.ToBytes(), operation.Replies, _ => { }));
 
     private void OnRejected(Operation operation, string error)
     {

@@ -49,7 +49,8 @@ internal sealed class Workload
             if ((number -= weight) < 0)
             {
                 var commands = draw(this);
-                return new Operation(client, GetKeyGroup(commands), commands) { Runner = LuaWrappers.CanRun(commands) ? PickRunner() : Runner.Client };
+                return new Operation(
+                    client, GetKeyGroup(commands), commands) { Runner = LuaWrappers.CanRun(commands) ? PickRunner() : Runner.Client };
             }
         }
 

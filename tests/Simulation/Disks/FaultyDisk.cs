@@ -103,7 +103,8 @@ internal sealed class FaultyDisk : IDisk
     public IEnumerable<int> Offsets(string name)
     {
         var bytes = Read(name);
-        return Enumerable.Range(0, bytes.Length).Where(at => bytes.AsSpan(Math.Max(0, at - 50), Math.Min(100, bytes.Length - Math.Max(0, at - 50))).ContainsAnyExcept((byte)0));
+        return Enumerable.Range(0, bytes.Length)
+            .Where(at => bytes.AsSpan(Math.Max(0, at - 50), Math.Min(100, bytes.Length - Math.Max(0, at - 50))).ContainsAnyExcept((byte)0));
     }
 
     /// <summary>Replaces the durable contents of a file.</summary>
@@ -214,7 +215,9 @@ internal sealed class FaultyDisk : IDisk
         Syncs.Add(name);
         if (SyncsLeft is 0)
         {
-            throw IsFullAtSync ? new DiskException("No space left on device", isFull: true) : new DiskException("Input/output error", isFull: false);
+            throw IsFullAtSync
+                ? new DiskException("No space left on device", isFull: true)
+                : new DiskException("Input/output error", isFull: false);
         }
 
         SyncsLeft--;

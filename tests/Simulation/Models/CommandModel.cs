@@ -48,7 +48,8 @@ internal static class CommandModel
 
     private static string With(string state, string key, string? value)
     {
-        var lines = state.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.StartsWith($"{key}=", StringComparison.Ordinal));
+        var lines = state.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Where(line => !line.StartsWith($"{key}=", StringComparison.Ordinal));
         return string.Join('\n', value is null ? lines : lines.Append($"{key}={value}").Order(StringComparer.Ordinal));
     }
 }

@@ -16,20 +16,24 @@ internal static class AllMutants
     /// <summary>Gets the name and factory method of every mutant.</summary>
     public static IReadOnlyList<(string Name, Func<Mutant> Make)> List { get; } =
     [
-        ("a vote is not persisted", () => new LogMutant(write => write with { HardState = write.HardState is { } state ? state with { Vote = 0 } : null }, [])),
+        ("a vote is not persisted", () =>
+            new LogMutant(write => write with { HardState = write.HardState is { } state ? state with { Vote = 0 } : null }, [])),
         ("a term is not persisted", () => new LogMutant(write => write with { HardState = null }, [])),
         ("what is not on the disk is acknowledged", () => new LogMutant(write => write, [FlushMode.Caller, FlushMode.Clients])),
         ("a leader puts off its own log, and counts it as written", () => new LogMutant(write => write, [FlushMode.Clients])),
         ("files are not synced", () => new DiskMutant()),
         ("reads are not confirmed by others", () => new PeersMutant(message => message, (message, inbox) => Confirm(message, inbox))),
-        ("replies leave before a majority has the entries", () => new PeersMutant(message => message, (message, inbox) => Acknowledge(message, inbox))),
+        ("replies leave before a majority has the entries", () =>
+            new PeersMutant(message => message, (message, inbox) => Acknowledge(message, inbox))),
         ("a follower acknowledges more than it was sent", () => new PeersMutant(AcknowledgeMore, (_, _) => { })),
         ("entries count as committed that the leader has only sent", () => new PeersMutant(CommitAll, (_, _) => { })),
         ("votes are granted to whoever asks", () => new PeersMutant(Grant, (_, _) => { })),
         ("data is not rebuilt after its end was cut off", () => new DataMutant(data => new MutantData(data) { SkipsClear = true })),
-        ("the first entry after a snapshot is executed twice", () => new DataMutant(data => new MutantData(data) { AppliesFirstTwice = true })),
+        ("the first entry after a snapshot is executed twice", () =>
+            new DataMutant(data => new MutantData(data) { AppliesFirstTwice = true })),
         ("a follower reads before it has executed what it has acknowledged", () => new PeersMutant(ReadEarlier, (_, _) => { })),
-        ("a snapshot lacks what was answered to clients that ask again", () => new DataMutant(data => new MutantData(data) { LosesReplies = true })),
+        ("a snapshot lacks what was answered to clients that ask again", () =>
+            new DataMutant(data => new MutantData(data) { LosesReplies = true })),
         ("entries of earlier terms are committed by counting", () => new RulesMutant(new CountingRules())),
         ("members change before the last change is decided", () => new RulesMutant(new EagerMembershipRules())),
         .. CacheMutants.List,
@@ -53,13 +57,16 @@ internal static class AllMutants
     {
         if (message is AppendRequest request)
         {
-            inbox.OnMessage(new AppendReply(request.To, request.From, request.Term, IsAccepted: true, request.LastIndex, LogPosition.Origin, IsRepairing: false));
+            inbox.OnMessage(new AppendReply(
+                request.To, request.From, request.Term, IsAccepted: true, request.LastIndex, LogPosition.Origin, IsRepairing: false));
         }
     }
 
-    private static RaftMessage AcknowledgeMore(RaftMessage message) => message is AppendReply { IsAccepted: true } reply ? reply with { Index = reply.Index + 1 } : message;
+    private static RaftMessage AcknowledgeMore(RaftMessage message) =>
+        message is AppendReply { IsAccepted: true } reply ? reply with { Index = reply.Index + 1 } : message;
 
-    private static RaftMessage CommitAll(RaftMessage message) => message is AppendRequest request ? request with { Commit = request.LastIndex } : message;
+    private static RaftMessage CommitAll(RaftMessage message) =>
+        message is AppendRequest request ? request with { Commit = request.LastIndex } : message;
 
     private static RaftMessage ReadEarlier(RaftMessage message) => message is ReadIndexReply reply ? reply with { Index = 0 } : message;
 

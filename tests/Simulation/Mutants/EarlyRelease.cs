@@ -26,7 +26,9 @@ internal static class EarlyRelease
 
     /// <summary>Returns the commit index that the leader would have if it didn't wait for near caches.</summary>
     private static long GetQuorumIndex(RaftCore core) => !core.AreMembersCommitted ? core.Commit
-        : Math.Max(core.Commit, Quorum.GetMajorityValue([core.PersistedIndex, .. core.Progress.Where(one => one.IsVoter).Select(one => one.Match)]));
+        : Math.Max(
+            core.Commit,
+            Quorum.GetMajorityValue([core.PersistedIndex, .. core.Progress.Where(one => one.IsVoter).Select(one => one.Match)]));
 
     internal sealed class OfWrites : Mutant
     {
@@ -49,7 +51,8 @@ internal static class EarlyRelease
             server.Services.Observer.Executed ??= (Session session, in RespRequest request, IReadOnlyList<int> _) =>
             {
                 if (WaitingLeader(server) is { Leadership: { HasUnproposed: false } lead, Core: { HasLease: true } core }
-                    && GetQuorumIndex(core) >= lead.ChangedIndex && names.Contains(Encoding.ASCII.GetString(request[0])) && Overtakes(request[1]))
+                    && GetQuorumIndex(core) >= lead.ChangedIndex && names.Contains(Encoding.ASCII.GetString(request[0]))
+                    && Overtakes(request[1]))
                 {
                     session.RevealsData = false;
                 }

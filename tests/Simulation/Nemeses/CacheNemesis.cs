@@ -21,7 +21,8 @@ internal sealed class CacheNemesis(Simulator simulator, OperatorNemesis operator
         }
     }
 
-    private void Repeat(Action action, TimeSpan maxPause, TimeSpan until) => simulator.Scheduler.Schedule(maxPause * simulator.Random.NextDouble(), () =>
+    private void Repeat(
+        Action action, TimeSpan maxPause, TimeSpan until) => simulator.Scheduler.Schedule(maxPause * simulator.Random.NextDouble(), () =>
     {
         if (simulator.Scheduler.Now < until)
         {

@@ -50,7 +50,8 @@ internal sealed class CrashPointNemesis(Simulator simulator)
                 return true;
             }
 
-            if (message is AppendRequest && sender.Core is { Role: RaftRole.Leader, IsEstablishedLeader: false } && Random.Next(100) < LeaderPercent)
+            if (message is AppendRequest && sender.Core is { Role: RaftRole.Leader, IsEstablishedLeader: false }
+                && Random.Next(100) < LeaderPercent)
             {
                 // Delay the crash slightly so that entries the leader hasn't sent can still reach its disk.
                 Crash(sender, TimeSpan.FromMilliseconds(4), restartWithin: 3 * simulator.ElectionTime);

@@ -53,7 +53,9 @@ internal sealed class Nemesis
 
         // Vary the mix of faults between runs. Some bugs appear only in an otherwise quiet group, and others only when one fault repeats.
         // Some runs have back-to-back elections, which tests the durability of votes and log entries.
-        _actions = isElectionStorm ? [(1, PauseAll), (2, () => { })] : [.. all.Select(action => (action.Weight * RandomWeight(), action.Action))];
+        _actions = isElectionStorm
+            ? [(1, PauseAll), (2, () => { })]
+            : [.. all.Select(action => (action.Weight * RandomWeight(), action.Action))];
     }
 
     private Random Random => _simulator.Random;
@@ -134,7 +136,8 @@ internal sealed class Nemesis
     }
 
     /// <summary>Schedules an action after a random delay. Half of the delays are too short for other nodes to notice the fault.</summary>
-    private void AfterRandomDelay(Action action) => _simulator.Scheduler.Schedule(_simulator.ElectionTime * (Chance(50) ? 0.2 : 3) * Random.NextDouble(), action);
+    private void AfterRandomDelay(Action action) =>
+        _simulator.Scheduler.Schedule(_simulator.ElectionTime * (Chance(50) ? 0.2 : 3) * Random.NextDouble(), action);
 
     /// <summary>
     /// Partitions the network for a random duration, often long enough for a new leader to be elected. Overlapping partitions are rare.

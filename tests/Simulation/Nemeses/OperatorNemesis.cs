@@ -40,7 +40,8 @@ internal sealed class OperatorNemesis(Simulator simulator, NetworkNemesis networ
     /// </summary>
     public void Add()
     {
-        if (simulator.Leader is not { } leader || simulator.Nodes.Find(node => node is { Id: 0, IsUp: false } || IsRemoved(node, leader.Core!)) is not { } spare)
+        if (simulator.Leader is not { } leader
+            || simulator.Nodes.Find(node => node is { Id: 0, IsUp: false } || IsRemoved(node, leader.Core!)) is not { } spare)
         {
             return;
         }
@@ -52,7 +53,8 @@ internal sealed class OperatorNemesis(Simulator simulator, NetworkNemesis networ
             if (reply is { IsError: false } added && spare is { Id: 0, IsUp: false })
             {
                 spare.Start();
-                spare.Enter(new JoinReply((ulong)added.AsArray()[0].AsInt64(), Cluster, MemberSetCodec.Decode(added.AsArray()[2].AsBytes())));
+                spare.Enter(
+                    new JoinReply((ulong)added.AsArray()[0].AsInt64(), Cluster, MemberSetCodec.Decode(added.AsArray()[2].AsBytes())));
             }
         });
     }
@@ -97,7 +99,8 @@ internal sealed class OperatorNemesis(Simulator simulator, NetworkNemesis networ
             return;
         }
 
-        var others = simulator.Members.Members.Select(member => member.Id).Where(id => id != leader.Id && simulator.Members.IsVoter(id)).ToArray();
+        var others = simulator.Members.Members.Select(member => member.Id).Where(id => id != leader.Id && simulator.Members.IsVoter(id))
+            .ToArray();
         Random.Shuffle(others);
         var cut = ((simulator.Members.VoterCount - 1) / 2) - 1;
         network.Split([leader.Id, .. others[..cut]]);
@@ -131,7 +134,8 @@ internal sealed class OperatorNemesis(Simulator simulator, NetworkNemesis networ
         }
     });
 
-    private static bool IsRemoved(SimulatedNode node, RaftCore leader) => leader.AreMembersCommitted && leader.Members.Retired.Contains(node.Id);
+    private static bool IsRemoved(SimulatedNode node, RaftCore leader) =>
+        leader.AreMembersCommitted && leader.Members.Retired.Contains(node.Id);
 
     private Member PickMember() => simulator.Members.Members[Random.Next(simulator.Members.Members.Length)];
 
@@ -139,7 +143,8 @@ internal sealed class OperatorNemesis(Simulator simulator, NetworkNemesis networ
     {
         simulator.Clients.Send(node, Operation.Request(request), replies: 1, reply =>
         {
-            simulator.Trace($"{node.Name} replies to {string.Join(' ', request)}: {(reply is { } value ? Operation.FormatReply(value) : "nothing")}");
+            simulator.Trace(
+                $"{node.Name} replies to {string.Join(' ', request)}: {(reply is { } value ? Operation.FormatReply(value) : "nothing")}");
             done(reply);
         });
     }

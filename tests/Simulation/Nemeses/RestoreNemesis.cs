@@ -40,7 +40,8 @@ internal sealed class RestoreNemesis(Simulator simulator, NetworkNemesis network
         {
             simulator.Trace($"the disk of {node.Name} is copied");
             var copy = new DiskCopy(node.Disk.Copy(), node.Id, core.Members);
-            simulator.Scheduler.Schedule(simulator.ElectionTime * 4 * simulator.Random.NextDouble(), () => Restore(node, copy, MaxAttempts));
+            simulator.Scheduler.Schedule(
+                simulator.ElectionTime * 4 * simulator.Random.NextDouble(), () => Restore(node, copy, MaxAttempts));
         }
     }
 

@@ -66,7 +66,8 @@ public sealed class MigrationTrial(IRedisConnection application, int keys, int w
     private static string Value(int number) => $"value:{number:D26}";
 
     private Task CutAsync() => Eventually.Is(
-        async () => (await application.QueryAsync(RedisCommand.Create("CLIENT", "KILL", "TYPE", "replica"))).AsInt64() > 0, MigrationTimeout);
+        async () => (await application.QueryAsync(RedisCommand.Create("CLIENT", "KILL", "TYPE", "replica"))).AsInt64() > 0,
+        MigrationTimeout);
 
     private async Task<int> CountWrongKeysAsync()
     {

@@ -11,7 +11,8 @@ var (passed, failed) = (0, 0);
 Console.WriteLine("| library | version | one server | a Raft group whose leader is killed |\n| --- | --- | --- | --- |");
 foreach (var library in libraries.Where(library => named.Length == 0 || named.Contains(library.Name, StringComparer.OrdinalIgnoreCase)))
 {
-    var results = new[] { await TryAsync(library, TestDeployment.StartServerAsync), await TryAsync(library, TestDeployment.StartGroupAsync) };
+    var results =
+        new[] { await TryAsync(library, TestDeployment.StartServerAsync), await TryAsync(library, TestDeployment.StartGroupAsync) };
     Console.WriteLine($"| {library.Name} | {library.Version} | {string.Join(" | ", results.Select(error => error ?? "works"))} |");
     passed += results.Count(error => error is null);
     failed += results.Count(error => error is not null);

@@ -50,18 +50,19 @@ internal sealed class BackupTerm : IDisposable
     public bool IsBusy => _log.IsBusy || _snapshots.Job.IsRunning || _verifier.Job.IsRunning;
 
     /// <summary>
-    /// Gets the error that is blocking the backup until the next retry, or null. Calling <see cref="CatchUpTo"/> clears the error by retrying
-    /// immediately.
+    /// Gets the error that is blocking the backup until the next retry, or null. Calling <see cref="CatchUpTo"/> clears the error by
+    /// retrying immediately.
     /// </summary>
-    public string? BlockingError => new[] { _log.Job, _snapshots.Job }.FirstOrDefault(job => job.IsBackingOff)?.Error ?? _integrity.BlockingError;
+    public string? BlockingError =>
+        new[] { _log.Job, _snapshots.Job }.FirstOrDefault(job => job.IsBackingOff)?.Error ?? _integrity.BlockingError;
 
     public string? Error => _log.Job.Error ?? _snapshots.Job.Error ?? _integrity.Error
         ?? (_isLate ? $"The store is slow or unresponsive: the log upload is more than {Tolerance / 1000} s overdue" : null)
         ?? _verifier.Job.Error ?? _retention.Job.Error;
 
     /// <summary>
-    /// Returns the number of milliseconds since the latest restorable time (<see cref="LatestRestorableTime"/>), or since the start of the term if that
-    /// time is unknown.
+    /// Returns the number of milliseconds since the latest restorable time (<see cref="LatestRestorableTime"/>), or since the start of the
+    /// term if that time is unknown.
     /// </summary>
     public long GetLag(long now) => now - (LatestRestorableTime ?? _start);
 

@@ -11,8 +11,8 @@ internal sealed record RetentionPlan(IReadOnlyList<BackupObject> Expired, IReadO
 }
 
 /// <summary>
-/// Deletes backup objects that are no longer needed to restore any time within the retention period. The <see cref="BackupVerifier"/> decides
-/// when deletion is safe.
+/// Deletes backup objects that are no longer needed to restore any time within the retention period. The <see cref="BackupVerifier"/>
+/// decides when deletion is safe.
 /// </summary>
 internal sealed class RetentionPolicy(BackupContext context, LogCopier log, IntegrityTracker integrity)
 {

@@ -72,7 +72,8 @@ internal static class ObjectCodec
     public static List<LogEntry> Decode(LogRange range, ReadOnlyMemory<byte> content)
     {
         var entries = new List<LogEntry>();
-        while (content.Length >= PayloadOffset && BinaryPrimitives.ReadInt32LittleEndian(content.Span[LengthOffset..]) is >= 0 and var length
+        while (content.Length >= PayloadOffset
+            && BinaryPrimitives.ReadInt32LittleEndian(content.Span[LengthOffset..]) is >= 0 and var length
             && length <= content.Length - PayloadOffset)
         {
             var position = new LogPosition(BinaryPrimitives.ReadInt64LittleEndian(content.Span), range.First + entries.Count);

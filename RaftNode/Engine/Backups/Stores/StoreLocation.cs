@@ -6,7 +6,8 @@ namespace RaftNode.Backups.Stores;
 /// <param name="Prefix">The prefix of all object names, which is either empty or ends with <c>/</c>.</param>
 internal sealed record StoreLocation(string Scheme, string Root, string Prefix)
 {
-    public const string SupportedFormats = "s3://bucket/prefix or azure://container/prefix. Set endpoints and credentials in environment variables";
+    public const string SupportedFormats =
+        "s3://bucket/prefix or azure://container/prefix. Set endpoints and credentials in environment variables";
 
     /// <summary>
     /// Parses a backup location, or returns null if it is invalid. Invalid text can contain credentials, so callers must not include it in

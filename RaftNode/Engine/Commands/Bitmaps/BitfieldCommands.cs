@@ -17,7 +17,8 @@ internal static class BitfieldCommands
     public static IEnumerable<Command> Definitions { get; } =
     [
         new("bitfield", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
-            KeySpecification.One.WithUse(Writes | KeyUse.VariableFlags) with { Finder = FindKey }, context => Execute(context, mayWrite: true))
+            KeySpecification.One.WithUse(Writes | KeyUse.VariableFlags) with { Finder = FindKey },
+            context => Execute(context, mayWrite: true))
         {
             Summary = "Perform arbitrary bitfield integer operations on strings", Since = "3.2.0", Complexity = "O(1) for each operation",
             Arguments = "key [GET (encoding offset:integer) | ([OVERFLOW (WRAP | SAT "

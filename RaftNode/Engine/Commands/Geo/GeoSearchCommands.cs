@@ -51,7 +51,12 @@ internal static class GeoSearchCommands
             Summary = "A read-only variant for GEORADIUSBYMEMBER", Since = "3.2.10", Complexity = Complexity,
             Arguments = Member,
         },
-        new("geosearch", -7, CommandFlags.ReadOnly, KeySpecification.One, context => Search(context, GeoSearchForm.Keywords, mayStore: false))
+        new(
+            "geosearch",
+            -7,
+            CommandFlags.ReadOnly,
+            KeySpecification.One,
+            context => Search(context, GeoSearchForm.Keywords, mayStore: false))
         {
             Summary = "Query a sorted set representing a geospatial index to fetch members inside an area of a box or a circle",
             Since = "6.2.0",
@@ -145,7 +150,8 @@ internal static class GeoSearchCommands
         }
     }
 
-    private static void StoreMatches(CommandContext context, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches, ReadOnlySpan<byte> eventName)
+    private static void StoreMatches(
+        CommandContext context, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches, ReadOnlySpan<byte> eventName)
     {
         var key = context[options.Target];
         var members = new RankedSet();

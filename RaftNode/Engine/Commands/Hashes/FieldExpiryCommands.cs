@@ -75,7 +75,12 @@ internal static class FieldExpiryCommands
             Summary = "Returns the TTL in milliseconds of a hash field", Since = Since, Complexity = Complexity,
             Arguments = ReadArguments, Tips = ["nondeterministic_output"],
         },
-        new("httl", -5, Read, KeySpecification.One, context => ReplyExpiry(context, expiresAt => Math.Max(0, expiresAt - context.Now + 999) / 1000))
+        new(
+            "httl",
+            -5,
+            Read,
+            KeySpecification.One,
+            context => ReplyExpiry(context, expiresAt => Math.Max(0, expiresAt - context.Now + 999) / 1000))
         {
             Summary = "Returns the TTL in seconds of a hash field", Since = Since, Complexity = Complexity,
             Arguments = ReadArguments, Tips = ["nondeterministic_output"],

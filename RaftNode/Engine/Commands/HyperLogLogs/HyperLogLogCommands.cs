@@ -14,7 +14,8 @@ internal static class HyperLogLogCommands
             Summary = "Adds the specified elements to the specified HyperLogLog", Since = "2.8.9", Complexity = "O(1) for each element",
             Arguments = "key [element]...",
         },
-        new("pfcount", -2, CommandFlags.ReadOnly | CommandFlags.MayReplicate, KeySpecification.All.WithUse(KeyUse.ReadWrite | KeyUse.Access),
+        new("pfcount", -2, CommandFlags.ReadOnly | CommandFlags.MayReplicate, KeySpecification.All.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access),
             Count)
         {
             Summary = "Return the approximated cardinality of the set(s) observed by the HyperLogLog at key(s)",

@@ -21,7 +21,8 @@ internal sealed class DumpCommands(RdbSettings settings)
             Tips = ["nondeterministic_output"],
             Difference = "Returns an error if the value exceeds 2 GB before compression, because the payload is built in a single buffer.",
         },
-        new("restore", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.WithUse(KeyUse.Overwrite | KeyUse.Update),
+        new("restore", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.WithUse(
+            KeyUse.Overwrite | KeyUse.Update),
             Restore)
         {
             Summary = "Create a key using the provided serialized value, previously obtained using DUMP.", Since = "2.6.0",
@@ -111,7 +112,8 @@ internal sealed class DumpCommands(RdbSettings settings)
 
             // Propagate the payload in the oldest RDB format that can hold the value. Hash field expiration times are propagated as
             // separate commands, because Redis and Valkey serialize them differently.
-            var isConverted = DumpPayload.NeedsNewerRelease(context[3]) && (!context.State.IsReplaying || context.Propagation.ForwardsMessages);
+            var isConverted = DumpPayload.NeedsNewerRelease(context[3])
+                && (!context.State.IsReplaying || context.Propagation.ForwardsMessages);
             version = version == RdbFormat.VersionWithFieldTtl ? RdbFormat.Version : version;
             ownPayload = isConverted ? DumpPayload.Create(entry, context.State.Objects, settings, version) : null;
         }
@@ -229,7 +231,11 @@ internal sealed class DumpCommands(RdbSettings settings)
             else if (hasMore && options.IdleSeconds is null && context.Is(i, "FREQ"u8))
             {
                 if (!TryRead(
-                    context, ++i, KeyAccessTracker.MaxFrequency, "ERR Invalid FREQ value, must be >= 0 and <= 255"u8, out options.Frequency))
+                    context,
+                    ++i,
+                    KeyAccessTracker.MaxFrequency,
+                    "ERR Invalid FREQ value, must be >= 0 and <= 255"u8,
+                    out options.Frequency))
                 {
                     return false;
                 }

@@ -63,7 +63,8 @@ internal static class KeyCommands
             Categories = AclCategories.Dangerous | AclCategories.Keyspace,
             Tips = ["request_policy:all_shards", "nondeterministic_output_order"],
         },
-        new("move", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+        new("move", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
             Move)
         {
             Summary = "Move a key to another database", Since = "1.0.0", Complexity = "O(1)",

@@ -31,7 +31,8 @@ internal static class ListMoveCommands
             Complexity = "O(1)",
             Arguments = "source:key destination:key timeout:double",
         },
-        new("lmove", 5, Write, KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+        new("lmove", 5, Write, KeySpecification.Two.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
             context => MoveEnds(context))
         {
             Summary = "Pop an element from a list, push it to another list and return it", Since = "6.2.0", Complexity = "O(1)",

@@ -41,14 +41,16 @@ internal static class ListPopCommands
             Summary = "Pop elements from a list", Since = "7.0.0", Complexity = "O(N+M) for N specified keys and M returned elements",
             Arguments = "numkeys:integer key... (LEFT | RIGHT) [COUNT count:integer]",
         },
-        new("lpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("lpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => Pop(context, ListEnd.Left))
         {
             Summary = "Remove and get the first elements in a list", Since = "1.0.0",
             Complexity = "O(N) where N is the number of elements returned",
             Arguments = "key [count:integer]",
         },
-        new("rpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("rpop", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             context => Pop(context, ListEnd.Right))
         {
             Summary = "Remove and get the last elements in a list", Since = "1.0.0",

@@ -38,7 +38,8 @@ internal static class SetCommands
             Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
-        new("smove", 4, Write, KeySpecification.Two.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+        new("smove", 4, Write, KeySpecification.Two.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
             Move)
         {
             Summary = "Move a member from one set to another", Since = "1.0.0", Complexity = "O(1)",

@@ -24,7 +24,8 @@ internal static class AlgebraCommands
             Summary = "Subtract multiple sorted sets", Since = "6.2.0", Complexity = DifferenceComplexity,
             Arguments = "numkeys:integer key... [WITHSCORES]",
         },
-        new("zdiffstore", -4, Write, KeySpecification.OneAndCounted.WithUse(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+        new("zdiffstore", -4, Write, KeySpecification.OneAndCounted.WithUse(
+            KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
             context => Store(context, Difference, AlgebraOptions.None, "zdiffstore"u8))
         {
             Summary = "Subtract multiple sorted sets and store the resulting sorted set in a new key", Since = "6.2.0",
@@ -43,7 +44,8 @@ internal static class AlgebraCommands
             Complexity = "O(N*M) where N is the size of the smallest input and M is the number of inputs",
             Arguments = "numkeys:integer key... [LIMIT limit:integer]",
         },
-        new("zinterstore", -4, Write, KeySpecification.OneAndCounted.WithUse(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+        new("zinterstore", -4, Write, KeySpecification.OneAndCounted.WithUse(
+            KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
             context => Store(context, Intersection, Combining, "zinterstore"u8))
         {
             Summary = "Intersect multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0",
@@ -55,7 +57,8 @@ internal static class AlgebraCommands
             Summary = "Add multiple sorted sets", Since = "6.2.0", Complexity = UnionComplexity,
             Arguments = "numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX | COUNT)] [WITHSCORES]",
         },
-        new("zunionstore", -4, Write, KeySpecification.OneAndCounted.WithUse(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+        new("zunionstore", -4, Write, KeySpecification.OneAndCounted.WithUse(
+            KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
             context => Store(context, Union, Combining, "zunionstore"u8))
         {
             Summary = "Add multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0",

@@ -20,7 +20,12 @@ internal static class ClaimCommands
 
     public static IEnumerable<Command> Definitions { get; } =
     [
-        new("xautoclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete), ClaimIdle)
+        new(
+            "xautoclaim",
+            -6,
+            CommandFlags.Write | CommandFlags.Fast,
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Delete),
+            ClaimIdle)
         {
             Summary = "Transfer ownership of idle pending entries to a consumer", Since = "6.2.0",
             Complexity = "O(1) if COUNT is small",
@@ -70,7 +75,8 @@ internal static class ClaimCommands
             {
                 entry = entry.IsNone ? group.AddPending(id) : entry;
                 var deliveries = options.Deliveries ?? entry.DeliveriesAfter((entry.Owner == 0 ? 1 : 0) + (options.IdsOnly ? 0 : 1));
-                group.Deliver(entry, GroupReplies.GetOrCreateConsumer(context, context[1], group, context[3]), options.DeliveredAt, deliveries);
+                group.Deliver(
+                    entry, GroupReplies.GetOrCreateConsumer(context, context[1], group, context[3]), options.DeliveredAt, deliveries);
                 claimed.Add(id);
             }
         }

@@ -34,7 +34,8 @@ internal static class GroupReplies
     }
 
     /// <summary>Gets or creates the consumer with the given name, and updates its last-seen time.</summary>
-    public static StreamConsumer GetOrCreateConsumer(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> name)
+    public static StreamConsumer GetOrCreateConsumer(
+        CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> name)
     {
         if (group.Consumers.Find(name) is { } consumer)
         {

@@ -218,5 +218,7 @@ internal struct TrimOptions
     }
 
     private static long GetDefaultLimit(long nodeEntries) =>
-        nodeEntries <= 0 ? DefaultLimit : nodeEntries > MaxDefaultLimit / DefaultLimitNodes ? MaxDefaultLimit : DefaultLimitNodes * nodeEntries;
+        nodeEntries <= 0
+            ? DefaultLimit
+            : nodeEntries > MaxDefaultLimit / DefaultLimitNodes ? MaxDefaultLimit : DefaultLimitNodes * nodeEntries;
 }

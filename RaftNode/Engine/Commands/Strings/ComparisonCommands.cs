@@ -17,7 +17,12 @@ internal static class ComparisonCommands
             Complexity = "O(N) where N is the length of the value",
             Arguments = "key [IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest:integer | IFDNE ifdne-digest:integer]",
         },
-        new("delifeq", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.Remove | KeyUse.Delete), DeleteIfEqual)
+        new(
+            "delifeq",
+            3,
+            CommandFlags.Write | CommandFlags.Fast,
+            KeySpecification.One.WithUse(KeyUse.Remove | KeyUse.Delete),
+            DeleteIfEqual)
         {
             Summary = "Delete a key if it has the given value", Since = "9.0.0", Complexity = "O(N) where N is the length of the value",
             Arguments = "key value", Difference = "This is a Valkey command.",

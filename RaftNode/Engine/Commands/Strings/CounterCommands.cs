@@ -14,7 +14,12 @@ internal static class CounterCommands
 
     public static IEnumerable<Command> Definitions { get; } =
     [
-        new("decr", 2, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Add(context, -1))
+        new(
+            "decr",
+            2,
+            FastWrite,
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            context => Add(context, -1))
         {
             Summary = "Decrement the integer value of a key by one", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
@@ -24,7 +29,12 @@ internal static class CounterCommands
             Summary = "Decrement the integer value of a key by the given number", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key decrement:integer",
         },
-        new("incr", 2, FastWrite, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Add(context, 1))
+        new(
+            "incr",
+            2,
+            FastWrite,
+            KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            context => Add(context, 1))
         {
             Summary = "Increment the integer value of a key by one", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",

@@ -18,13 +18,15 @@ internal static class StringCommands
             Summary = "Get the value of a key", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("getdel", 2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+        new("getdel", 2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
             GetAndDelete)
         {
             Summary = "Get the value of a key and delete the key", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("getex", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+        new("getex", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.WithUse(
+            KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
             GetAndExpire)
         {
             Summary = "Get the value of a key and optionally set its expiration", Since = "6.2.0", Complexity = "O(1)",

@@ -59,7 +59,9 @@ internal sealed partial class FunctionCompiler
     /// <param name="all">All targets of the statement. A local variable that is also assigned by the statement is copied first.</param>
     private (int Container, int Key) EvaluateTarget(Expression target, IReadOnlyList<Expression> all)
     {
-        return target is IndexExpression index ? (Evaluate(index.Container, isOperand: false), Evaluate(index.Key, isOperand: true)) : default;
+        return target is IndexExpression index
+            ? (Evaluate(index.Container, isOperand: false), Evaluate(index.Key, isOperand: true))
+            : default;
 
         int Evaluate(Expression expression, bool isOperand)
         {

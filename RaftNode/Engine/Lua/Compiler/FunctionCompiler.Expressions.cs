@@ -195,7 +195,8 @@ internal sealed partial class FunctionCompiler
                 _builder.Emit(Operation.Load, target, 0, _builder.Constant(constant.Value), constant.Line);
                 break;
             case LocalExpression local:
-                _builder.Emit(local.Variable.IsCaptured ? Operation.GetBox : Operation.Move, target, local.Variable.Register, 0, local.Line);
+                _builder.Emit(
+                    local.Variable.IsCaptured ? Operation.GetBox : Operation.Move, target, local.Variable.Register, 0, local.Line);
                 break;
             case UpvalueExpression outer:
                 _builder.Emit(Operation.GetUpvalue, target, outer.Index, 0, outer.Line);

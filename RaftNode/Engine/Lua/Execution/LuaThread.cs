@@ -91,7 +91,8 @@ internal sealed partial class LuaThread(LuaState state)
     /// <param name="result">The function's first result, or the error.</param>
     /// <param name="arguments">The arguments to pass to the function.</param>
     /// <returns><see langword="true"/> if the call succeeded.</returns>
-    public bool TryCall(LuaFunction function, Func<LuaValue, LuaValue> onError, out LuaValue result, params ReadOnlySpan<LuaValue> arguments)
+    public bool TryCall(
+        LuaFunction function, Func<LuaValue, LuaValue> onError, out LuaValue result, params ReadOnlySpan<LuaValue> arguments)
     {
         var slot = ScratchSlot;
         PrepareCall(slot, function, arguments);

@@ -36,9 +36,11 @@ internal static class JsonLibrary
             return call.Return(settings.ConvertsSparse) + call.Return(settings.SparseRatio) + call.Return(settings.SparseSafe);
         });
         library.Add(
-            "encode_max_depth", (in call) => call.Return(settings.MaxEncodeDepth = Number(call, 0, settings.MaxEncodeDepth, 1, int.MaxValue)));
+            "encode_max_depth",
+            (in call) => call.Return(settings.MaxEncodeDepth = Number(call, 0, settings.MaxEncodeDepth, 1, int.MaxValue)));
         library.Add(
-            "decode_max_depth", (in call) => call.Return(settings.MaxDecodeDepth = Number(call, 0, settings.MaxDecodeDepth, 1, int.MaxValue)));
+            "decode_max_depth",
+            (in call) => call.Return(settings.MaxDecodeDepth = Number(call, 0, settings.MaxDecodeDepth, 1, int.MaxValue)));
         library.Add("encode_number_precision", (in call) => call.Return(settings.Digits = Number(call, 0, settings.Digits, 1, MaxDigits)));
         library.Add("encode_keep_buffer", (in call) => call.Return(settings.KeepsBuffer = Flag(call, 0, settings.KeepsBuffer)));
         library.Add("encode_invalid_numbers", (in call) =>

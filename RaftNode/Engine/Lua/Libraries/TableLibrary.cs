@@ -33,7 +33,8 @@ internal static class TableLibrary
         for (var i = first; i <= last; i++)
         {
             var value = table[(int)i];
-            var text = LuaThread.ToLuaString(value) ?? throw call.Error($"invalid value ({value.TypeName}) at index {i} in table for 'concat'");
+            var text = LuaThread.ToLuaString(value)
+                ?? throw call.Error($"invalid value ({value.TypeName}) at index {i} in table for 'concat'");
             result.AddRange(text.Span);
             if (i < last)
             {

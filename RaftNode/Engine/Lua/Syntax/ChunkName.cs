@@ -28,6 +28,8 @@ internal static class ChunkName
         var end = name.IndexOfAny(['\n', '\r']);
         var line = end < 0 ? name : name[..end];
         var maxLine = MaxLength - " [string \"...\"] ".Length - 1;
-        return line.Length > maxLine || end >= 0 ? $"[string \"{line[..Math.Min(line.Length, maxLine)]}{Ellipsis}\"]" : $"[string \"{line}\"]";
+        return line.Length > maxLine || end >= 0
+            ? $"[string \"{line[..Math.Min(line.Length, maxLine)]}{Ellipsis}\"]"
+            : $"[string \"{line}\"]";
     }
 }

@@ -40,7 +40,8 @@ internal sealed class TlsContext
         }
         catch (Exception error) when (error is CryptographicException or NotSupportedException)
         {
-            var cause = error as TlsFileException ?? files.Server.Certificate.CreateException($"is not usable on this system: {error.Message}");
+            var cause = error as TlsFileException
+                ?? files.Server.Certificate.CreateException($"is not usable on this system: {error.Message}");
             throw new TlsException(cause.Message);
         }
     }
@@ -58,7 +59,8 @@ internal sealed class TlsContext
     /// <summary>Creates the TLS engine for a connection. <paramref name="host"/> is empty for an incoming connection.</summary>
     public ITlsEngine CreateEngine(TlsRole role, string host, ByteQueue input, ByteQueue output) =>
         Platform.UsesLinuxCalls && _openSsl is var (accepting, dialing)
-            ? new OpenSslEngine(role.IsOutgoing() ? dialing : accepting, role, GetServerName(host), role.GetCertificateMode(Settings), input, output)
+            ? new OpenSslEngine(
+                role.IsOutgoing() ? dialing : accepting, role, GetServerName(host), role.GetCertificateMode(Settings), input, output)
             : new SslStreamEngine(Options, role, GetServerName(host), input, output);
 
     /// <summary>

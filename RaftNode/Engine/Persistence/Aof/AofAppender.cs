@@ -344,7 +344,8 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>Determines whether the write can be postponed until the background fsync completes.</summary>
     private bool CanPostpone()
     {
-        if (settings.Sync != AofSync.EverySecond || !_isSyncing || _blockedAt is not { } blockedAt || time.GetElapsedTime(blockedAt) > SlowDiskPeriod)
+        if (settings.Sync != AofSync.EverySecond || !_isSyncing || _blockedAt is not { } blockedAt
+            || time.GetElapsedTime(blockedAt) > SlowDiskPeriod)
         {
             return false;
         }
@@ -364,7 +365,8 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     {
         if (settings.Sync == AofSync.Always)
         {
-            throw new AofException($"Can't recover from AOF write error when the AOF fsync policy is 'always': {exception.Message}", exception);
+            throw new AofException(
+                $"Can't recover from AOF write error when the AOF fsync policy is 'always': {exception.Message}", exception);
         }
 
         _writeError = exception.Message;
@@ -401,7 +403,8 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
         catch (IOException exception)
         {
-            throw new AofException($"Can't persist AOF for fsync error when the AOF fsync policy is 'always': {exception.Message}", exception);
+            throw new AofException(
+                $"Can't persist AOF for fsync error when the AOF fsync policy is 'always': {exception.Message}", exception);
         }
 
         AdvanceSynced(_written);

@@ -167,7 +167,8 @@ internal sealed record AofManifest
     /// <summary>
     /// Returns the next unused sequence number. The numbers of history files are skipped too, because those files may still exist.
     /// </summary>
-    private long NextSequence(IReadOnlyList<AofFile> files) => files.Concat(History).Select(file => file.Sequence).DefaultIfEmpty(0).Max() + 1;
+    private long NextSequence(IReadOnlyList<AofFile> files) =>
+        files.Concat(History).Select(file => file.Sequence).DefaultIfEmpty(0).Max() + 1;
 
     private AofManifest With(AofFile file) => file.Kind switch
     {

@@ -39,7 +39,8 @@ internal static class FileErrors
 
     /// <summary>Determines whether the exception indicates a full disk or an exceeded disk quota.</summary>
     public static bool IsFull(Exception exception) =>
-        exception.HResult is NoSpace or WindowsHandleDiskFull or WindowsDiskFull or WindowsQuotaExceeded || exception.HResult == QuotaExceeded;
+        exception.HResult is NoSpace or WindowsHandleDiskFull or WindowsDiskFull or WindowsQuotaExceeded
+            || exception.HResult == QuotaExceeded;
 
     public static bool IsDenied(Exception exception) => exception.HResult is AccessDenied or WindowsAccessDenied;
 
@@ -57,7 +58,8 @@ internal static class FileErrors
         // .NET reports EFBIG as an ArgumentOutOfRangeException.
         ArgumentOutOfRangeException => "File too large",
         UnauthorizedAccessException => "Permission denied",
-        _ when (exception.HResult & ~CodeMask) is 0 or WindowsError => Marshal.GetPInvokeErrorMessage(exception.HResult & CodeMask).TrimEnd(),
+        _ when (exception.HResult & ~CodeMask) is 0 or WindowsError =>
+            Marshal.GetPInvokeErrorMessage(exception.HResult & CodeMask).TrimEnd(),
         _ => exception.Message,
     };
 }

@@ -79,7 +79,8 @@ internal static class DumpPayload
     /// Determines whether earlier RaftNode releases might reject a payload. This applies to newer RDB versions and to streams, whose stored
     /// length may be incorrect.
     /// </summary>
-    public static bool NeedsNewerRelease(ReadOnlySpan<byte> payload) => GetVersion(payload) > RdbFormat.Version || HasType(DataType.Stream, payload);
+    public static bool NeedsNewerRelease(ReadOnlySpan<byte> payload) =>
+        GetVersion(payload) > RdbFormat.Version || HasType(DataType.Stream, payload);
 
     /// <summary>Determines whether a payload contains a value of the specified data type, based on its type byte.</summary>
     public static bool HasType(DataType type, ReadOnlySpan<byte> payload) =>

@@ -36,5 +36,6 @@ internal static class RdbErrors
         _ => $"The file contains opcode {(byte)kind}, which this server does not support. {CopyKeys}",
     };
 
-    private static string UnsupportedKey(string kind) => $"{kind}, which this server does not support. Convert or delete such keys {AtSource}";
+    private static string UnsupportedKey(string kind) =>
+        $"{kind}, which this server does not support. Convert or delete such keys {AtSource}";
 }

@@ -58,7 +58,8 @@ internal static class RdbFormat
     private static ReadOnlySpan<byte> ValkeyMagic => "VALKEY"u8;
 
     /// <summary>Determines whether the specified bytes are the start of an RDB file of any version.</summary>
-    public static bool IsFile(ReadOnlySpan<byte> header) => header.StartsWith(Magic) || header.StartsWith(ValkeyMagic) || IsCompressed(header);
+    public static bool IsFile(ReadOnlySpan<byte> header) =>
+        header.StartsWith(Magic) || header.StartsWith(ValkeyMagic) || IsCompressed(header);
 
     /// <summary>
     /// Determines whether the header indicates Valkey's whole-file compression, in which a seven-byte prefix is followed by an LZ4 or

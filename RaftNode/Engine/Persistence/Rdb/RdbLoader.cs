@@ -255,7 +255,8 @@ internal sealed class RdbLoader
         catch (RdbException exception)
         {
             throw new RdbException(
-                $"Can't load key '{FormatKey(key)}' in database {_database.Number} (type {(byte)type}): {exception.Reason}", exception.Offset);
+                $"Can't load key '{FormatKey(key)}' in database {_database.Number} (type {(byte)type}): {exception.Reason}",
+                exception.Offset);
         }
     }
 

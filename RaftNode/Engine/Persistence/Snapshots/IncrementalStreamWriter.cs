@@ -30,7 +30,8 @@ internal sealed class IncrementalStreamWriter : IIncrementalWriter, INodeSnapsho
     /// <param name="open">A callback that starts a new section at the end of the snapshot.</param>
     /// <param name="entriesPerStep">The maximum number of pending entries to write per step.</param>
     /// <param name="observer">The observer that frees consumer groups for which the snapshot is the last owner.</param>
-    public IncrementalStreamWriter(SnapshotSection section, StreamValue stream, Func<SnapshotSection> open, int entriesPerStep, IStoreObserver observer)
+    public IncrementalStreamWriter(
+        SnapshotSection section, StreamValue stream, Func<SnapshotSection> open, int entriesPerStep, IStoreObserver observer)
     {
         (_stream, _open, _nodeSection, Section) = (stream, open, section, section);
         _nodes = stream.Nodes.Share(this);

@@ -13,8 +13,8 @@ internal sealed class RaftEffects
     /// <summary>Gets the sequence number of the disk write, or 0 if there is nothing to write.</summary>
     /// <remarks>
     /// The host persists <see cref="Reset"/>, <see cref="TruncateFrom"/>, <see cref="Entries"/> and <see cref="HardState"/> in that order,
-    /// after all earlier writes. It then passes the sequence number to <see cref="RaftCore.ReportPersisted"/>, which releases the messages that
-    /// were waiting for the write.
+    /// after all earlier writes. It then passes the sequence number to <see cref="RaftCore.ReportPersisted"/>, which releases the messages
+    /// that were waiting for the write.
     /// </remarks>
     public long Write { get; internal set; }
 

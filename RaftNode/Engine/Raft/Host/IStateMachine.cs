@@ -30,7 +30,9 @@ internal interface IStateMachine
     /// <returns>True if more copying is needed before the entry can be applied.</returns>
     bool Prepare(ReadOnlyMemory<byte> payload);
 
-    /// <summary>Applies a log entry. The entry's messages are published to subscribers only if <paramref name="publish"/> is true.</summary>
+    /// <summary>
+    /// Applies a log entry. The entry's messages are published to subscribers only if <paramref name="publish"/> is true.
+    /// </summary>
     /// <exception cref="EntryException">The entry can't be applied, so the data has diverged from the rest of the Raft group.</exception>
     void Execute(ReadOnlyMemory<byte> payload, bool publish);
 

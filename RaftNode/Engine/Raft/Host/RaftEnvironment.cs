@@ -23,7 +23,8 @@ internal sealed class RaftEnvironment(INetwork network, IPoller poller, TimeProv
     public RaftSettings CoreLimits { get; } = new();
 
     public IDisk OpenDisk(string directory) =>
-        new DirectoryDisk(directory, DirectoryDisk.LockTimeout, error => log.FolderAwaited(directory, DirectoryDisk.LockTimeout.TotalSeconds, error));
+        new DirectoryDisk(
+            directory, DirectoryDisk.LockTimeout, error => log.FolderAwaited(directory, DirectoryDisk.LockTimeout.TotalSeconds, error));
 
     public IRaftLogWriter BeginLog(RecoveredLog recovered) => new RaftLogWriter(recovered, time, poller.Wake);
 

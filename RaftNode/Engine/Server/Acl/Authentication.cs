@@ -35,7 +35,8 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
 
         var texts = settings.CertificateUser == CertificateUser.Uri ? certificate.Uris : [certificate.CommonName ?? ""];
         var names = texts.Select(Encoding.UTF8.GetBytes).ToArray();
-        if (names.Select(name => users.Find(AclText.Decode(name))).FirstOrDefault(candidate => candidate is { IsEnabled: true }) is { } user)
+        if (names.Select(name => users.Find(AclText.Decode(name)))
+            .FirstOrDefault(candidate => candidate is { IsEnabled: true }) is { } user)
         {
             Assign(session, user, isAuthenticated: true);
         }

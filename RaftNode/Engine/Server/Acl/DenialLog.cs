@@ -43,8 +43,10 @@ internal sealed class DenialLog(UserSettings settings, StoreState state)
     /// </summary>
     public void Add(Session session, string reason, ReadOnlySpan<byte> denied, ReadOnlySpan<byte> user, string? context = null)
     {
-        var kind = new DenialKind(reason, context ?? (session.Transaction is null ? "toplevel" : "multi"), Truncate(denied), Truncate(user));
-        var existing = _entries.Take(MaxComparedEntries).FirstOrDefault(entry => entry.Kind == kind && state.Now - entry.Time <= GroupingMilliseconds);
+        var kind = new DenialKind(
+            reason, context ?? (session.Transaction is null ? "toplevel" : "multi"), Truncate(denied), Truncate(user));
+        var existing = _entries.Take(MaxComparedEntries)
+            .FirstOrDefault(entry => entry.Kind == kind && state.Now - entry.Time <= GroupingMilliseconds);
         if (existing is not null)
         {
             _entries.Remove(existing);

@@ -103,7 +103,8 @@ internal sealed class SettingsTable
             Setting.Number("tcp-keepalive", () => server.KeepAliveSeconds, value => server.KeepAliveSeconds = (int)value, 0, int.MaxValue),
             Setting.Number("timeout", () => server.IdleSeconds, value => server.IdleSeconds = (int)value, 0, int.MaxValue),
             Setting.Text("unixsocket", () => server.UnixSocket, value => server.UnixSocket = value) with { IsImmutable = true },
-            Setting.Create("unixsocketperm", () => FormatOctal(server.UnixSocketMode), ParseMode, value => server.UnixSocketMode = value) with
+            Setting.Create(
+                "unixsocketperm", () => FormatOctal(server.UnixSocketMode), ParseMode, value => server.UnixSocketMode = value) with
             {
                 IsImmutable = true,
             },

@@ -91,7 +91,9 @@ internal static class UnknownSettings
             return one.Length + other.Length <= edits;
         }
 
-        return IsWithinEditDistance(one[1..], other, edits - 1) || IsWithinEditDistance(one, other[1..], edits - 1) || IsWithinEditDistance(one[1..], other[1..], edits - 1)
-            || (one is [var first, var second, ..] && other.StartsWith([second, first]) && IsWithinEditDistance(one[2..], other[2..], edits - 1));
+        return IsWithinEditDistance(one[1..], other, edits - 1) || IsWithinEditDistance(one, other[1..], edits - 1)
+            || IsWithinEditDistance(one[1..], other[1..], edits - 1)
+            || (one is [var first, var second, ..] && other.StartsWith([second, first])
+                && IsWithinEditDistance(one[2..], other[2..], edits - 1));
     }
 }

@@ -39,12 +39,14 @@ internal class ServerCore
         KeyspaceEvents = new KeyspaceEvents(Settings);
         Tracking = new KeyTracking(KeyspaceEvents, Sessions, Outputs);
         State = new StoreState(
-            new StoreEvents(KeyspaceEvents, Blocked, Propagation, Statistics, Reclaimer)) { Now = DataTime.GetUtcNow().ToUnixTimeMilliseconds() };
+            new StoreEvents(
+                KeyspaceEvents, Blocked, Propagation, Statistics, Reclaimer)) { Now = DataTime.GetUtcNow().ToUnixTimeMilliseconds() };
         ReadTestClock();
         Databases = [.. Enumerable.Range(0, Settings.Databases).Select(number => new Keyspace(State, number))];
         Expiry = new ExpiryCycle(Databases);
         Snapshots = new SnapshotRunner(State, Databases, Configuration.Rdb, Time, Poller.Wake, machine.SnapshotThread);
-        Context = new CommandContext(State, Databases, Configuration.Store, Propagation, new CommandHost(KeyspaceEvents, Blocked, Outputs, State))
+        Context = new CommandContext(
+            State, Databases, Configuration.Store, Propagation, new CommandHost(KeyspaceEvents, Blocked, Outputs, State))
         {
             Random = machine.CreateRandom(),
             ErrorCounts = Errors,

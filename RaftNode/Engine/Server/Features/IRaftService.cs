@@ -49,8 +49,8 @@ internal interface IRaftService : IDisposable
     bool CanShutDown { get; }
 
     /// <summary>
-    /// Starts transferring leadership and clients to another node before a shutdown. <see cref="CanShutDown"/> indicates completion. Returns
-    /// false if no transfer is needed.
+    /// Starts transferring leadership and clients to another node before a shutdown. <see cref="CanShutDown"/> indicates completion.
+    /// Returns false if no transfer is needed.
     /// </summary>
     bool TryBeginShutdown();
 

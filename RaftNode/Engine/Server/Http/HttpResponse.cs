@@ -13,7 +13,8 @@ internal sealed record HttpResponse(string Status, string ContentType, string Bo
 
     public static HttpResponse BadRequest { get; } = new("400 Bad Request", Plain, "The request is not valid HTTP.\n");
 
-    public static HttpResponse NotFound { get; } = new("404 Not Found", Plain, "Not found. The available paths are /metrics and /health.\n");
+    public static HttpResponse NotFound { get; } =
+        new("404 Not Found", Plain, "Not found. The available paths are /metrics and /health.\n");
 
     public static HttpResponse MethodNotAllowed { get; } =
         new("405 Method Not Allowed", Plain, "Only GET and HEAD are supported.\n") { Header = "Allow: GET, HEAD\r\n" };

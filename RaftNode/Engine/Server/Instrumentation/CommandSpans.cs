@@ -95,7 +95,8 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         span?.SetEndTime(end.UtcDateTime);
     }
 
-    private static bool IsDataCommand(Command command) => (command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
+    private static bool IsDataCommand(Command command) =>
+        (command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
 
     private static TimeSpan Span(long nanoseconds) => TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
 }

@@ -191,7 +191,8 @@ internal sealed class Acceptor(
             try
             {
                 opened.Add(
-                    Add(network.CreateListener(ListeningSocket.CreateTcp(new IPEndPoint(address.Address, port), settings.Backlog), path: null)));
+                    Add(network.CreateListener(
+                        ListeningSocket.CreateTcp(new IPEndPoint(address.Address, port), settings.Backlog), path: null)));
             }
             catch (SocketException exception) when (address.IsOptional
                 && exception.SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported

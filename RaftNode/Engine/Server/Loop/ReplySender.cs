@@ -36,7 +36,8 @@ internal sealed class ReplySender(ServerContext server)
             server.Services.Raft.EndIteration();
             server.Services.EndIteration?.Invoke();
             server.Services.Sockets.SendPending();
-            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Services.Raft.FlushDeferred() || server.Tracking.HasMore;
+            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Services.Raft.FlushDeferred()
+                || server.Tracking.HasMore;
         }
         while (HasMore && ++passes < MaxPasses);
         server.Sessions.ReleaseClosed();

@@ -24,7 +24,8 @@ internal sealed class ServerMetricsCollector(ServerContext server)
         Saves = server.Services.Storage.Saves,
         Aof = server.Services.Storage.Log,
         Databases = [.. server.Databases.Where(database => database.Count > 0 || database.Number == 0).Select(ToMetrics)],
-        Commands = [.. server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(ToMetrics)],
+        Commands =
+            [.. server.Services.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(ToMetrics)],
         Errors = [.. server.Errors.ByCode.Select(error => (Encoding.UTF8.GetString(error.Key), error.Value))],
         LoopIterations = DurationMetrics.From(iterations),
         Backup = server.Services.BackupMetrics?.Invoke(),

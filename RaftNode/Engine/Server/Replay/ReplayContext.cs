@@ -11,7 +11,8 @@ namespace RaftNode.Server.Replay;
 internal sealed class ReplayContext(Propagation propagation, Dispatcher dispatcher, Session session)
 {
     /// <summary>
-    /// Applies a request by using a handler from <see cref="CompatibilityCommands"/>. The resulting commands are propagated as one transaction.
+    /// Applies a request by using a handler from <see cref="CompatibilityCommands"/>. The resulting commands are propagated as one
+    /// transaction.
     /// </summary>
     public bool TryApply(in RespRequest request, Action<ReplayArguments, ReplayContext> method)
     {

@@ -290,7 +290,9 @@ internal sealed class Dispatcher(
         }
 
         // Don't log the denial while forwarded requests are outstanding. This request is checked again after their replies arrive.
-        return needsAuthentication || _raft?.HasPendingReplies(session) == true ? error : permissions.Enforce(session, command, request)?.Error;
+        return needsAuthentication || _raft?.HasPendingReplies(session) == true
+            ? error
+            : permissions.Enforce(session, command, request)?.Error;
     }
 
     /// <summary>Gets the Raft routing decision and then runs the guards' checks. A command is rejected before it is ever delayed.</summary>

@@ -154,5 +154,6 @@ internal sealed class HeldReplies(OutputBuffers outputs, TimeProvider time)
     }
 
     /// <summary>Represents the held replies of one event loop iteration and the condition for releasing them.</summary>
-    private readonly record struct HeldBatch(CommitBarrier Needed, long StartedAt, List<(Session Session, long End)> Replies, CommitSpans? Spans);
+    private readonly record struct HeldBatch(
+        CommitBarrier Needed, long StartedAt, List<(Session Session, long End)> Replies, CommitSpans? Spans);
 }

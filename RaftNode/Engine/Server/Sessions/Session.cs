@@ -134,7 +134,8 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public void SetUser(User user, bool isAuthenticated) =>
         (User, IsAuthenticated, IsUnrestricted) = (user, isAuthenticated, isAuthenticated && user.IsUnrestricted);
 
-    public bool MayReadAllKeys(Command command, in RespRequest request) => IsUnrestricted || User.CanReadAllKeys(command, request, Database);
+    public bool MayReadAllKeys(Command command, in RespRequest request) =>
+        IsUnrestricted || User.CanReadAllKeys(command, request, Database);
 
     /// <summary>Gets or sets the name of the client's most recent command, whether it was executed or rejected.</summary>
     public string LastCommand { get; set; } = NoCommand;

@@ -126,7 +126,8 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
 
     /// <summary>Returns whether a candidate key still exists and its eviction score hasn't dropped since it was sampled.</summary>
     private bool IsStillValid(in Candidate candidate) =>
-        GetEvictableKeys(candidate.Database).Contains(candidate.Block, candidate.Hash) && GetScore(new Entry(candidate.Block)) >= candidate.Score;
+        GetEvictableKeys(candidate.Database).Contains(candidate.Block, candidate.Hash)
+            && GetScore(new Entry(candidate.Block)) >= candidate.Score;
 
     /// <summary>Computes the eviction score of an entry. Entries with higher scores are evicted first.</summary>
     private long GetScore(Entry entry) =>

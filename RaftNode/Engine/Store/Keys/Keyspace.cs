@@ -144,7 +144,8 @@ internal sealed partial class Keyspace(StoreState state, int number)
     public bool HasExpired(Entry entry)
     {
         var hasExpired = IsPastExpiry(entry)
-            || (entry.Encoding == DataEncoding.TableWithTtls && state.IsExpired(((IExpiringElements)state.Objects[entry.ObjectNumber]).LatestExpiry));
+            || (entry.Encoding == DataEncoding.TableWithTtls
+                && state.IsExpired(((IExpiringElements)state.Objects[entry.ObjectNumber]).LatestExpiry));
         if (hasExpired)
         {
             state.Observer.Hidden(this, entry.Key);

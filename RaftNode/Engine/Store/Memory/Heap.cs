@@ -45,7 +45,8 @@ internal static unsafe partial class Heap
     private static ref long Counter => ref _accounts?.Value is { } account ? ref account.Value : ref _usedBytes;
 
     /// <summary>Starts a separate memory counter for the current execution context and all asynchronous work that flows from it.</summary>
-    public static void UseSeparateCounter() => LazyInitializer.EnsureInitialized(ref _accounts, static () => new()).Value = new StrongBox<long>();
+    public static void UseSeparateCounter() =>
+        LazyInitializer.EnsureInitialized(ref _accounts, static () => new()).Value = new StrongBox<long>();
 
     /// <summary>Allocates an uninitialized block.</summary>
     /// <exception cref="OutOfMemoryException">There isn't enough memory to allocate the block.</exception>

@@ -55,5 +55,6 @@ internal readonly record struct ProducerRecord(Address Block)
         return target[(sizeof(int) + text.Length)..];
     }
 
-    private int SkipField(int offset) => offset + sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(Block.Span(offset + sizeof(int))[offset..]);
+    private int SkipField(int offset) =>
+        offset + sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(Block.Span(offset + sizeof(int))[offset..]);
 }

@@ -133,7 +133,8 @@ internal sealed class StreamNodes
         }
     }
 
-    private bool IsRetained(ref StreamNode node) => node.SnapshotPosition > 0 && _snapshot is not null && _snapshot.TryRetain(node.SnapshotPosition - 1);
+    private bool IsRetained(ref StreamNode node) =>
+        node.SnapshotPosition > 0 && _snapshot is not null && _snapshot.TryRetain(node.SnapshotPosition - 1);
 
     private ref StreamNode NodeAt(int number) => ref _nodes[(_first + number) & (_nodes.Length - 1)];
 

@@ -326,7 +326,8 @@ internal sealed class StreamValue : IExtendedValue
         ref var node = ref Nodes.GetWritable(number);
         var removed = 0;
         var cursor = CreateCursor(node.Id, StreamId.Last);
-        while (cursor.MoveNext() && cursor.Node == number && (trim.MaxLength is { } maxLength ? Length > maxLength : cursor.Id < trim.FirstId))
+        while (cursor.MoveNext() && cursor.Node == number
+            && (trim.MaxLength is { } maxLength ? Length > maxLength : cursor.Id < trim.FirstId))
         {
             if (tryRemove?.Invoke(cursor.Id) != false)
             {

@@ -312,7 +312,8 @@ internal sealed class Quicklist : IStoredValue
         }
     }
 
-    private bool IsRetained(Node node) => node.SnapshotPosition > 0 && _snapshot is not null && _snapshot.TryRetain(node.SnapshotPosition - 1);
+    private bool IsRetained(Node node) =>
+        node.SnapshotPosition > 0 && _snapshot is not null && _snapshot.TryRetain(node.SnapshotPosition - 1);
 
     private ref Node NodeAt(int number) => ref _nodes[(_first + number) & (_nodes.Length - 1)];
 

@@ -90,7 +90,8 @@ internal sealed class RankedSet : IStoredTable
         return copy;
     }
 
-    public long GetMemoryUsage(long samples) => _members.Bytes + _order.Bytes + MemorySampler.Estimate(_members.Scan, Count, samples, GetBlockBytes);
+    public long GetMemoryUsage(long samples) =>
+        _members.Bytes + _order.Bytes + MemorySampler.Estimate(_members.Scan, Count, samples, GetBlockBytes);
 
     public void Free()
     {

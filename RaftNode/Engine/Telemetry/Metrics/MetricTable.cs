@@ -105,7 +105,8 @@ internal static class MetricTable
             "raft.agreement.duration", "Time that reply batches waited for a quorum.",
             metrics => metrics.Group is { } group ? [(null, group.QuorumWaits)] : []),
         RaftMetric(
-            "raft.cache.waits", MetricKind.Counter, MetricUnit.Count("invalidation"), "Near cache invalidations that the leader waited for.",
+            "raft.cache.waits", MetricKind.Counter, MetricUnit.Count("invalidation"),
+            "Near cache invalidations that the leader waited for.",
             group => group.CacheWaits),
         RaftMetric(
             "raft.cache.waits.time", MetricKind.Counter, MetricUnit.Seconds, "Total time spent waiting for near caches.",

@@ -103,7 +103,8 @@ public sealed class EnvironmentTests : IDisposable
     [InlineData(false, null, "<cache-connectionstring>")]
     [InlineData(true, null, "cache-1-service:6379,cache-2-service:6379,password=<cache-password>")]
     [InlineData(true, "redis.example:6379", "<cache-connectionstring>")]
-    public async Task Only_an_upgraded_topology_without_a_connection_string_gets_nodes_by_default(bool isUpgraded, string? known, string expected)
+    public async Task Only_an_upgraded_topology_without_a_connection_string_gets_nodes_by_default(
+        bool isUpgraded, string? known, string expected)
     {
         IResourceCollection? resources = null;
 

@@ -15,7 +15,8 @@ public sealed class BitsTests
             var text = RandomText(random, random.Next(1, 1500));
             var first = random.Next(text.Length * 8);
             var range = new BitRange(first, random.Next(first, text.Length * 8));
-            var bits = Enumerable.Range((int)range.First, (int)(range.Last - range.First) + 1).Where(position => IsSet(text, position)).ToList();
+            var bits = Enumerable.Range((int)range.First, (int)(range.Last - range.First) + 1).Where(position => IsSet(text, position))
+                .ToList();
 
             Assert.Equal(bits.Count, Bits.Count(text, range));
             Assert.Equal(bits.Count == 0 ? -1 : bits[0], Bits.IndexOf(text, isSet: true, range));

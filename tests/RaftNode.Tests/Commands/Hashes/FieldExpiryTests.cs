@@ -28,7 +28,8 @@ public sealed class FieldExpiryTests
     [InlineData("HEXPIRE h 1 FIELDS 0 a", "ERR Parameter `numFields` should be greater than 0")]
     [InlineData("HTTL h FIELDS x a", "ERR Number of fields must be a positive integer")]
     [InlineData("HTTL h FIELDS 2 a", "ERR The `numfields` parameter must match the number of arguments")]
-    public void Field_TTL_commands_return_one_result_per_field_or_an_error(string request, string reply) => Assert.Equal(reply, Text(request));
+    public void Field_TTL_commands_return_one_result_per_field_or_an_error(string request, string reply) =>
+        Assert.Equal(reply, Text(request));
 
     [Fact]
     public void A_field_TTL_is_reported_as_relative_and_absolute_seconds_and_milliseconds()

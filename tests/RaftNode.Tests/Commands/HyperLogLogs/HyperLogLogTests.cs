@@ -62,7 +62,8 @@ public sealed class HyperLogLogTests
     [Fact]
     public void PFDEBUG_DECODE_shows_at_most_a_million_runs()
     {
-        _runner.Run("SET"u8.ToArray(), "h"u8.ToArray(), [.. "HYLL\x01\0\0\0\0\0\0\0\0\0\0\0"u8, .. Enumerable.Repeat((byte)0x80, 1_100_000)]);
+        _runner.Run(
+            "SET"u8.ToArray(), "h"u8.ToArray(), [.. "HYLL\x01\0\0\0\0\0\0\0\0\0\0\0"u8, .. Enumerable.Repeat((byte)0x80, 1_100_000)]);
 
         Assert.Equal(1_000_000, _runner.Run("PFDEBUG DECODE h").AsString().Split(' ').Length);
     }

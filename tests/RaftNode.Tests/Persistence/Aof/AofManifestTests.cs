@@ -21,7 +21,9 @@ public sealed class AofManifestTests
         var manifest = AofManifest.Parse(Text);
 
         Assert.Equal(Text, manifest.ToString());
-        Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.2.incr.aof", "appendonly.aof.3.incr.aof"], manifest.Files.Select(file => file.Name));
+        Assert.Equal(
+            ["appendonly.aof.2.base.rdb", "appendonly.aof.2.incr.aof", "appendonly.aof.3.incr.aof"],
+            manifest.Files.Select(file => file.Name));
     }
 
     [Theory]
@@ -94,9 +96,11 @@ public sealed class AofManifestTests
     {
         var before = Empty(Name).WithIncrement(Name);
 
-        Assert.Equal("appendonly.aof.2.incr.aof", before.WithBase(before.NextBase(Name, isRdb: true), increments: 0).NextIncrement(Name).Name);
+        Assert.Equal(
+            "appendonly.aof.2.incr.aof", before.WithBase(before.NextBase(Name, isRdb: true), increments: 0).NextIncrement(Name).Name);
     }
 
     /// <summary>Creates a manifest that contains only a base file.</summary>
-    private static AofManifest Empty(string name) => AofManifest.Empty.WithBase(AofManifest.Empty.NextBase(name, isRdb: true), increments: 0);
+    private static AofManifest Empty(string name) =>
+        AofManifest.Empty.WithBase(AofManifest.Empty.NextBase(name, isRdb: true), increments: 0);
 }

@@ -10,7 +10,8 @@ public sealed class AofReaderTests
     public void Requests_of_any_length_are_read_in_order_with_their_offsets()
     {
         var random = new Random(1);
-        var values = Enumerable.Range(0, 200).Select(i => new string((char)('a' + (i % 26)), i == 100 ? 3_000_000 : random.Next(10_000))).ToArray();
+        var values = Enumerable.Range(0, 200).Select(i => new string((char)('a' + (i % 26)), i == 100 ? 3_000_000 : random.Next(10_000)))
+            .ToArray();
         var file = new MemoryStream();
         var offsets = new List<long>();
         foreach (var value in values)

@@ -108,7 +108,8 @@ public sealed class DamagedRdbTests : IDisposable
     {
         var random = new Random(8);
         var payloads = _source.Read(0).Keys
-            .Select(key => DumpPayload.Create(_source[0].Find(TestDatabases.Bytes(key)), _source.State.Objects, new RdbSettings { Compresses = false }))
+            .Select(key => DumpPayload.Create(
+                _source[0].Find(TestDatabases.Bytes(key)), _source.State.Objects, new RdbSettings { Compresses = false }))
             .Where(payload => payload.Length < 20_000)
             .ToArray();
         for (var round = 0; round < 30_000; round++)
@@ -116,7 +117,8 @@ public sealed class DamagedRdbTests : IDisposable
             var payload = payloads[random.Next(payloads.Length)];
             var damaged = Damaged(payload.AsSpan(0, payload.Length - 10).ToArray(), random, flips: random.Next(1, 4));
             byte[] signed = [.. damaged, 10, 0, .. new byte[8]];
-            BinaryPrimitives.WriteUInt64LittleEndian(signed.AsSpan(signed.Length - 8), Crc64.Append(0, signed.AsSpan(0, signed.Length - 8)));
+            BinaryPrimitives.WriteUInt64LittleEndian(
+                signed.AsSpan(signed.Length - 8), Crc64.Append(0, signed.AsSpan(0, signed.Length - 8)));
             Assert.True(DumpPayload.IsValid(signed));
             try
             {

@@ -65,7 +65,8 @@ public sealed class LongValueTests : IDisposable
         // One literal byte, followed by back-references of 264 bytes each.
         const int Repetitions = (StoreSettings.MaxBlockBytes / 264) + 1;
         byte[] compressed = [0, (byte)'a', .. Enumerable.Range(0, Repetitions).SelectMany(_ => (byte[])[0xe0, 0xff, 0])];
-        byte[] payload = [0, 0xc3, 0x80, .. BigEndian(compressed.Length), 0x80, .. BigEndian(1 + (264 * Repetitions)), .. compressed, 10, 0];
+        byte[] payload =
+            [0, 0xc3, 0x80, .. BigEndian(compressed.Length), 0x80, .. BigEndian(1 + (264 * Repetitions)), .. compressed, 10, 0];
         byte[] signed = [.. payload, .. BitConverter.GetBytes(Crc64.Append(0, payload))];
 
         var reply = _runner.Run(["RESTORE"u8.ToArray(), "key"u8.ToArray(), "0"u8.ToArray(), signed]);

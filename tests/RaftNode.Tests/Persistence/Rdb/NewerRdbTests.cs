@@ -194,7 +194,10 @@ public sealed class NewerRdbTests : IDisposable
         Load($"REDIS0011\xf7{Module}\x02\x01\x02\0\0\0\x01k\x01v");
 
         Assert.Equal("String Embedded until 0: v", _target.Read(0)["k"]);
-        Assert.Contains("ft_index0", Assert.Throws<RdbException>(() => Load($"REDIS0011\xf7{Module}\x02\x01\x02\x01\0")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "ft_index0",
+            Assert.Throws<RdbException>(() => Load($"REDIS0011\xf7{Module}\x02\x01\x02\x01\0")).Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -215,7 +218,8 @@ public sealed class NewerRdbTests : IDisposable
         DumpPayload.Read(valkey, _target[0], "h"u8, _target.State, _target.Settings);
 
         Assert.Equal("Hash Listpack until 0: a=x", _target.Read(0)["h"]);
-        Assert.Throws<RdbException>(() => DumpPayload.Read(Payload($"\x16\x01\x01\x61\x01x{ValkeyNoTtl}", 12), _target[1], "h"u8, _target.State, _target.Settings));
+        Assert.Throws<RdbException>(() =>
+            DumpPayload.Read(Payload($"\x16\x01\x01\x61\x01x{ValkeyNoTtl}", 12), _target[1], "h"u8, _target.State, _target.Settings));
     }
 
     /// <summary>Gets the module ID of <c>ft_index0</c>, encoded as a 64-bit RDB length.</summary>
@@ -224,7 +228,8 @@ public sealed class NewerRdbTests : IDisposable
         get
         {
             const string Characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-            var number = "ft_index0".Aggregate(0UL, (bits, character) => (bits << 6) | (uint)Characters.IndexOf(character, StringComparison.Ordinal)) << 10;
+            var number = "ft_index0".Aggregate(
+                0UL, (bits, character) => (bits << 6) | (uint)Characters.IndexOf(character, StringComparison.Ordinal)) << 10;
             var bytes = new byte[sizeof(ulong)];
             BinaryPrimitives.WriteUInt64BigEndian(bytes, number);
             return "\x81" + TestDatabases.Text(bytes);
@@ -248,7 +253,8 @@ public sealed class NewerRdbTests : IDisposable
     private static byte[] Payload(string value, int version)
     {
         byte[] payload = [.. TestDatabases.Bytes(value), (byte)version, 0, .. new byte[sizeof(ulong)]];
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(payload.Length - sizeof(ulong)), Crc64.Append(0, payload.AsSpan(0, payload.Length - sizeof(ulong))));
+        BinaryPrimitives.WriteUInt64LittleEndian(
+            payload.AsSpan(payload.Length - sizeof(ulong)), Crc64.Append(0, payload.AsSpan(0, payload.Length - sizeof(ulong))));
         return payload;
     }
 

@@ -48,7 +48,8 @@ public sealed class RdbExchangeTests : IDisposable
     public async Task Redis_loads_a_file_written_by_RaftNode(bool compresses)
     {
         _data.RdbSettings.Compresses = compresses;
-        await File.WriteAllBytesAsync(Path, _data.Save(("redis-ver", "7.0.15"), ("redis-bits", "64"), ("ctime", "1"), ("used-mem", "1000")));
+        await File.WriteAllBytesAsync(
+            Path, _data.Save(("redis-ver", "7.0.15"), ("redis-bits", "64"), ("ctime", "1"), ("used-mem", "1000")));
         await using var ours = await RedisProcess.StartAsync($"dir {_folder.Path}", "sanitize-dump-payload yes");
         await using var theirs = await RedisProcess.StartAsync();
         await using var oursConnection = await ConnectAsync(ours);
@@ -63,7 +64,8 @@ public sealed class RdbExchangeTests : IDisposable
     {
         await File.WriteAllBytesAsync(Path, _data.Save(("redis-ver", "7.0.15")));
 
-        using var check = Process.Start(new ProcessStartInfo("redis-check-rdb", Path) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        using var check = Process.Start(
+            new ProcessStartInfo("redis-check-rdb", Path) { RedirectStandardOutput = true, UseShellExecute = false })!;
         var output = await check.StandardOutput.ReadToEndAsync();
         await check.WaitForExitAsync();
 

@@ -86,7 +86,8 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         this[0].SetObject(this[0].Locate(Bytes(key)), Bytes(key), DataType.Stream, DataEncoding.Stream, stream);
         for (var i = 1; i <= entries; i++)
         {
-            stream.TryAdd(new StreamId((ulong)i, 5), new Fields(i % 7 == 0 ? ["odd", "x"] : ["number", $"{i}", "text", $"entry {i}"]), Settings);
+            stream.TryAdd(
+                new StreamId((ulong)i, 5), new Fields(i % 7 == 0 ? ["odd", "x"] : ["number", $"{i}", "text", $"entry {i}"]), Settings);
         }
 
         for (var i = 1; i <= entries; i += 10)
@@ -97,7 +98,8 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         var group = new StreamGroup(Bytes("group"), new StreamId(3, 5), entriesRead: null);
         stream.Groups.TryAdd(group);
         group.TryAddConsumer(Bytes("idle"), seenAt: 7);
-        group.Deliver(group.AddPending(new StreamId(3, 5)), group.TryAddConsumer(Bytes("consumer"), seenAt: 8)!, deliveredAt: 1_000, deliveries: 2);
+        group.Deliver(
+            group.AddPending(new StreamId(3, 5)), group.TryAddConsumer(Bytes("consumer"), seenAt: 8)!, deliveredAt: 1_000, deliveries: 2);
     }
 
     public void SetSortedSet(string key, IEnumerable<(string Member, double Score)> members)
@@ -117,7 +119,8 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         SetString(0, "text", "some text");
         SetString(0, "empty", "");
         SetString(0, "long", string.Concat(Enumerable.Repeat("compressible ", 100)));
-        foreach (var number in (long[])[0, -1, 127, -128, 128, 32767, -32768, 32768, int.MaxValue, int.MinValue, int.MaxValue + 1L, long.MaxValue, long.MinValue])
+        foreach (var number in (long[])[0, -1, 127, -128, 128, 32767, -32768, 32768, int.MaxValue, int.MinValue, int.MaxValue
+            + 1L, long.MaxValue, long.MinValue])
         {
             SetString(0, $"number {number}", $"{number}");
         }
@@ -139,7 +142,8 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
         SetStream("long stream", 1000);
         SetSortedSet("large sorted set", Enumerable.Range(0, 1000).Select(i => ($"member {i}", i / 7.0)));
         SetSortedSet("small sorted set", [("a", 1), ("b", -0.5), ("c", 1e300), ("d", double.NegativeInfinity)]);
-        SetSortedSet("infinities", Enumerable.Range(0, 200).Select(i => ($"m{i}", i % 2 == 0 ? double.NegativeInfinity : double.PositiveInfinity)));
+        SetSortedSet(
+            "infinities", Enumerable.Range(0, 200).Select(i => ($"m{i}", i % 2 == 0 ? double.NegativeInfinity : double.PositiveInfinity)));
     }
 
     /// <summary>Returns the commands that re-create this data on an empty server.</summary>
@@ -212,9 +216,12 @@ internal sealed class TestDatabases : IStoreObserver, IDisposable
             DataType.String => [RedisCommand.Create("SET", key, Bytes(elements[0]))],
             DataType.List => elements.Select(element => RedisCommand.Create("RPUSH", key, Bytes(element))),
             DataType.Set => elements.Select(element => RedisCommand.Create("SADD", key, Bytes(element))),
-            DataType.Stream => StreamRequests(entry).Select(words => RedisCommand.Create(Text(words[0]), [.. words.Skip(1).Select(word => (RedisArgument)word)])),
-            DataType.Hash => elements.Select(element => Pair(element)).Select(pair => RedisCommand.Create("HSET", key, Bytes(pair.Name), Bytes(pair.Value))),
-            _ => elements.Select(element => Pair(element)).Select(pair => RedisCommand.Create("ZADD", key, Bytes(pair.Value), Bytes(pair.Name))),
+            DataType.Stream => StreamRequests(entry)
+                .Select(words => RedisCommand.Create(Text(words[0]), [.. words.Skip(1).Select(word => (RedisArgument)word)])),
+            DataType.Hash => elements.Select(element => Pair(element))
+                .Select(pair => RedisCommand.Create("HSET", key, Bytes(pair.Name), Bytes(pair.Value))),
+            _ => elements.Select(element => Pair(element))
+                .Select(pair => RedisCommand.Create("ZADD", key, Bytes(pair.Value), Bytes(pair.Name))),
         };
     }
 

@@ -18,7 +18,8 @@ public sealed class ReleasedDataTests
     public async Task Data_from_the_first_release_loads_completely(string name, string digest, params string[] settings)
     {
         using var folder = new TemporaryDirectory();
-        await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Persistence", "Released", $"{name}.zip"), folder.Path);
+        await ZipFile.ExtractToDirectoryAsync(
+            Path.Combine(AppContext.BaseDirectory, "Persistence", "Released", $"{name}.zip"), folder.Path);
         string[] ports = name == "raft" ? ["--raft.port", $"{FreePorts.Next()}"] : [];
 
         await using var server = await RaftNodeProcess.StartAsync(["--dir", folder.Path, .. settings, .. ports]);

@@ -37,7 +37,8 @@ internal static class SnapshotSteps
         }
     }
 
-    public static string Format(string template, object first, object second) => string.Format(CultureInfo.InvariantCulture, template, first, second);
+    public static string Format(string template, object first, object second) =>
+        string.Format(CultureInfo.InvariantCulture, template, first, second);
 
     public static IReadOnlyList<string> LoadAndDescribe(byte[] file, long now)
     {

@@ -98,7 +98,8 @@ public sealed class SnapshotTests
         [
             "XACK stream group{0} 1-{2}", "XREADGROUP GROUP group{0} consumer{1} COUNT 9 STREAMS stream >",
             "XREADGROUP GROUP group{0} consumer{1} COUNT 9 STREAMS stream 1-{2}", "XCLAIM stream group{0} consumer{1} 0 1-{2} FORCE",
-            "XAUTOCLAIM stream group{0} consumer{1} 0 1-{2} COUNT 9", "XGROUP SETID stream group{0} 1-{2}", "XADD stream 1-* field value", "XDEL stream 1-{2}",
+            "XAUTOCLAIM stream group{0} consumer{1} 0 1-{2} COUNT 9", "XGROUP SETID stream group{0} 1-{2}", "XADD stream 1-* field value",
+            "XDEL stream 1-{2}",
             "XNACK stream group{0} FAIL IDS 1 1-{2} FORCE", "XREADGROUP GROUP group{0} consumer{1} COUNT 2 CLAIM 0 STREAMS stream >",
             "XADD stream IDMP producer{0} {2} * field value", "XTRIM stream MINID 1-{2} ACKED", "XDELEX stream DELREF IDS 1 1-{2}",
             "XGROUP DELCONSUMER stream group{0} consumer{1}", "XGROUP DESTROY stream group{0}", "XGROUP CREATE stream group{0} 1-{2}",
@@ -195,7 +196,8 @@ public sealed class SnapshotTests
         }
 
         var limits = new SnapshotLimits();
-        var snapshot = new Snapshot(runner.State, runner.Databases, new RdbSettings { Compresses = false }, limits, [], () => new RdbBuffer());
+        var snapshot = new Snapshot(
+            runner.State, runner.Databases, new RdbSettings { Compresses = false }, limits, [], () => new RdbBuffer());
         var chunks = new List<int>();
         var max = 0L;
         while (!snapshot.IsDone)

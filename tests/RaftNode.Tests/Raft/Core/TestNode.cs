@@ -144,7 +144,8 @@ internal sealed class TestNode
 
     public void ReplyToHeartbeats(ulong from)
     {
-        var round = Sent.OfType<HeartbeatRequest>().Where(request => request.To == from).Select(request => request.Round).DefaultIfEmpty().Max();
+        var round = Sent.OfType<HeartbeatRequest>().Where(request => request.To == from).Select(request => request.Round).DefaultIfEmpty()
+            .Max();
         Receive(new HeartbeatReply(from, Id, Raft.Term, round));
     }
 

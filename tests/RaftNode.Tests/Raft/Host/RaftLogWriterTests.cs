@@ -39,7 +39,8 @@ public sealed class RaftLogWriterTests : IDisposable
     [InlineData(nameof(FlushMode.Clients), 2, false)]
     [InlineData(nameof(FlushMode.Caller), 2, true)]
     [InlineData(nameof(FlushMode.Caller), 40, false)]
-    public void The_log_is_written_inline_only_if_the_disk_is_fast_enough_for_the_flush_mode(string mode, double syncMilliseconds, bool writesInline)
+    public void The_log_is_written_inline_only_if_the_disk_is_fast_enough_for_the_flush_mode(
+        string mode, double syncMilliseconds, bool writesInline)
     {
         _syncTime = TimeSpan.FromMilliseconds(syncMilliseconds);
         for (var i = 0; i < 10; i++)

@@ -17,7 +17,8 @@ public sealed class PeerRejectionTests
 {
     [Fact]
     public Task F10_a_peer_with_the_wrong_secret_is_rejected_and_both_ends_log_the_reason() =>
-        AssertRejectedAsync(settings => settings with { Secret = Encoding.UTF8.GetBytes("another") }, "Secret", "have different values for raft.secret");
+        AssertRejectedAsync(
+            settings => settings with { Secret = Encoding.UTF8.GetBytes("another") }, "Secret", "have different values for raft.secret");
 
     [Fact]
     public Task F10_a_peer_from_another_cluster_is_rejected_and_both_ends_log_the_reason() =>
@@ -162,7 +163,8 @@ public sealed class PeerRejectionTests
     [Fact]
     public void F10_the_oldest_unauthenticated_connections_are_closed_at_the_limit()
     {
-        using var one = new TransportNode(1, change: settings => settings with { MaxUnauthenticated = 5, ConnectTimeout = TimeSpan.FromMinutes(5) });
+        using var one = new TransportNode(
+            1, change: settings => settings with { MaxUnauthenticated = 5, ConnectTimeout = TimeSpan.FromMinutes(5) });
         var idle = Enumerable.Range(0, 20).Select(_ => Connect(one.Port)).ToList();
 
         foreach (var oldest in idle.Take(15))
@@ -191,7 +193,8 @@ public sealed class PeerRejectionTests
     {
         using var one = new TransportNode(1);
         using var raw = new RawPeer(one.Port, id: 2, target: 1).Authenticate();
-        raw.Socket.Send(FrameStreams.Frame(FrameKind.Message, SampleMessages.ToBytes(MessageCodec.Encode(new HeartbeatRequest(2, 1, 5, 0, 1)))));
+        raw.Socket.Send(
+            FrameStreams.Frame(FrameKind.Message, SampleMessages.ToBytes(MessageCodec.Encode(new HeartbeatRequest(2, 1, 5, 0, 1)))));
 
         raw.Socket.Shutdown(SocketShutdown.Send);
 

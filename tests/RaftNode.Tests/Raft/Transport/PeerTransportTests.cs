@@ -41,7 +41,8 @@ public sealed class PeerTransportTests
         await Eventually.Is(() => nodes.All(node => node.Received.Count == Count * 2), TimeSpan.FromSeconds(60));
         foreach (var (from, to) in nodes.SelectMany(from => nodes.Where(node => node != from).Select(to => (from, to))))
         {
-            var indexes = to.Received.OfType<AppendRequest>().Where(message => message.From == from.Id).Select(message => message.LastIndex);
+            var indexes = to.Received.OfType<AppendRequest>().Where(message => message.From == from.Id)
+                .Select(message => message.LastIndex);
             Assert.Equal(Enumerable.Range(1, Count).Select(index => (long)index), indexes);
             Assert.True(from.Log.Has("MemberConnected", $"member {to.Id}"));
         }
@@ -236,7 +237,8 @@ public sealed class PeerTransportTests
     {
         using var one = new TransportNode(1);
         using var two = new TransportNode(2);
-        var members = MemberSet.Create(TransportNodes.Members(one, two).Members.Select(member => member with { Peer = member.Peer with { Host = "localhost" } }));
+        var members = MemberSet.Create(
+            TransportNodes.Members(one, two).Members.Select(member => member with { Peer = member.Peer with { Host = "localhost" } }));
 
         one.SetMembers(members);
 
@@ -279,7 +281,8 @@ public sealed class PeerTransportTests
 
     private static INetwork CreateNetwork(string name) => name == nameof(LinuxNetwork) ? new LinuxNetwork() : new PortableNetwork();
 
-    private static TransportSettings WithLongIdleTimeout(TransportSettings settings) => settings with { IdleTimeout = TimeSpan.FromMinutes(5) };
+    private static TransportSettings WithLongIdleTimeout(TransportSettings settings) =>
+        settings with { IdleTimeout = TimeSpan.FromMinutes(5) };
 
     private static TransportSettings WithShortIdleTimeout(TransportSettings settings) =>
         settings with { IdleTimeout = TimeSpan.FromMilliseconds(500), PingInterval = TimeSpan.FromMilliseconds(50) };

@@ -11,7 +11,8 @@ internal static class TransportNodes
 
     /// <summary>Creates a membership of voters that listen on the given loopback ports.</summary>
     public static MemberSet Members(IEnumerable<(ulong Id, int Port)> members, params ulong[] retired) => MemberSet.Create(
-        members.Select(member => new Member(member.Id, new HostAndPort("127.0.0.1", member.Port), new HostAndPort("127.0.0.1", 1), MemberRole.Voter)), retired);
+        members.Select(member =>
+            new Member(member.Id, new HostAndPort("127.0.0.1", member.Port), new HostAndPort("127.0.0.1", 1), MemberRole.Voter)), retired);
 
     /// <summary>Gives every node the full membership and waits until all pairs are connected.</summary>
     public static async Task ConnectAllAsync(params TransportNode[] nodes)

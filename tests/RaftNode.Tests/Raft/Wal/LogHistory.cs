@@ -206,7 +206,8 @@ internal sealed class LogHistory(int seed)
         if (kind < 5 && model.Last.Index > _snapshot.Index)
         {
             var from = _random.NextInt64(_snapshot.Index + 1, model.Last.Index + 2);
-            return new LogWrite { Number = 0, TruncateFrom = from, Entries = RandomEntries(model.GetPosition(from - 1)!.Value), HardState = changed };
+            return new LogWrite { Number = 0, TruncateFrom = from, Entries = RandomEntries(
+                model.GetPosition(from - 1)!.Value), HardState = changed };
         }
 
         return new LogWrite { Number = 0, Entries = RandomEntries(model.Last), HardState = changed };
@@ -215,7 +216,8 @@ internal sealed class LogHistory(int seed)
     private LogEntry[] RandomEntries(LogPosition last)
     {
         var term = Math.Max(_term, last.Term);
-        return [.. Enumerable.Range(1, _random.Next(6)).Select(i => new LogEntry(new LogPosition(term, last.Index + i), EntryKind.Data, RandomPayload()))];
+        return [.. Enumerable.Range(1, _random.Next(6))
+            .Select(i => new LogEntry(new LogPosition(term, last.Index + i), EntryKind.Data, RandomPayload()))];
     }
 
     private byte[] RandomPayload()
@@ -243,7 +245,9 @@ internal sealed class LogHistory(int seed)
         var isThere = _log.Reader.TryRead(first, last, _random.Next(5000), entries);
         Assert.Equal(first > places.Base.Index && first <= _acknowledged.Last.Index, isThere);
         Assert.All(entries.Index(), entry => Assert.Equal(_written[new LogPosition(entry.Item.Term, first + entry.Index)], entry.Item));
-        Assert.All(entries.Where(entry => entry.Index > _acknowledged.Base.Index), entry => Assert.Equal(_acknowledged.GetPosition(entry.Index), entry.Position));
+        Assert.All(
+            entries.Where(entry => entry.Index > _acknowledged.Base.Index),
+            entry => Assert.Equal(_acknowledged.GetPosition(entry.Index), entry.Position));
     }
 
     private void Crash() => Crash(isPowerLost: _random.Next(2) == 0);
@@ -289,8 +293,12 @@ internal sealed class LogHistory(int seed)
 
         _disk.ChangesLeft = null;
         var found = _log.Model();
-        Assert.True(found.HardState.RepairTarget != LogPosition.Origin == _log.Damage is not null, $"{found.HardState}, {found.Last}, {_log.Damage}");
-        Assert.True(Candidates().Any(candidate => candidate.IsSame(found)), $"found {found}, not {string.Join(" or ", Candidates().AsEnumerable())}");
+        Assert.True(
+            found.HardState.RepairTarget != LogPosition.Origin == _log.Damage is not null,
+            $"{found.HardState}, {found.Last}, {_log.Damage}");
+        Assert.True(
+            Candidates().Any(candidate => candidate.IsSame(found)),
+            $"found {found}, not {string.Join(" or ", Candidates().AsEnumerable())}");
         _acknowledged = found;
         _possible = [];
     }

@@ -40,7 +40,8 @@ public sealed class LogRecoveryTests
         var outcomes = new HashSet<bool>();
         for (var step = 0; step < 40; step++)
         {
-            foreach (var end in new Action<FaultyDisk>[] { disk => disk.ChangesLeft = null, disk => disk.Kill(), disk => disk.CutPower(new Random(step), 0.5) })
+            foreach (var end in new Action<FaultyDisk>[] { disk =>
+                disk.ChangesLeft = null, disk => disk.Kill(), disk => disk.CutPower(new Random(step), 0.5) })
             {
                 var disk = new FaultyDisk { ChangesLeft = step };
                 try
@@ -54,7 +55,8 @@ public sealed class LogRecoveryTests
 
                 end(disk);
                 var known = IdentityFile.Read(disk);
-                using var log = LogWrites.Open(disk, identity: known ?? LogWrites.Identity with { ClusterId = 5 }, bootstrap: known is null ? bootstrap : null);
+                using var log = LogWrites.Open(
+                    disk, identity: known ?? LogWrites.Identity with { ClusterId = 5 }, bootstrap: known is null ? bootstrap : null);
                 Assert.Equal(bootstrap.Entries, log.State.Entries);
                 Assert.Equal(bootstrap.HardState, log.State.HardState);
                 outcomes.Add(known is null);

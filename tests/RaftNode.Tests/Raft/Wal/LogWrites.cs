@@ -15,7 +15,11 @@ internal static class LogWrites
     public static LogLimits NoPreallocation { get; } = new() { PreallocatedBytes = 0 };
 
     public static RecoveredLog Open(
-        IDisk disk, LogPosition snapshot = default, LogLimits? limits = null, LogIdentity? identity = null, RecoveredState? bootstrap = null) => LogRecovery.Open(
+        IDisk disk,
+        LogPosition snapshot = default,
+        LogLimits? limits = null,
+        LogIdentity? identity = null,
+        RecoveredState? bootstrap = null) => LogRecovery.Open(
         disk, identity ?? Identity, new SnapshotMetadata(snapshot, MemberSet.Empty),
         (limits ?? NoPreallocation) with { RecoveredBytes = long.MaxValue }, TimeProvider.System, bootstrap);
 

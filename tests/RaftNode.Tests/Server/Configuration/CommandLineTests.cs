@@ -47,7 +47,8 @@ public sealed class CommandLineTests
         var file = Path.Combine(folder.Path, "redis.conf");
         File.WriteAllText(file, "save 300 5\nsave \"\"\nsave 900 1\n");
 
-        Assert.Equal(rules, Read([.. arguments.Select(argument => argument == "FILE" ? file : argument)]).Configuration.Snapshots.Rules.ToString());
+        Assert.Equal(
+            rules, Read([.. arguments.Select(argument => argument == "FILE" ? file : argument)]).Configuration.Snapshots.Rules.ToString());
     }
 
     [Theory]
@@ -56,14 +57,16 @@ public sealed class CommandLineTests
     [InlineData("--maxmemory-policy", "allkeys-oldest", "--maxmemory-policy", "noeviction")]
     [InlineData("--dir", "/nowhere", "--dir", "/")]
     [InlineData("--maxmemory-clients", "5%", "--maxmemory-policy", "allkeys-lru")]
-    public void An_invalid_value_that_is_overridden_later_does_not_prevent_startup(params string[] arguments) => Assert.NotNull(Read(arguments));
+    public void An_invalid_value_that_is_overridden_later_does_not_prevent_startup(params string[] arguments) =>
+        Assert.NotNull(Read(arguments));
 
     [Theory]
     [InlineData("--rdma-port", "0", "--rdma-port", "6380")]
     [InlineData("--maxmemory-policy", "noeviction", "--maxmemory-policy", "allkeys-oldest")]
     [InlineData("--user", "alice on >secret ~* +@all", "--user", "default on nopass ~* +@all")]
     [InlineData("--rename-command", "GET", "FETCH", "--rename-command", "SET", "")]
-    public void An_invalid_effective_value_prevents_startup(params string[] arguments) => Assert.Throws<ConfigurationException>(() => Read(arguments));
+    public void An_invalid_effective_value_prevents_startup(params string[] arguments) =>
+        Assert.Throws<ConfigurationException>(() => Read(arguments));
 
     [Theory]
     [InlineData("--requirepass", "5ecret", "5ecret")]

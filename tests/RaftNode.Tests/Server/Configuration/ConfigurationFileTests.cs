@@ -84,7 +84,8 @@ public sealed class ConfigurationFileTests
     [InlineData("rename-command CONFIG SETTINGS")]
     [InlineData("rdma-port 6380")]
     [InlineData("maxmemory-policy allkeys-oldest")]
-    public void A_setting_that_cannot_be_safely_ignored_prevents_startup(string line) => Assert.Throws<SettingException>(() => _settings.Apply(line));
+    public void A_setting_that_cannot_be_safely_ignored_prevents_startup(string line) =>
+        Assert.Throws<SettingException>(() => _settings.Apply(line));
 
     [Theory]
     [InlineData("daemonize yes")]

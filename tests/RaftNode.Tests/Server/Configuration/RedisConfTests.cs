@@ -18,16 +18,47 @@ public sealed class RedisConfTests : IDisposable
 
     /// <summary>Verifies that the server accepts directives that are specific to one Redis or Valkey version.</summary>
     [Theory]
-    [InlineData("redis 2.2", "logfile stdout", "vm-enabled no", "vm-max-memory 0", "glueoutputbuf yes", "hash-max-zipmap-entries 512", "hash-max-zipmap-value 64")]
-    [InlineData("redis 2.8", "slave-serve-stale-data yes", "list-max-ziplist-entries 512", "lua-time-limit 5000", "client-output-buffer-limit slave 256mb 64mb 60")]
-    [InlineData("redis 6.0", "user default on nopass ~* +@all", "acllog-max-len 128", "oom-score-adj-values 0 200 800", "gopher-enabled no")]
-    [InlineData("redis 7.0", "user default on nopass sanitize-payload ~* &* +@all", "latency-tracking-info-percentiles 50 99 99.9", "shutdown-on-sigterm default")]
+    [InlineData(
+        "redis 2.2",
+        "logfile stdout",
+        "vm-enabled no",
+        "vm-max-memory 0",
+        "glueoutputbuf yes",
+        "hash-max-zipmap-entries 512",
+        "hash-max-zipmap-value 64")]
+    [InlineData(
+        "redis 2.8",
+        "slave-serve-stale-data yes",
+        "list-max-ziplist-entries 512",
+        "lua-time-limit 5000",
+        "client-output-buffer-limit slave 256mb 64mb 60")]
+    [InlineData(
+        "redis 6.0", "user default on nopass ~* +@all", "acllog-max-len 128", "oom-score-adj-values 0 200 800", "gopher-enabled no")]
+    [InlineData(
+        "redis 7.0",
+        "user default on nopass sanitize-payload ~* &* +@all",
+        "latency-tracking-info-percentiles 50 99 99.9",
+        "shutdown-on-sigterm default")]
     [InlineData("redis 7.2", "set-max-listpack-entries 128", "set-max-listpack-value 64", "locale-collate \"\"")]
-    [InlineData("redis 8", "hide-user-data-from-log no", "loglevel nothing", "loadmodule ./modules/redisjson/rejson.so", "hash-min-template-entries 0", "lookahead 16", "search-timeout 500")]
+    [InlineData(
+        "redis 8",
+        "hide-user-data-from-log no",
+        "loglevel nothing",
+        "loadmodule ./modules/redisjson/rejson.so",
+        "hash-min-template-entries 0",
+        "lookahead 16",
+        "search-timeout 500")]
     [InlineData("redis 5", "lua-replicate-commands yes")]
     [InlineData("redis 8.10", "backupdirname backupdir", "backup-sealed-ttl 0", "preload-file \"\"", "aof-load-corrupt-tail-max-size 4096")]
     [InlineData("valkey 9.2", "lua-enable-insecure-api no", "hash-seed abc", "bgsave-default-method fork", "forkless-policy require-fork")]
-    [InlineData("valkey", "commandlog-execution-slower-than 7", "dual-channel-replication-enabled no", "availability-zone \"\"", "rdma-port 0", "primaryauth x", "log-format legacy")]
+    [InlineData(
+        "valkey",
+        "commandlog-execution-slower-than 7",
+        "dual-channel-replication-enabled no",
+        "availability-zone \"\"",
+        "rdma-port 0",
+        "primaryauth x",
+        "log-format legacy")]
     public void Directives_from_any_Redis_or_Valkey_version_are_accepted(string version, params string[] lines)
     {
         Assert.NotNull(version);
@@ -114,7 +145,8 @@ public sealed class RedisConfTests : IDisposable
     [Fact]
     public void Setting_names_from_other_versions_are_applied()
     {
-        var setup = Read("hash-max-zipmap-entries 5\ncommandlog-execution-slower-than 7\ncommandlog-slow-execution-max-len 9\nlogfile stdout");
+        var setup = Read(
+            "hash-max-zipmap-entries 5\ncommandlog-execution-slower-than 7\ncommandlog-slow-execution-max-len 9\nlogfile stdout");
 
         Assert.Equal(5, setup.Configuration.Store.HashMaxListpackEntries);
         Assert.Equal(("7", "9"), (setup.Table.Find("slowlog-log-slower-than")!.Read(), setup.Table.Find("slowlog-max-len")!.Read()));
@@ -124,7 +156,8 @@ public sealed class RedisConfTests : IDisposable
     [Theory]
     [InlineData("user default on >secret ~* &* +@all")]
     [InlineData("requirepass secret\nuser default on sanitize-payload #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b ~* &* +@all")]
-    [InlineData("user default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b allkeys allcommands\nrequirepass secret")]
+    [InlineData(
+        "user default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b allkeys allcommands\nrequirepass secret")]
     public void The_default_user_password_sets_requirepass(string text) => Assert.Equal("secret", Read(text).Configuration.Server.Password);
 
     [Fact]

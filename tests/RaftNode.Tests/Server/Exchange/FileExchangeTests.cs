@@ -68,7 +68,8 @@ public sealed class FileExchangeTests : IDisposable
     public async Task AOF_files_round_trip_between_RaftNode_and_Redis(string hasRdbBase)
     {
         // Disable automatic AOF rewrites, which would conflict with the rewrites that the test starts.
-        string[] settings = ["--appendonly", "yes", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0", "--aof-use-rdb-preamble", hasRdbBase];
+        string[] settings =
+            ["--appendonly", "yes", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0", "--aof-use-rdb-preamble", hasRdbBase];
         string expected;
         await using (var ours = await StartRaftNodeAsync(settings))
         {
@@ -101,7 +102,8 @@ public sealed class FileExchangeTests : IDisposable
     private string[] RedisSettings(string hasRdbBase) =>
         [$"dir {_folder.Path}", "appendonly yes", "appendfsync no", "auto-aof-rewrite-percentage 0", $"aof-use-rdb-preamble {hasRdbBase}"];
 
-    private Task<RaftNodeProcess> StartRaftNodeAsync(params string[] arguments) => InProcess.StartAsync(["--dir", _folder.Path, .. arguments]);
+    private Task<RaftNodeProcess> StartRaftNodeAsync(params string[] arguments) =>
+        InProcess.StartAsync(["--dir", _folder.Path, .. arguments]);
 
     private static TestConnection Connect(int port) => new(port, TimeSpan.FromMinutes(5));
 
@@ -121,7 +123,8 @@ public sealed class FileExchangeTests : IDisposable
 
     private static async Task RewriteAsync(TestConnection connection)
     {
-        Assert.StartsWith("Background append only file rewriting started", connection.Execute("BGREWRITEAOF").ToString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Background append only file rewriting started", connection.Execute("BGREWRITEAOF").ToString(), StringComparison.Ordinal);
         await Eventually.Is(
             () => connection.Execute("INFO persistence").AsString() is var info
                 && info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)

@@ -11,7 +11,8 @@ internal static class SampleFunctions
     {
         for (var number = first; number < first + count; number++)
         {
-            var reply = connection.Execute(["FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), Encoding.Latin1.GetBytes(GetCode(number))]);
+            var reply = connection.Execute(
+                ["FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), Encoding.Latin1.GetBytes(GetCode(number))]);
             Assert.Equal(GetName(number), reply.ToString());
         }
     }
@@ -25,7 +26,8 @@ internal static class SampleFunctions
     public static string Describe(TestConnection connection)
     {
         var libraries = connection.Execute("FUNCTION LIST WITHCODE").AsArray();
-        var functions = libraries.SelectMany(static library => library.AsArray()[5].AsArray()).Select(static function => function.AsArray()[1].AsString());
+        var functions = libraries.SelectMany(static library => library.AsArray()[5].AsArray())
+            .Select(static function => function.AsArray()[1].AsString());
         var results = functions.Select(name => $"{name} answers {Text(connection.Execute($"FCALL {name} 1 key argument"))}");
         return string.Join('\n', libraries.Select(Text).Concat(results).Order(StringComparer.Ordinal));
     }
@@ -51,7 +53,8 @@ internal static class SampleFunctions
     /// </summary>
     private static string Text(RespValue value) => value switch
     {
-        { IsAggregate: true } when value.AsArray().All(static element => element.IsAggregate) => $"[{string.Join(' ', value.AsArray().Select(Text).Order(StringComparer.Ordinal))}]",
+        { IsAggregate: true } when value.AsArray().All(static element => element.IsAggregate) =>
+            $"[{string.Join(' ', value.AsArray().Select(Text).Order(StringComparer.Ordinal))}]",
         { IsAggregate: true } => $"[{string.Join(' ', value.AsArray().Select(Text))}]",
         { Type: RespType.BulkString } => Encoding.Latin1.GetString(value.AsBytes()),
         _ => value.ToString()!,

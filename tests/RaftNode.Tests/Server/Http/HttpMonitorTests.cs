@@ -90,7 +90,9 @@ public sealed partial class HttpMonitorTests : IAsyncLifetime
 
         var text = await _http.GetStringAsync("metrics");
 
-        var counts = text.Split('\n').Where(line => line.StartsWith("raftnode_event_loop_duration_seconds_bucket", StringComparison.Ordinal)).Select(line => double.Parse(line.Split(' ')[1])).ToArray();
+        var counts = text.Split('\n').Where(line => line.StartsWith(
+            "raftnode_event_loop_duration_seconds_bucket",
+            StringComparison.Ordinal)).Select(line => double.Parse(line.Split(' ')[1])).ToArray();
         Assert.Equal(counts.Order(), counts);
     }
 

@@ -94,7 +94,9 @@ public sealed class CommandSpansTests : IDisposable
         using var server = new InProcessServer("trace-spans-per-second 0", "slowlog-log-slower-than -1");
         using var connection = server.Connect();
 
-        await Eventually.Is(() => Task.FromResult(Spans("SETEX", () => ExecuteInTrace(connection, ClientSpan, "SETEX a 100 1", "GETDEL a")).Count > 0), WaitTimeout);
+        await Eventually.Is(
+            () => Task.FromResult(Spans("SETEX", () => ExecuteInTrace(connection, ClientSpan, "SETEX a 100 1", "GETDEL a")).Count > 0),
+            WaitTimeout);
 
         var span = Spans("SETEX")[0];
         Assert.Equal(ClientSpan, span.ParentId);
@@ -110,7 +112,9 @@ public sealed class CommandSpansTests : IDisposable
         using var server = new InProcessServer("trace-spans-per-second 0", "slowlog-log-slower-than -1");
         using var connection = server.Connect();
 
-        await Eventually.Is(() => Task.FromResult(Spans("STRLEN", () => ExecuteInTrace(connection, ClientSpan, "STRLEN", "SETRANGE a 0 b")).Count > 0), WaitTimeout);
+        await Eventually.Is(
+            () => Task.FromResult(Spans("STRLEN", () => ExecuteInTrace(connection, ClientSpan, "STRLEN", "SETRANGE a 0 b")).Count > 0),
+            WaitTimeout);
 
         Assert.Equal("ERR", Spans("STRLEN")[0].GetTagItem("db.response.status_code"));
         Assert.Equal(ActivityStatusCode.Error, Spans("STRLEN")[0].Status);
@@ -123,7 +127,9 @@ public sealed class CommandSpansTests : IDisposable
         using var server = new InProcessServer("trace-spans-per-second 0", "slowlog-log-slower-than -1");
         using var connection = server.Connect();
 
-        await Eventually.Is(() => Task.FromResult(Spans("BLPOP", () => ExecuteInTrace(connection, ClientSpan, "BLPOP a 0.1", "LLEN a")).Count > 0), WaitTimeout);
+        await Eventually.Is(
+            () => Task.FromResult(Spans("BLPOP", () => ExecuteInTrace(connection, ClientSpan, "BLPOP a 0.1", "LLEN a")).Count > 0),
+            WaitTimeout);
 
         Assert.InRange(Spans("BLPOP")[0].Duration, TimeSpan.FromSeconds(0.09), WaitTimeout);
         Assert.Empty(Spans("LLEN"));
@@ -134,7 +140,8 @@ public sealed class CommandSpansTests : IDisposable
     {
         using var server = new InProcessServer("trace-spans-per-second 0", "slowlog-log-slower-than -1");
         using var connection = server.Connect();
-        await Eventually.Is(() => Task.FromResult(Spans("TTL", () => ExecuteInTrace(connection, ClientSpan, "TTL a")).Count > 0), WaitTimeout);
+        await Eventually.Is(
+            () => Task.FromResult(Spans("TTL", () => ExecuteInTrace(connection, ClientSpan, "TTL a")).Count > 0), WaitTimeout);
 
         Assert.Equal("OK", ExecuteInTrace(connection, $"{ClientSpan[..^1]}0", "PTTL a")[0].AsString());
         Assert.Equal("ERR invalid traceparent", ExecuteInTrace(connection, "00-1-2-3", "PTTL a")[0].AsString());
@@ -145,7 +152,8 @@ public sealed class CommandSpansTests : IDisposable
     private const string ClientSpan = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
     private static IReadOnlyList<RespValue> ExecuteInTrace(TestConnection connection, string trace, params string[] requests) =>
-        connection.ExecuteAll([.. requests.Prepend($"RAFT.TRACE {trace}").Select(request => request.Split(' ').Select(Encoding.ASCII.GetBytes).ToArray())]);
+        connection.ExecuteAll(
+            [.. requests.Prepend($"RAFT.TRACE {trace}").Select(request => request.Split(' ').Select(Encoding.ASCII.GetBytes).ToArray())]);
 
     private List<Activity> Spans(string name, Action? before = null)
     {

@@ -35,6 +35,8 @@ public sealed class ServerMeterTests
         Assert.Contains(("raftnode.commands", 2, "raftnode.command=set"), measured);
         Assert.Contains(("raftnode.clients.connected", 1, ""), measured);
         Assert.Contains(("raftnode.command.duration.count", 2, "raftnode.command=set"), measured);
-        Assert.Contains(measured, value => value is { Name: "raftnode.command.duration.quantile", Tags: "raftnode.command=set,quantile=0.99", Value: > 0 });
+        Assert.Contains(
+            measured,
+            value => value is { Name: "raftnode.command.duration.quantile", Tags: "raftnode.command=set,quantile=0.99", Value: > 0 });
     }
 }

@@ -17,7 +17,9 @@ public sealed class TracedGroup : IAsyncLifetime
         ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName,
 
         // The listener also sees clients from other tests. Their spans have no recorded parent, so they aren't sampled.
-        Sample = (ref options) => options.Parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded) ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
+        Sample = (ref options) => options.Parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
+            ? ActivitySamplingResult.AllDataAndRecorded
+            : ActivitySamplingResult.None,
     };
 
     private RaftGroupServers _servers = null!;
@@ -66,7 +68,8 @@ public sealed class TracedGroup : IAsyncLifetime
         }
 
         ReceivedSpan[] spans = [];
-        await Eventually.Is(() => (spans = [.. _receiver.Spans.Where(span => span.TraceId == trace.TraceId.ToHexString())]).Length >= count);
+        await Eventually.Is(() =>
+            (spans = [.. _receiver.Spans.Where(span => span.TraceId == trace.TraceId.ToHexString())]).Length >= count);
         return spans;
     }
 
@@ -86,5 +89,6 @@ public sealed class TracedGroup : IAsyncLifetime
     }
 
     /// <summary>Returns the OpenTelemetry service name of the server at the specified endpoint.</summary>
-    public string GetServiceName(RedisEndpoint? endpoint) => $"raft-{_servers.Servers.TakeWhile(server => server.Endpoint != endpoint).Count() + 1}";
+    public string GetServiceName(RedisEndpoint? endpoint) =>
+        $"raft-{_servers.Servers.TakeWhile(server => server.Endpoint != endpoint).Count() + 1}";
 }

@@ -19,7 +19,8 @@ public sealed class AcceptorTests
     /// <summary>An address that can't be bound because it is reserved for documentation (RFC 5737).</summary>
     private static readonly BindAddress UnavailableAddress = new(IPAddress.Parse("192.0.2.1"), "192.0.2.1");
 
-    private static Authentication NoAuthentication => new(new UserTable(), new DenialLog(new(), new StoreState(new RecordedEvents())), new());
+    private static Authentication NoAuthentication =>
+        new(new UserTable(), new DenialLog(new(), new StoreState(new RecordedEvents())), new());
 
     [Fact]
     public void The_acceptor_can_rebind_after_both_a_rebind_and_its_rollback_failed()

@@ -36,7 +36,8 @@ public sealed class StreamedReplyTests
 
         Assert.DoesNotContain("ERR", writer.Execute(change), StringComparison.Ordinal);
 
-        Assert.True(Read(reader, $"${LongBytes}\r\n".Length + LongBytes + "\r\n".Length).AsSpan($"${LongBytes}\r\n".Length, LongBytes).SequenceEqual(Value));
+        Assert.True(Read(reader, $"${LongBytes}\r\n".Length + LongBytes + "\r\n".Length).AsSpan($"${LongBytes}\r\n".Length, LongBytes)
+            .SequenceEqual(Value));
         Assert.Equal("+PONG\r\n", Encoding.ASCII.GetString(Read(reader, "+PONG\r\n".Length)));
         if (expected is not null)
         {
@@ -99,7 +100,9 @@ public sealed class StreamedReplyTests
 
     /// <summary>Returns the server's memory usage, in bytes, after MEMORY PURGE has collected the garbage left by requests.</summary>
     private static long UsedBytes(ByteConnection connection) =>
-        long.Parse(connection.Execute("MEMORY PURGE", "INFO memory").Split("used_memory:")[1].Split('\r')[0], System.Globalization.CultureInfo.InvariantCulture);
+        long.Parse(
+            connection.Execute("MEMORY PURGE", "INFO memory").Split("used_memory:")[1].Split('\r')[0],
+            System.Globalization.CultureInfo.InvariantCulture);
 
     private static TcpClient Connect(int port) => new("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = 60_000 };
 
@@ -112,7 +115,8 @@ public sealed class StreamedReplyTests
     }
 
     /// <summary>Waits until the first byte of the reply has arrived.</summary>
-    private static void WaitForFirstByte(TcpClient client) => Assert.True(client.Client.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead));
+    private static void WaitForFirstByte(TcpClient client) =>
+        Assert.True(client.Client.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead));
 
     private static void ReadUntil(TcpClient client, string end)
     {

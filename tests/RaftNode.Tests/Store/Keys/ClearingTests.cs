@@ -99,7 +99,8 @@ public sealed class ClearingTests : IStoreObserver
     private long[] GetObjectNumbers(int count) =>
         [.. Enumerable.Range(0, count).Select(number => _database.Find(BitConverter.GetBytes(number)).ObjectNumber)];
 
-    private static byte[] Text(int number) => System.Text.Encoding.ASCII.GetBytes(number.ToString(System.Globalization.CultureInfo.InvariantCulture));
+    private static byte[] Text(int number) =>
+        System.Text.Encoding.ASCII.GetBytes(number.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
     private void FreeDiscarded()
     {

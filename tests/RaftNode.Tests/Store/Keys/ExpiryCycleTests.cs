@@ -101,7 +101,8 @@ public sealed class ExpiryCycleTests
     {
         for (var i = 0; i < count; i++)
         {
-            var key = Encoding.ASCII.GetBytes(expiresAt.ToString(CultureInfo.InvariantCulture) + ":" + i.ToString(CultureInfo.InvariantCulture));
+            var key = Encoding.ASCII.GetBytes(
+                expiresAt.ToString(CultureInfo.InvariantCulture) + ":" + i.ToString(CultureInfo.InvariantCulture));
             var entry = database.SetString(database.Locate(key), key, "v"u8);
             database.SetExpiry(entry, expiresAt);
         }

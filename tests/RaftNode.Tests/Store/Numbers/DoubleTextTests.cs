@@ -49,7 +49,9 @@ public sealed class DoubleTextTests
         var random = new Random(3);
         for (var i = 0; i < 100_000; i++)
         {
-            var number = i % 2 == 0 ? BitConverter.Int64BitsToDouble(random.NextInt64(long.MinValue, long.MaxValue)) : random.Next() / 1000.0;
+            var number = i % 2 == 0
+                ? BitConverter.Int64BitsToDouble(random.NextInt64(long.MinValue, long.MaxValue))
+                : random.Next() / 1000.0;
             if (!double.IsNaN(number))
             {
                 Assert.Equal(number, DoubleText.Parse(Bytes(Format(number))));

@@ -41,7 +41,8 @@ public sealed class ExtendedFloatTests
     [InlineData("-1e999999999999")]
     [InlineData("1e-4951")]
     [InlineData("0x1p-16446")]
-    public void TryParse_rejects_invalid_and_out_of_range_numbers(string text) => Assert.False(ExtendedFloat.TryParse(Encoding.ASCII.GetBytes(text), out _));
+    public void TryParse_rejects_invalid_and_out_of_range_numbers(string text) =>
+        Assert.False(ExtendedFloat.TryParse(Encoding.ASCII.GetBytes(text), out _));
 
     [Theory]
     [InlineData("inf")]

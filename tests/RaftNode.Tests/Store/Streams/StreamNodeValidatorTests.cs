@@ -13,7 +13,8 @@ public sealed class StreamNodeValidatorTests
     {
         // The master entry says: one entry, none deleted, one field named "a". Then come the flags, a zero ID delta,
         // the value "x" and an element count of 4.
-        byte[] elements = [.. Convert.FromHexString("0101" + "0001" + "0101" + "816102" + "0001" + flags + "0001" + "0001" + "817802" + "0401" + "FF")];
+        byte[] elements =
+            [.. Convert.FromHexString("0101" + "0001" + "0101" + "816102" + "0001" + flags + "0001" + "0001" + "817802" + "0401" + "FF")];
         byte[] bytes = [(byte)(Listpack.HeaderBytes + elements.Length), 0, 0, 0, 10, 0, .. elements];
         Assert.True(Listpack.IsValid(bytes));
         var listpack = Listpack.From(bytes);

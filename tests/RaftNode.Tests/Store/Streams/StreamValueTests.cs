@@ -80,7 +80,9 @@ public sealed class StreamValueTests
         {
             case < 15:
                 var milliseconds = stream.LastId.Milliseconds + (ulong)random.Next(1, 3);
-                string[] fields = random.Next(5) == 0 ? ["x", $"{random.Next(1000)}"] : ["a", $"{random.Next(100_000)}", "b", new string('b', random.Next(20))];
+                string[] fields = random.Next(5) == 0
+                    ? ["x", $"{random.Next(1000)}"]
+                    : ["a", $"{random.Next(100_000)}", "b", new string('b', random.Next(20))];
                 Add(stream, milliseconds, fields);
                 model.Add(stream.LastId, string.Join(' ', fields.Chunk(2).Select(pair => $"{pair[0]}={pair[1]}")));
                 break;
@@ -128,7 +130,8 @@ public sealed class StreamValueTests
             for (var i = 0; i < cursor.FieldCount; i++)
             {
                 cursor.ReadField(out var field, out var value);
-                text.Append(' ').Append(Encoding.ASCII.GetString(field.Text(scratch))).Append('=').Append(Encoding.ASCII.GetString(value.Text(scratch)));
+                text.Append(' ').Append(Encoding.ASCII.GetString(field.Text(scratch))).Append('=')
+                    .Append(Encoding.ASCII.GetString(value.Text(scratch)));
             }
 
             read.Add(text.ToString());

@@ -67,7 +67,8 @@ public sealed class PackedLimitTests : IDisposable
     {
         _runner.Settings.MaxPackedBytes = 10_000;
         _runner.Settings.ZsetMaxListpackValue = int.MaxValue;
-        _runner.Run(request.Replace("{0}", "k", StringComparison.Ordinal).Replace("{1}", new string('x', 600), StringComparison.Ordinal).Replace("{2}", new string('y', 600), StringComparison.Ordinal));
+        _runner.Run(request.Replace("{0}", "k", StringComparison.Ordinal).Replace("{1}", new string('x', 600), StringComparison.Ordinal)
+            .Replace("{2}", new string('y', 600), StringComparison.Ordinal));
         Assert.Equal("listpack", _runner.Run("OBJECT ENCODING k").AsString());
         var payload = _runner.Run("DUMP k").AsBytes();
         _runner.Settings.MaxPackedBytes = 1_000;

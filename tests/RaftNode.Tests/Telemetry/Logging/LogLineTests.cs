@@ -15,7 +15,8 @@ public sealed class LogLineTests
             LogVerbosity.Notice,
             new EventId(158, "Loaded"),
             "10 keys were loaded",
-            [new("Keys", 10L), new("Seconds", 0.25), new("IsWhole", true), new("FileName", "dump.rdb"), new("{OriginalFormat}", "{Keys} keys")],
+            [new("Keys", 10L), new(
+                "Seconds", 0.25), new("IsWhole", true), new("FileName", "dump.rdb"), new("{OriginalFormat}", "{Keys} keys")],
             exception: null));
 
         Assert.Equal(
@@ -28,7 +29,8 @@ public sealed class LogLineTests
     {
         var name = "a\n\"b\"\u0000" + new string('x', 5000);
 
-        var text = Encoding.UTF8.GetString(LogLine.Format(default, LogVerbosity.Warning, default, name, [new("Client", name)], exception: null));
+        var text = Encoding.UTF8.GetString(
+            LogLine.Format(default, LogVerbosity.Warning, default, name, [new("Client", name)], exception: null));
 
         Assert.Equal(text.Length - 1, text.IndexOf('\n'));
         var line = JsonNode.Parse(text)!;

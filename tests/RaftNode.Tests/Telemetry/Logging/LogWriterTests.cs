@@ -66,7 +66,8 @@ public sealed class LogWriterTests
     }
 
     private static long SumReportedLost(string text) =>
-        text.Split('\n').Where(line => line.StartsWith("lost ", StringComparison.Ordinal)).Sum(line => long.Parse(line["lost ".Length..], CultureInfo.InvariantCulture));
+        text.Split('\n').Where(line => line.StartsWith("lost ", StringComparison.Ordinal))
+            .Sum(line => long.Parse(line["lost ".Length..], CultureInfo.InvariantCulture));
 
     /// <summary>A log target that blocks all writes until it is released.</summary>
     private sealed class BlockingTarget : ILogTarget

@@ -46,7 +46,8 @@ public sealed class ServerLogTests
     [Fact]
     public async Task A_log_that_cannot_be_written_keeps_the_server_from_starting()
     {
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeProcess.StartAsync("--logfile", "absent/server.log"));
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            RaftNodeProcess.StartAsync("--logfile", "absent/server.log"));
 
         Assert.Contains("logfile", failure.Message, StringComparison.Ordinal);
     }

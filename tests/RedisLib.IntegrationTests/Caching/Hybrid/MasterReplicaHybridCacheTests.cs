@@ -155,7 +155,8 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     [InlineData("value2", "", "1", 2)]
     [InlineData("value1", "damaged", "1", 2)]
     [InlineData("value1", "", "no number", 2)]
-    public async Task An_entry_in_the_current_format_is_read_and_an_unreadable_entry_is_replaced(string kind, string tags, string data, int expected)
+    public async Task An_entry_in_the_current_format_is_read_and_an_unreadable_entry_is_replaced(
+        string kind, string tags, string data, int expected)
     {
         await Instances.ExecuteAsync("HSET", "shop:hybrid-tag:stored", "version", "v");
         await Instances.ExecuteAsync("HSET", StoredKey, "id", "i", "kind", kind, "tags", tags, "data", data, "sliding", 0);

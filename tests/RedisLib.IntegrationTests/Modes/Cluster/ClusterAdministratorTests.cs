@@ -18,7 +18,9 @@ public sealed class ClusterAdministratorTests
         Assert.Equal(TopologyHealth.Healthy, description.Health);
         Assert.Equal(servers.DataNodes.Take(3).Select(node => node.Endpoint), description.Masters);
         Assert.Equal(3, description.Replicas.Count);
-        Assert.Equal(HashSlot.Count, description.Nodes.Where(node => node.Role == NodeRole.Master).Sum(node => node.Slots.Sum(slots => slots.Count)));
+        Assert.Equal(
+            HashSlot.Count,
+            description.Nodes.Where(node => node.Role == NodeRole.Master).Sum(node => node.Slots.Sum(slots => slots.Count)));
     }
 
     [Fact]

@@ -35,7 +35,8 @@ public sealed class ClusterConnectionTests
         {
             var key = $"key:{i}";
             var text = $"{i}";
-            await Eventually.Is(async () => await topology.Connection.ReadAsync(key) is var read && read.Text == text && read.ServedBy != read.Master);
+            await Eventually.Is(async () =>
+                await topology.Connection.ReadAsync(key) is var read && read.Text == text && read.ServedBy != read.Master);
             readers.Add((await topology.Connection.ReadAsync(key)).ServedBy);
         }
 
@@ -88,7 +89,8 @@ public sealed class ClusterConnectionTests
         var bystander = nodes.First(node => node.Role == NodeRole.Master && node.Endpoint != old).Endpoint;
 
         // CLUSTER FORGET bans the replica for one minute, so the old master doesn't learn that the replica was promoted.
-        await topology.RunAsync(old, RedisCommand.Create("CLUSTER", "FORGET", (await topology.RunAsync(replica, RedisCommand.Create("CLUSTER", "MYID"))).AsString()));
+        await topology.RunAsync(old, RedisCommand.Create(
+            "CLUSTER", "FORGET", (await topology.RunAsync(replica, RedisCommand.Create("CLUSTER", "MYID"))).AsString()));
         topology.Server(old).Pause();
         var now = await topology.WriteToAnotherMasterAsync(old);
         topology.Server(old).Resume();
@@ -124,7 +126,8 @@ public sealed class ClusterConnectionTests
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         var master = (await topology.WriteAsync("key", "value")).ServedBy;
-        var replica = (await topology.Connection.DescribeAsync()).Nodes.Single(node => node.MasterEndpoint == master && node.Role == NodeRole.Replica).Endpoint;
+        var replica = (await topology.Connection.DescribeAsync()).Nodes.Single(node =>
+            node.MasterEndpoint == master && node.Role == NodeRole.Replica).Endpoint;
 
         await topology.Server(replica).KillAsync();
         var read = await topology.Connection.ReadAsync("key");
@@ -139,7 +142,8 @@ public sealed class ClusterConnectionTests
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithShortTimeout);
         var master = (await topology.WriteAsync("key", "value")).ServedBy;
         await Eventually.Is(async () => await topology.Connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != master);
-        var replica = (await topology.Connection.DescribeAsync()).Nodes.Single(node => node.MasterEndpoint == master && node.Role == NodeRole.Replica).Endpoint;
+        var replica = (await topology.Connection.DescribeAsync()).Nodes.Single(node =>
+            node.MasterEndpoint == master && node.Role == NodeRole.Replica).Endpoint;
 
         // Pause the master so that the restarted replica can't resynchronize. The cluster doesn't detect the pause until the node timeout
         // elapses.
@@ -240,7 +244,8 @@ public sealed class ClusterConnectionTests
     public async Task A_connection_made_while_a_seed_is_dead_finds_the_cluster_through_the_others()
     {
         await using var topology = await FormedTopology.CreateAsync(
-            await ClusterServers.StartAsync(), options => options with { Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next()), options.Endpoints[4]] });
+            await ClusterServers.StartAsync(),
+            options => options with { Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next()), options.Endpoints[4]] });
 
         Assert.Equal(3, (await topology.Cluster.FillAsync(100)).Masters.Count);
         Assert.Equal("ok", (await topology.Cluster.ClusterInfoAsync())["cluster_state"]);
@@ -298,7 +303,8 @@ public sealed class ClusterConnectionTests
         return count;
     }
 
-    private static Task<long> CountSlotMapRequestsAsync(RedisProcess server) => ReadCountAsync(server, "commandstats", "cmdstat_cluster|slots:calls=");
+    private static Task<long> CountSlotMapRequestsAsync(RedisProcess server) =>
+        ReadCountAsync(server, "commandstats", "cmdstat_cluster|slots:calls=");
 
     /// <summary>Returns the number of MOVED or ASK replies that the servers have sent since their statistics were reset.</summary>
     private static async Task<long> CountRedirectionsAsync(FormedTopology topology, string code)

@@ -12,7 +12,8 @@ public sealed class WholeClusterTests
     private const int Keys = 50;
 
     /// <summary>Commands that have routing tips only in Redis versions newer than the test server.</summary>
-    private static readonly string[] CommandsWithNewerTips = ["acl|setuser", "acl|deluser", "acl|load", "acl|save", "config|resetstat", "config|rewrite", "latency|reset"];
+    private static readonly string[] CommandsWithNewerTips =
+        ["acl|setuser", "acl|deluser", "acl|load", "acl|save", "config|resetstat", "config|rewrite", "latency|reset"];
 
     [Fact]
     public async Task Command_routing_matches_the_servers_command_tips()
@@ -88,8 +89,10 @@ public sealed class WholeClusterTests
 
         foreach (var server in topology.Servers.DataNodes)
         {
-            Assert.Equal("77", (await topology.RunAsync(server.Endpoint, RedisCommand.Create("CONFIG", "GET", "slowlog-max-len"))).AsMap()["slowlog-max-len"].AsString());
-            Assert.Equal(1, (await topology.RunAsync(server.Endpoint, RedisCommand.Create("SCRIPT", "EXISTS", script))).AsArray()[0].AsInt64());
+            Assert.Equal("77", (await topology.RunAsync(server.Endpoint, RedisCommand.Create("CONFIG", "GET", "slowlog-max-len"))).AsMap()[
+                "slowlog-max-len"].AsString());
+            Assert.Equal(
+                1, (await topology.RunAsync(server.Endpoint, RedisCommand.Create("SCRIPT", "EXISTS", script))).AsArray()[0].AsInt64());
         }
 
         await topology.RunAsync(topology.Connection.MasterEndpoint!.Value, RedisCommand.Create("SCRIPT", "FLUSH"));
@@ -100,9 +103,11 @@ public sealed class WholeClusterTests
     [Fact]
     public async Task SCAN_is_rejected_because_a_cursor_is_specific_to_one_node()
     {
-        await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.Cluster, Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next())] });
+        await using var connection = RedisConnection.Create(
+            new RedisOptions { Mode = RedisMode.Cluster, Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next())] });
 
-        var exception = await Assert.ThrowsAsync<ArgumentException>(async () => await connection.ExecuteAsync(RedisCommand.Create("SCAN", "0")));
+        var exception = await Assert.ThrowsAsync<ArgumentException>(async () =>
+            await connection.ExecuteAsync(RedisCommand.Create("SCAN", "0")));
 
         Assert.StartsWith("SCAN is not supported on a cluster connection because its reply", exception.Message, StringComparison.Ordinal);
     }
@@ -112,7 +117,8 @@ public sealed class WholeClusterTests
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithShortTimeout);
         var master = topology.Servers.DataNodes[2].Endpoint;
-        var shard = (await topology.Connection.DescribeAsync()).Nodes.Where(node => node.Endpoint == master || node.MasterEndpoint == master).ToList();
+        var shard = (await topology.Connection.DescribeAsync()).Nodes.Where(node =>
+            node.Endpoint == master || node.MasterEndpoint == master).ToList();
         await Task.WhenAll(shard.Select(node => topology.Server(node.Endpoint).KillAsync()));
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(() => ExecuteAsync(topology, "FLUSHALL"));
@@ -129,7 +135,8 @@ public sealed class WholeClusterTests
         // Retry, because if the shard that rejects the command is tried first, no other shard runs it and the server error is returned
         // unchanged.
         await Eventually.Is(async () =>
-            await Assert.ThrowsAnyAsync<RedisException>(() => ExecuteAsync(topology, "FLUSHALL")) is RedisUnavailableException { MayHaveBeenApplied: true });
+            await Assert.ThrowsAnyAsync<RedisException>(() =>
+                ExecuteAsync(topology, "FLUSHALL")) is RedisUnavailableException { MayHaveBeenApplied: true });
     }
 
     private static Task<RespValue> ExecuteAsync(FormedTopology topology, string name, params string[] arguments) =>
@@ -139,7 +146,9 @@ public sealed class WholeClusterTests
 
     /// <summary>Creates a command from a <c>COMMAND</c> reply entry. Subcommand names have the form <c>config|set</c>.</summary>
     private static RedisCommand ToCommand(RespValue command) =>
-        command.AsArray()[0].AsString().Split('|') is [var container, var name] ? RedisCommand.Create(container, name) : RedisCommand.Create(command.AsArray()[0].AsString());
+        command.AsArray()[0].AsString().Split('|') is [var container, var name]
+            ? RedisCommand.Create(container, name)
+            : RedisCommand.Create(command.AsArray()[0].AsString());
 
     private static CommandPolicy? GetExpectedPolicy(RedisCommand command, List<string> tips)
     {
@@ -150,7 +159,8 @@ public sealed class WholeClusterTests
         }
 
         var response = tips.Find(tip => tip.StartsWith("response_policy:", StringComparison.Ordinal))?.Split(':')[1];
-        return tips.Find(tip => tip.StartsWith("request_policy:", StringComparison.Ordinal))?.Split(':')[1] is not (("all_shards" or "all_nodes" or "special") and var request)
+        return tips.Find(tip => tip.StartsWith("request_policy:", StringComparison.Ordinal))?.Split(':')[1] is not (("all_shards"
+            or "all_nodes" or "special") and var request)
             ? null
             : new CommandPolicy(request == "all_nodes", response switch
             {

@@ -32,7 +32,8 @@ public sealed class MasterReplicaAdministratorTests
         await using var other = new NodeConnection(new() { Endpoint = servers.DataNodes[2].Endpoint });
         await other.WaitUntilConnectedAsync();
         await other.ExecuteAsync(RedisCommand.Create("DEBUG", "POPULATE", Keys / 2));
-        await using var loading = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint, CommandTimeout = Eventually.DefaultDeadline });
+        await using var loading = new NodeConnection(
+            new() { Endpoint = servers.DataNodes[1].Endpoint, CommandTimeout = Eventually.DefaultDeadline });
         await using var probe = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint });
         await loading.WaitUntilConnectedAsync();
         await loading.ExecuteAsync(RedisCommand.Create("DEBUG", "POPULATE", Keys));
@@ -182,7 +183,8 @@ public sealed class MasterReplicaAdministratorTests
         await third.ExecuteAsync(RedisCommand.Create("REPLICAOF", promoted.Endpoint.Host, promoted.Endpoint.Port));
         await using var old = await ConnectAsync(servers.DataNodes[0]);
         await old.ExecuteAsync(RedisCommand.Create("SET", "key", "dear"));
-        await Eventually.Is(async () => (await administrator.DescribeAsync(CancellationToken.None)).Masters.SequenceEqual([promoted.Endpoint]));
+        await Eventually.Is(async () =>
+            (await administrator.DescribeAsync(CancellationToken.None)).Masters.SequenceEqual([promoted.Endpoint]));
         await servers.DataNodes[0].KillAsync();
         await servers.DataNodes[0].RestartAsync();
 
@@ -226,11 +228,15 @@ public sealed class MasterReplicaAdministratorTests
         await using var third = await ConnectAsync(servers.DataNodes[2]);
         await second.ExecuteAsync(RedisCommand.Create("SET", "key", "value"));
         await third.ExecuteAsync(RedisCommand.Create("MSET", "a", "value", "b", "value"));
-        await using var administrator = TopologyAdministrator.Create(servers.Specification with { LastInSync = nodes, LastCurrent = [nodes[0]] });
+        await using var administrator = TopologyAdministrator.Create(
+            servers.Specification with { LastInSync = nodes, LastCurrent = [nodes[0]] });
 
         var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
 
-        Assert.StartsWith($"Only {nodes[1]} (keys: 1) and {nodes[2]} (keys: 2) hold data, but that data was behind", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"Only {nodes[1]} (keys: 1) and {nodes[2]} (keys: 2) hold data, but that data was behind",
+            error.Message,
+            StringComparison.Ordinal);
         Assert.Contains("run REPLICAOF with the address of the node to keep on all others", error.Message, StringComparison.Ordinal);
     }
 
@@ -249,9 +255,11 @@ public sealed class MasterReplicaAdministratorTests
         await emptied.SendBatchAsync([RedisCommand.Create("SET", "key", new string('x', 1000)), RedisCommand.Create("DEL", "key"), RedisCommand.Create("WAIT", 1, 10000)]);
         await servers.DataNodes[0].KillAsync();
         await servers.DataNodes[3].KillAsync();
-        await using var administrator = TopologyAdministrator.Create(servers.Specification with { DataNodes = [.. servers.Specification.DataNodes.Take(3)] });
+        await using var administrator = TopologyAdministrator.Create(
+            servers.Specification with { DataNodes = [.. servers.Specification.DataNodes.Take(3)] });
 
-        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(copyOfEmptied.Endpoint, CancellationToken.None));
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() =>
+            administrator.FailOverAsync(copyOfEmptied.Endpoint, CancellationToken.None));
 
         Assert.Contains($"{copyOfFull.Endpoint} holds data", error.Message, StringComparison.Ordinal);
         Assert.Equal("slave", (await copyOfEmptied.ExecuteAsync(RedisCommand.Create("ROLE"))).AsArray()[0].AsString());
@@ -263,7 +271,8 @@ public sealed class MasterReplicaAdministratorTests
     public async Task A_master_with_data_of_its_own_is_not_wiped_by_joining_a_formed_topology(int database)
     {
         await using var servers = await MasterReplicaServers.StartAsync();
-        await using (var two = TopologyAdministrator.Create(servers.Specification with { DataNodes = [.. servers.Specification.DataNodes.Take(2)] }))
+        await using (var two = TopologyAdministrator.Create(
+            servers.Specification with { DataNodes = [.. servers.Specification.DataNodes.Take(2)] }))
         {
             await two.FormAsync(CancellationToken.None);
         }
@@ -276,7 +285,10 @@ public sealed class MasterReplicaAdministratorTests
         var exception = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
 
         Assert.Contains(outsider.Endpoint.ToString(), exception.Message, StringComparison.Ordinal);
-        Assert.Contains($"run REPLICAOF {servers.DataNodes[0].Endpoint.Host} {servers.DataNodes[0].Endpoint.Port} on {outsider.Endpoint}", exception.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"run REPLICAOF {servers.DataNodes[0].Endpoint.Host} {servers.DataNodes[0].Endpoint.Port} on {outsider.Endpoint}",
+            exception.Message,
+            StringComparison.Ordinal);
         Assert.Equal("dear", (await outsider.ExecuteAsync(RedisCommand.Create("GET", "key"))).AsString());
     }
 

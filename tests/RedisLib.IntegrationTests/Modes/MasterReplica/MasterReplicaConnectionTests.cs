@@ -15,7 +15,8 @@ public sealed class MasterReplicaConnectionTests
         var write = await topology.WriteAsync("key", "value");
         foreach (var replica in topology.Servers.DataNodes.Skip(1))
         {
-            await Eventually.Is(async () => await topology.Connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy == replica.Endpoint);
+            await Eventually.Is(async () =>
+                await topology.Connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy == replica.Endpoint);
         }
 
         var readers = new HashSet<RedisEndpoint>();
@@ -32,7 +33,8 @@ public sealed class MasterReplicaConnectionTests
     public async Task A_value_of_64_MB_is_written_and_read_back_from_a_replica()
     {
         await using var topology = await FormedTopology.CreateAsync(
-            await MasterReplicaServers.StartAsync(replicas: 1), options => options with { CommandTimeout = TimeSpan.FromSeconds(10), OperationTimeout = TimeSpan.FromSeconds(30) });
+            await MasterReplicaServers.StartAsync(replicas: 1),
+            options => options with { CommandTimeout = TimeSpan.FromSeconds(10), OperationTimeout = TimeSpan.FromSeconds(30) });
         var value = new byte[64 * 1024 * 1024];
         new Random(1).NextBytes(value);
 
@@ -40,7 +42,8 @@ public sealed class MasterReplicaConnectionTests
         ReadResult read = default;
 
         // The master serves the read while the replica is busy receiving the value, so retry until the replica serves it.
-        await Eventually.Is(async () => (read = await topology.Connection.ReadAsync("big")).Value is not null && read.ServedBy == topology.Servers.DataNodes[1].Endpoint);
+        await Eventually.Is(async () => (read = await topology.Connection.ReadAsync("big")).Value is not null
+            && read.ServedBy == topology.Servers.DataNodes[1].Endpoint);
 
         Assert.True(value.AsSpan().SequenceEqual(read.Value));
     }
@@ -96,13 +99,15 @@ public sealed class MasterReplicaConnectionTests
     public async Task Writes_do_not_go_to_a_restarted_old_master_while_the_new_master_is_slow()
     {
         await using var topology = await FormedTopology.CreateAsync(
-            await MasterReplicaServers.StartAsync(), options => options with { CommandTimeout = TimeSpan.FromSeconds(10), OperationTimeout = TimeSpan.FromSeconds(10) });
+            await MasterReplicaServers.StartAsync(),
+            options => options with { CommandTimeout = TimeSpan.FromSeconds(10), OperationTimeout = TimeSpan.FromSeconds(10) });
         var old = topology.Connection.MasterEndpoint!.Value;
         await topology.Server(old).KillAsync();
         var now = (await topology.Administrator.FailOverAsync(null, CancellationToken.None)).NewMaster;
         await topology.WriteToAnotherMasterAsync(old);
         await topology.Server(old).RestartAsync();
-        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem => problem.StartsWith($"{old}: reports the master role", StringComparison.Ordinal)));
+        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem =>
+            problem.StartsWith($"{old}: reports the master role", StringComparison.Ordinal)));
 
         await using var master = new NodeConnection(new() { Endpoint = now });
         await master.WaitUntilConnectedAsync();
@@ -126,7 +131,8 @@ public sealed class MasterReplicaConnectionTests
         await topology.WriteToAnotherMasterAsync(old.Endpoint);
 
         old.Resume();
-        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem => problem.StartsWith($"{old.Endpoint}: reports the master role", StringComparison.Ordinal)));
+        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem =>
+            problem.StartsWith($"{old.Endpoint}: reports the master role", StringComparison.Ordinal)));
         for (var i = 0; i < 100; i++)
         {
             Assert.Equal(now.Endpoint, (await topology.WriteAsync($"new:{i}", "value")).ServedBy);

@@ -11,7 +11,8 @@ public sealed class SharedAddressTests
     {
         await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(replicas: 1));
         await using var address = new Forwarder(topology.Servers.DataNodes[0].Endpoint);
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers) with { Endpoints = [address.Endpoint] });
+        await using var connection = RedisConnection.Create(
+            FormedTopology.OptionsFor(topology.Servers) with { Endpoints = [address.Endpoint] });
         await connection.WriteAsync("before", "value"u8.ToArray());
         Assert.Equal(TopologyHealth.Healthy, (await connection.DescribeAsync()).Health);
 

@@ -85,7 +85,8 @@ public sealed class RaftAdministratorTests
         Assert.Equal("4", await RaftGroupServers.InfoAsync(servers.Servers[0], "raft_num_voting_nodes"));
 
         // Poll, because the description has details only for nodes that reply in time, and a busy node may be late.
-        await Eventually.Is(async () => (await administrator.DescribeAsync(CancellationToken.None)).Nodes.Count(node => node.Raft is { IsVoting: true }) == 4);
+        await Eventually.Is(async () =>
+            (await administrator.DescribeAsync(CancellationToken.None)).Nodes.Count(node => node.Raft is { IsVoting: true }) == 4);
     }
 
     [Fact]
@@ -152,7 +153,8 @@ public sealed class RaftAdministratorTests
         Assert.Equal(TopologyHealth.Healthy, description.Health);
         Assert.Equal(third, any.OldMaster);
         Assert.NotEqual(third, any.NewMaster);
-        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(any.NewMaster, CancellationToken.None));
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() =>
+            administrator.FailOverAsync(any.NewMaster, CancellationToken.None));
         Assert.Contains("is already the leader", error.Message, StringComparison.Ordinal);
     }
 
@@ -163,7 +165,8 @@ public sealed class RaftAdministratorTests
         await using var two = await InProcess.FormGroupAsync(1);
         await using var plain = await InProcess.StartAsync();
 
-        Assert.Contains("different Raft groups", await GetFormErrorAsync(one.Servers[0].Endpoint, two.Servers[0].Endpoint), StringComparison.Ordinal);
+        Assert.Contains(
+            "different Raft groups", await GetFormErrorAsync(one.Servers[0].Endpoint, two.Servers[0].Endpoint), StringComparison.Ordinal);
         Assert.Contains("raft.enabled", await GetFormErrorAsync(one.Servers[0].Endpoint, plain.Endpoint), StringComparison.Ordinal);
     }
 
@@ -186,7 +189,9 @@ public sealed class RaftAdministratorTests
 
     /// <summary>Creates an administrator with a short timeout, so that tests don't wait a full minute for a server that is down.</summary>
     private static RaftAdministrator CreateWithShortTimeout(RaftGroupServers servers) =>
-        new(servers.Specification, new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance)) { Timeout = TimeSpan.FromSeconds(10) };
+        new(
+            servers.Specification,
+            new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance)) { Timeout = TimeSpan.FromSeconds(10) };
 
     private static void Delete(string path)
     {

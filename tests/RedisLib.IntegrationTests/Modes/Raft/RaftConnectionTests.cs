@@ -98,7 +98,8 @@ public sealed class RaftConnectionTests
         var followers = group.Servers.Servers.Where(server => server != leader).ToArray();
         await followers[0].KillAsync();
         await using var blind = RedisConnection.Create(
-            RaftGroup.OptionsFor(group.Servers) with { ReadFrom = ReadPreference.Replica, Endpoints = [leader.Endpoint, followers[0].Endpoint] });
+            RaftGroup.OptionsFor(
+                group.Servers) with { ReadFrom = ReadPreference.Replica, Endpoints = [leader.Endpoint, followers[0].Endpoint] });
 
         // One follower is dead. The other follower and the leader still form a majority, so reads must succeed.
         await Eventually.Is(() => group.Connection.MasterEndpoint == leader.Endpoint);

@@ -68,7 +68,8 @@ public sealed class RaftFailoverTests
     [Fact]
     public async Task A_pending_write_to_a_paused_leader_is_completed_by_the_new_leader()
     {
-        await using var group = await RaftGroup.CreateAsync(options => options with { OperationTimeout = TimeSpan.FromHours(1), CommandTimeout = TimeSpan.FromHours(1) });
+        await using var group = await RaftGroup.CreateAsync(options =>
+            options with { OperationTimeout = TimeSpan.FromHours(1), CommandTimeout = TimeSpan.FromHours(1) });
         await group.WriteAsync("key", "before");
         var old = group.Connection.MasterEndpoint;
 
@@ -100,7 +101,8 @@ public sealed class RaftFailoverTests
         }
     }
 
-    private static async Task<string> DigestAsync(RaftNodeProcess server) => (await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString();
+    private static async Task<string> DigestAsync(RaftNodeProcess server) =>
+        (await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString();
 
     private static RedisOptions WithLongTimeout(RedisOptions options) => options with { OperationTimeout = Timeout };
 

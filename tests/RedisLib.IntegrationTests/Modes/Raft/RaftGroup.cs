@@ -22,7 +22,8 @@ internal sealed class RaftGroup : IAsyncDisposable
     /// Creates a group with long election and client timeouts, so that stalls on a busy machine don't change the leader or fail calls.
     /// </summary>
     public static async Task<RaftGroup> CreateStableAsync(ReadPreference? readFrom = null) => await ConnectAsync(
-        await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000"), options => options.WithLongTimeouts() with { ReadFrom = readFrom });
+        await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000"),
+        options => options.WithLongTimeouts() with { ReadFrom = readFrom });
 
     /// <summary>Creates a group of separate RaftNode processes that use the default timeouts.</summary>
     public static async Task<RaftGroup> CreateAsync(Func<RedisOptions, RedisOptions>? configure = null, int count = 3) =>

@@ -84,7 +84,10 @@ public sealed class SentinelAdministratorTests
         using var dashboard = new CancellationTokenSource();
         var failover = administrator.FailOverAsync(null, dashboard.Token);
         await Eventually.Is(async () => (await SentinelReport.ReadAsync(
-            servers.Sentinels.Select(sentinel => sentinels.Get(sentinel.Endpoint)), SentinelServers.ServiceName, Eventually.DefaultDeadline, CancellationToken.None))
+            servers.Sentinels.Select(sentinel => sentinels.Get(sentinel.Endpoint)),
+            SentinelServers.ServiceName,
+            Eventually.DefaultDeadline,
+            CancellationToken.None))
             .Any(report => report.IsFailingOver));
 
         await dashboard.CancelAsync();
@@ -92,7 +95,8 @@ public sealed class SentinelAdministratorTests
 
         var write = await old.SendAsync(RedisCommand.Create("SET", "key", "value"));
         Assert.Equal("READONLY", write.ErrorCode);
-        Assert.Equal("0", (await old.ExecuteAsync(RedisCommand.Create("CONFIG", "GET", "min-replicas-to-write"))).AsMap()["min-replicas-to-write"].AsString());
+        Assert.Equal("0", (await old.ExecuteAsync(RedisCommand.Create("CONFIG", "GET", "min-replicas-to-write"))).AsMap()[
+            "min-replicas-to-write"].AsString());
     }
 
     [Fact]

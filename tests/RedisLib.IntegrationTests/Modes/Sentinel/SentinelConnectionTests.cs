@@ -112,7 +112,8 @@ public sealed class SentinelConnectionTests
     public async Task An_unreachable_sentinel_endpoint_does_not_prevent_a_failover()
     {
         await using var topology = await FormedTopology.CreateAsync(
-            await SentinelServers.StartAsync(), options => options with { Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next()), options.Endpoints[0]] });
+            await SentinelServers.StartAsync(),
+            options => options with { Endpoints = [new RedisEndpoint("127.0.0.1", FreePorts.Next()), options.Endpoints[0]] });
 
         var before = topology.Connection.MasterEndpoint!.Value;
         await topology.Server(before).KillAsync();
@@ -132,7 +133,8 @@ public sealed class SentinelConnectionTests
 
         await using var watcher = new NodeConnection(new() { Endpoint = sentinel.Endpoint });
         await watcher.WaitUntilConnectedAsync();
-        await watcher.ExecuteAsync(RedisCommand.Create("SENTINEL", "MONITOR", SentinelServers.ServiceName, replica.Endpoint.Host, replica.Endpoint.Port, 1));
+        await watcher.ExecuteAsync(
+            RedisCommand.Create("SENTINEL", "MONITOR", SentinelServers.ServiceName, replica.Endpoint.Host, replica.Endpoint.Port, 1));
         await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).WithShortTimeout());
 
         await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.WriteAsync("key", "value"u8.ToArray()));
@@ -152,7 +154,10 @@ public sealed class SentinelConnectionTests
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
-        Assert.Contains($"{servers.DataNodes[0].Endpoint}: the server rejected the user name or password (WRONGPASS", exception.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{servers.DataNodes[0].Endpoint}: the server rejected the user name or password (WRONGPASS",
+            exception.Message,
+            StringComparison.Ordinal);
         Assert.False(exception.MayHaveBeenApplied);
     }
 
@@ -160,11 +165,15 @@ public sealed class SentinelConnectionTests
     public async Task A_wrong_sentinel_password_is_reported_in_the_error()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 0, sentinels: 1, password: "right");
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).WithShortTimeout() with { SentinelPassword = "wrong" });
+        await using var connection = RedisConnection.Create(
+            FormedTopology.OptionsFor(servers).WithShortTimeout() with { SentinelPassword = "wrong" });
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
-        Assert.Contains($"{servers.Sentinels[0].Endpoint}: the server rejected the user name or password (WRONGPASS", exception.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{servers.Sentinels[0].Endpoint}: the server rejected the user name or password (WRONGPASS",
+            exception.Message,
+            StringComparison.Ordinal);
         Assert.False(exception.MayHaveBeenApplied);
     }
 
@@ -172,7 +181,8 @@ public sealed class SentinelConnectionTests
     public async Task An_unknown_service_name_is_reported_in_the_error()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 0, sentinels: 1);
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).WithShortTimeout() with { ServiceName = "nobody" });
+        await using var connection = RedisConnection.Create(
+            FormedTopology.OptionsFor(servers).WithShortTimeout() with { ServiceName = "nobody" });
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 

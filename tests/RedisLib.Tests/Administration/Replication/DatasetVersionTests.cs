@@ -45,5 +45,6 @@ public sealed class DatasetVersionTests
     [InlineData(true)]
     [InlineData(false)]
     public void A_replica_of_another_master_is_protected_only_if_the_new_master_is_empty(bool isMasterEmpty) =>
-        Assert.Equal(isMasterEmpty, new DatasetVersion(HasKeys: true, "x", 1).WouldLoseData(isMasterEmpty ? EmptyMaster : Master, isMaster: false));
+        Assert.Equal(
+            isMasterEmpty, new DatasetVersion(HasKeys: true, "x", 1).WouldLoseData(isMasterEmpty ? EmptyMaster : Master, isMaster: false));
 }

@@ -25,7 +25,8 @@ public sealed class KeyCountsTests
 
     [Fact]
     public void The_up_to_date_node_with_the_most_keys_is_chosen_if_the_last_master_lost_its_data() =>
-        Assert.Equal(Replica, new KeyCounts([(Master, 0), (Replica, 5), (Third, 4), (Old, 1000)]).ChooseMaster(Master, [Master, Replica, Third]));
+        Assert.Equal(
+            Replica, new KeyCounts([(Master, 0), (Replica, 5), (Third, 4), (Old, 1000)]).ChooseMaster(Master, [Master, Replica, Third]));
 
     [Fact]
     public void A_stale_node_is_not_chosen_even_if_it_was_the_last_master() =>

@@ -15,11 +15,13 @@ public sealed class ReplicaSelectionTests
 
     [Fact]
     public void The_replica_with_the_highest_offset_replaces_a_dead_master() => Assert.Equal(
-        At(3), ReplicaSelection.ChooseAfterFailure([UnresponsiveNode(1), Replica(2, of: 1, isLinkUp: false, offset: 5), Replica(3, of: 1, isLinkUp: false, offset: 7)], null));
+        At(3), ReplicaSelection.ChooseAfterFailure(
+            [UnresponsiveNode(1), Replica(2, of: 1, isLinkUp: false, offset: 5), Replica(3, of: 1, isLinkUp: false, offset: 7)], null));
 
     [Fact]
     public void The_requested_replica_is_promoted_when_offsets_are_equal() => Assert.Equal(
-        At(3), ReplicaSelection.ChooseAfterFailure([UnresponsiveNode(1), Replica(2, of: 1, isLinkUp: false, offset: 7), Replica(3, of: 1, isLinkUp: false, offset: 7)], At(3)));
+        At(3), ReplicaSelection.ChooseAfterFailure(
+            [UnresponsiveNode(1), Replica(2, of: 1, isLinkUp: false, offset: 7), Replica(3, of: 1, isLinkUp: false, offset: 7)], At(3)));
 
     [Fact]
     public void A_requested_replica_that_is_behind_is_rejected_and_the_error_names_a_better_replica()
@@ -33,15 +35,19 @@ public sealed class ReplicaSelectionTests
     [Fact]
     public void A_requested_replica_that_is_syncing_or_has_never_synced_is_rejected()
     {
-        DataNodeReport[] reports = [UnresponsiveNode(1), SyncingReplica(2, of: 1), Replica(3, of: 1, isLinkUp: false, offset: 0), Replica(4, of: 1, isLinkUp: false)];
+        DataNodeReport[] reports = [UnresponsiveNode(
+            1), SyncingReplica(2, of: 1), Replica(3, of: 1, isLinkUp: false, offset: 0), Replica(4, of: 1, isLinkUp: false)];
 
         Assert.All([2, 3], port => Assert.EndsWith(
-            "Fail over to h:4 instead.", Assert.Throws<RedisAdministrationException>(() => ReplicaSelection.ChooseAfterFailure(reports, At(port))).Message, StringComparison.Ordinal));
+            "Fail over to h:4 instead.",
+            Assert.Throws<RedisAdministrationException>(() => ReplicaSelection.ChooseAfterFailure(reports, At(port))).Message,
+            StringComparison.Ordinal));
     }
 
     [Fact]
     public void No_replica_is_promoted_if_none_is_known_to_have_data() => Assert.Throws<RedisAdministrationException>(
-        () => ReplicaSelection.ChooseAfterFailure([UnresponsiveNode(1), SyncingReplica(2, of: 1), Replica(3, of: 1, isLinkUp: false, offset: 0)], null));
+        () => ReplicaSelection.ChooseAfterFailure(
+            [UnresponsiveNode(1), SyncingReplica(2, of: 1), Replica(3, of: 1, isLinkUp: false, offset: 0)], null));
 
     [Fact]
     public void A_replica_with_priority_0_is_promoted_only_on_request()

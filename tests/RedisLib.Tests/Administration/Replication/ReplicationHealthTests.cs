@@ -33,7 +33,8 @@ public sealed class ReplicationHealthTests
         var description = Describe(Master(1), Replica(2, of: 1, isLinkUp: false), UnresponsiveNode(3));
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains(description.Problems, problem => problem.StartsWith("h:2: its link to the master h:1 is down", StringComparison.Ordinal));
+        Assert.Contains(
+            description.Problems, problem => problem.StartsWith("h:2: its link to the master h:1 is down", StringComparison.Ordinal));
         Assert.Contains("h:3 is silent", description.Problems);
         Assert.Equal(NodeRole.Unknown, description.Nodes[2].Role);
     }
@@ -78,8 +79,11 @@ public sealed class ReplicationHealthTests
     {
         var sentinel = new DataNodeReport(At(3), new RoleReply(NodeRole.Sentinel, null, IsLinkUp: true, IsCopying: false, 0, []), null);
 
-        Assert.Contains(Describe(Master(1, 2), Replica(2, of: 1), sentinel).Problems, problem => problem.StartsWith("h:3: expected a data node", StringComparison.Ordinal));
+        Assert.Contains(
+            Describe(Master(1, 2), Replica(2, of: 1), sentinel).Problems,
+            problem => problem.StartsWith("h:3: expected a data node", StringComparison.Ordinal));
     }
 
-    private static TopologyDescription Describe(params DataNodeReport[] reports) => ReplicationHealth.Describe(RedisMode.MasterReplica, reports);
+    private static TopologyDescription Describe(params DataNodeReport[] reports) =>
+        ReplicationHealth.Describe(RedisMode.MasterReplica, reports);
 }

@@ -19,6 +19,7 @@ public sealed class StaleCopyTests
     [InlineData(0, 1, 0, 8, true)]
     [InlineData(0, 8, 0, 8, false)]
     [InlineData(0, 0, 0, 8, false)]
-    public void A_replica_without_an_offset_may_have_keys_that_the_best_replica_lacks(long offset, long keys, long bestOffset, long bestKeys, bool mayHave) =>
+    public void A_replica_without_an_offset_may_have_keys_that_the_best_replica_lacks(
+        long offset, long keys, long bestOffset, long bestKeys, bool mayHave) =>
         Assert.Equal(mayHave, new StaleCopy(offset, keys).MayHaveMoreThan(new StaleCopy(bestOffset, bestKeys)));
 }

@@ -11,7 +11,8 @@ public sealed class ClusterHealthEvaluatorTests
     [Fact]
     public void A_cluster_is_healthy_if_all_slots_are_served_and_every_master_has_a_replica()
     {
-        var description = ClusterHealthEvaluator.Describe([MasterReport(1, 8192, 16383), MasterReport(2, 0, 8191), ReplicaReport(3, of: 1), ReplicaReport(4, of: 2)]);
+        var description = ClusterHealthEvaluator.Describe(
+            [MasterReport(1, 8192, 16383), MasterReport(2, 0, 8191), ReplicaReport(3, of: 1), ReplicaReport(4, of: 2)]);
 
         Assert.Equal(TopologyHealth.Healthy, description.Health);
         Assert.Equal([At(2), At(1)], description.Masters);
@@ -22,7 +23,8 @@ public sealed class ClusterHealthEvaluatorTests
     [Fact]
     public void The_slots_of_an_unresponsive_master_are_reported_as_not_served()
     {
-        var description = ClusterHealthEvaluator.Describe([MasterReport(1, 0, 8191), Unresponsive(2), ReplicaReport(3, of: 1), ReplicaReport(4, of: 2, isLinkUp: false)]);
+        var description = ClusterHealthEvaluator.Describe(
+            [MasterReport(1, 0, 8191), Unresponsive(2), ReplicaReport(3, of: 1), ReplicaReport(4, of: 2, isLinkUp: false)]);
 
         Assert.Equal(TopologyHealth.Unhealthy, description.Health);
         Assert.Equal("8192 of 16384 slots are not served by any reachable node", description.Problems[0]);
@@ -30,12 +32,14 @@ public sealed class ClusterHealthEvaluatorTests
 
     [Fact]
     public void The_cluster_is_unhealthy_if_a_master_reports_it_as_down() => Assert.Equal(
-        TopologyHealth.Unhealthy, ClusterHealthEvaluator.Describe([MasterReport(1, 0, 16383) with { Info = State("fail") }, ReplicaReport(2, of: 1)]).Health);
+        TopologyHealth.Unhealthy,
+        ClusterHealthEvaluator.Describe([MasterReport(1, 0, 16383) with { Info = State("fail") }, ReplicaReport(2, of: 1)]).Health);
 
     [Fact]
     public void The_cluster_is_degraded_if_a_replica_reports_it_as_down()
     {
-        var description = ClusterHealthEvaluator.Describe([MasterReport(1, 0, 16383), ReplicaReport(2, of: 1), ReplicaReport(3, of: 1) with { Info = State("fail") }]);
+        var description = ClusterHealthEvaluator.Describe(
+            [MasterReport(1, 0, 16383), ReplicaReport(2, of: 1), ReplicaReport(3, of: 1) with { Info = State("fail") }]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
         Assert.Equal(["h:3: reports that the cluster is down (cluster_state:fail)"], description.Problems);
@@ -43,14 +47,16 @@ public sealed class ClusterHealthEvaluatorTests
 
     [Fact]
     public void A_cluster_configured_without_replicas_is_healthy() =>
-        Assert.Equal(TopologyHealth.Healthy, ClusterHealthEvaluator.Describe([MasterReport(1, 0, 8000), MasterReport(2, 8001, 16383)]).Health);
+        Assert.Equal(
+            TopologyHealth.Healthy, ClusterHealthEvaluator.Describe([MasterReport(1, 0, 8000), MasterReport(2, 8001, 16383)]).Health);
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void The_cluster_is_degraded_if_a_masters_only_replica_is_not_ready(bool isUnresponsive)
     {
-        var description = ClusterHealthEvaluator.Describe([MasterReport(1, 0, 16383), isUnresponsive ? Unresponsive(2) : ReplicaReport(2, of: 1, isLinkUp: false)]);
+        var description = ClusterHealthEvaluator.Describe(
+            [MasterReport(1, 0, 16383), isUnresponsive ? Unresponsive(2) : ReplicaReport(2, of: 1, isLinkUp: false)]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
         Assert.Contains("h:1: no replica is ready for failover", description.Problems);
@@ -73,17 +79,20 @@ public sealed class ClusterHealthEvaluatorTests
     }
 
     [Fact]
-    public void The_cluster_is_unhealthy_if_no_node_responds() => Assert.Equal(TopologyHealth.Unhealthy, ClusterHealthEvaluator.Describe([Unresponsive(1), Unresponsive(2)]).Health);
+    public void The_cluster_is_unhealthy_if_no_node_responds() =>
+        Assert.Equal(TopologyHealth.Unhealthy, ClusterHealthEvaluator.Describe([Unresponsive(1), Unresponsive(2)]).Health);
 
     private static ClusterNodeReport MasterReport(int port, int first, int last) =>
         Report(Node(port, "master", null, new SlotRange(first, last)), Master(port).Role!);
 
-    private static ClusterNodeReport WithOpenSlots(ClusterNodeReport report, OpenSlot[] slots) => report with { Nodes = [report.Myself! with { OpenSlots = slots }] };
+    private static ClusterNodeReport WithOpenSlots(ClusterNodeReport report, OpenSlot[] slots) =>
+        report with { Nodes = [report.Myself! with { OpenSlots = slots }] };
 
     private static ClusterNodeReport ReplicaReport(int port, int of, bool isLinkUp = true) =>
         Report(Node(port, "slave", $"id{of}"), Replica(port, of, isLinkUp).Role!);
 
-    private static ClusterNodeReport Unresponsive(int port) => new(At(port), new Dictionary<string, string>(), [], null, $"h:{port} is silent");
+    private static ClusterNodeReport Unresponsive(int port) =>
+        new(At(port), new Dictionary<string, string>(), [], null, $"h:{port} is silent");
 
     private static ClusterNodeReport Report(ClusterNode node, RoleReply role) => new(node.Endpoint!.Value, State("ok"), [node], role, null);
 

@@ -57,7 +57,8 @@ public sealed class ClusterPlanTests
     [InlineData("127.0.0.3", 4, "h:1: CLUSTER REPLICATE id3")]
     [InlineData("127.0.0.3", 3, null)]
     public void A_replica_that_uses_its_masters_old_address_is_reconfigured(string host, int port, string? step) =>
-        Assert.Equal(step, ClusterPlan.Next(Specification, DisconnectedReplica(new(host, port), isCopying: false)).SingleOrDefault()?.ToString());
+        Assert.Equal(
+            step, ClusterPlan.Next(Specification, DisconnectedReplica(new(host, port), isCopying: false)).SingleOrDefault()?.ToString());
 
     [Fact]
     public void A_replica_that_is_syncing_from_another_port_of_its_master_is_not_reconfigured() =>
@@ -79,7 +80,8 @@ public sealed class ClusterPlanTests
         ClusterNode[] one = [Line(1, slots: new SlotRange(0, 16383)), Line(3)];
         ClusterNode[] two = [Line(2, slots: new SlotRange(0, 100))];
 
-        var exception = Assert.Throws<RedisAdministrationException>(() => ClusterPlan.Next(Specification, [Report(1, one), Report(2, two), Report(3, one)]));
+        var exception = Assert.Throws<RedisAdministrationException>(() =>
+            ClusterPlan.Next(Specification, [Report(1, one), Report(2, two), Report(3, one)]));
 
         Assert.Contains("different clusters", exception.Message, StringComparison.Ordinal);
     }
@@ -101,7 +103,8 @@ public sealed class ClusterPlanTests
     {
         // Node 1 restarted without its data, so it has a new node ID.
         ClusterNode[] all =
-            [Line(1), Line(2, slots: new SlotRange(8192, 16383)), Line(3, masterId: "gone"), Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" }];
+            [Line(1), Line(2, slots: new SlotRange(8192, 16383)), Line(
+                3, masterId: "gone"), Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" }];
         ClusterNodeReport[] reports = [Report(1, all), Report(2, all), Report(3, all) with { Copy = new(Offset: 0, Keys: 1) }];
 
         Assert.Equal("h:3: CLUSTER FAILOVER FORCE", Assert.Single(ClusterPlan.Next(Specification, reports)).ToString());
@@ -114,7 +117,8 @@ public sealed class ClusterPlanTests
     [InlineData(0, 0, 0, 5, 4)]
     [InlineData(0, 5, 0, 5, 3)]
     [InlineData(0, 4, 9, 5, 4)]
-    public void The_most_up_to_date_replica_replaces_a_lost_master(long offset3, long keys3, long offset4, long keys4, int promoted) => Assert.Equal(
+    public void The_most_up_to_date_replica_replaces_a_lost_master(
+        long offset3, long keys3, long offset4, long keys4, int promoted) => Assert.Equal(
         $"h:{promoted}: CLUSTER FAILOVER FORCE",
         Assert.Single(ClusterPlan.Next(TwoOrphans, Orphans(new StaleCopy(offset3, keys3), new StaleCopy(offset4, keys4)))).ToString());
 
@@ -139,7 +143,10 @@ public sealed class ClusterPlanTests
         ClusterNodeReport[] reports = [Report(1, all), Report(2, all), Report(3, all)];
 
         Assert.Contains("the slots 0-8191 belong to", ClusterPlan.GetPendingReason(reports), StringComparison.Ordinal);
-        Assert.Contains("0-8191", Assert.Throws<RedisAdministrationException>(() => ClusterPlan.Next(Specification, reports)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "0-8191",
+            Assert.Throws<RedisAdministrationException>(() => ClusterPlan.Next(Specification, reports)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -161,7 +168,8 @@ public sealed class ClusterPlanTests
     private static ClusterNodeReport[] Orphans(StaleCopy? copy3, StaleCopy? copy4)
     {
         ClusterNode gone = Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" };
-        ClusterNode[] all = [Line(1), Line(2, slots: new SlotRange(8192, 16383)), Line(3, masterId: "gone"), Line(4, masterId: "gone"), gone];
+        ClusterNode[] all =
+            [Line(1), Line(2, slots: new SlotRange(8192, 16383)), Line(3, masterId: "gone"), Line(4, masterId: "gone"), gone];
         return [Report(1, all), Report(2, all), Report(3, all) with { Copy = copy3 }, Report(4, all) with { Copy = copy4 }];
     }
 
@@ -181,7 +189,8 @@ public sealed class ClusterPlanTests
     private static TopologyNode Node(int port, int busPort = 0) => new(new RedisEndpoint("h", port), busPort);
 
     private static ClusterNode Line(int port, string? masterId = null, SlotRange? slots = null) => new(
-        $"id{port}", new RedisEndpoint("h", port), 0, [masterId is null ? "master" : "slave"], masterId, 0, IsLinkConnected: true, slots is { } range ? [range] : []);
+        $"id{port}", new RedisEndpoint("h", port), 0, [masterId is null ? "master" : "slave"], masterId, 0, IsLinkConnected: true,
+        slots is { } range ? [range] : []);
 
     private static ClusterNodeReport New(int port) => Report(port, [Line(port)]);
 

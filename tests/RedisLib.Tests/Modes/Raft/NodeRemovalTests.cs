@@ -18,11 +18,15 @@ public sealed class NodeRemovalTests
         Assert.Equal("h:1 RAFT.TRANSFER_LEADER", GetNextStep(1, Leader(1, 2, 3), Follower(2, of: 1, 1, 3), Follower(3, of: 1, 1, 2)));
 
     [Fact]
-    public void Removing_a_node_that_is_not_in_the_group_does_nothing() => Assert.Null(GetNextStep(3, Leader(1, 2), Follower(2, of: 1, 1), NewNode(3)));
+    public void Removing_a_node_that_is_not_in_the_group_does_nothing() =>
+        Assert.Null(GetNextStep(3, Leader(1, 2), Follower(2, of: 1, 1), NewNode(3)));
 
     [Fact]
     public void The_last_voter_cannot_be_removed() =>
-        Assert.StartsWith("h:1 is the only voter", Assert.Throws<RedisAdministrationException>(() => GetNextStep(1, Leader(1))).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "h:1 is the only voter",
+            Assert.Throws<RedisAdministrationException>(() => GetNextStep(1, Leader(1))).Message,
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_node_cannot_be_removed_if_the_group_would_lose_quorum()

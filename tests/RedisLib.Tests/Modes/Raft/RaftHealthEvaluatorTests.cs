@@ -25,7 +25,9 @@ public sealed class RaftHealthEvaluatorTests
     {
         var description = RaftHealthEvaluator.Describe([Leader(1, 2), Follower(2, of: 1, 1).With(info => info with { AppliedIndex = 7 })]);
 
-        Assert.Equal(new RaftMemberState(1, "up", "leader", IsVoting: true, Term: 1, CommitIndex: 10, AppliedIndex: 10, Lag: 0), description.Nodes[0].Raft);
+        Assert.Equal(
+            new RaftMemberState(1, "up", "leader", IsVoting: true, Term: 1, CommitIndex: 10, AppliedIndex: 10, Lag: 0),
+            description.Nodes[0].Raft);
         Assert.Equal(3, description.Nodes[1].Raft!.Lag);
     }
 
@@ -43,7 +45,9 @@ public sealed class RaftHealthEvaluatorTests
 
     [Fact]
     public void A_group_is_unhealthy_until_its_leader_is_ready_to_serve() =>
-        Assert.Equal(TopologyHealth.Unhealthy, RaftHealthEvaluator.Describe([Leader(1, 2) with { IsServing = false }, Follower(2, of: 1, 1)]).Health);
+        Assert.Equal(
+            TopologyHealth.Unhealthy,
+            RaftHealthEvaluator.Describe([Leader(1, 2) with { IsServing = false }, Follower(2, of: 1, 1)]).Health);
 
     [Fact]
     public void An_unresponsive_node_degrades_the_group_and_is_reported_once()

@@ -29,7 +29,8 @@ public sealed class RaftPlanTests
     }
 
     [Fact]
-    public void A_node_joins_even_if_another_node_is_unresponsive() => Assert.Equal("h:3 RAFT.CLUSTER JOIN h:1", Next(Leader(1, 2), Unresponsive(2), NewNode(3)));
+    public void A_node_joins_even_if_another_node_is_unresponsive() =>
+        Assert.Equal("h:3 RAFT.CLUSTER JOIN h:1", Next(Leader(1, 2), Unresponsive(2), NewNode(3)));
 
     [Fact]
     public void No_node_joins_while_another_is_joining_or_catching_up()
@@ -52,7 +53,8 @@ public sealed class RaftPlanTests
     [Fact]
     public void Two_groups_are_not_merged()
     {
-        var error = Assert.Throws<RedisAdministrationException>(() => Next(Leader(1), Leader(2).With(info => info with { ClusterId = "other" })));
+        var error = Assert.Throws<RedisAdministrationException>(() =>
+            Next(Leader(1), Leader(2).With(info => info with { ClusterId = "other" })));
 
         Assert.Contains("h:2 in other", error.Message, StringComparison.Ordinal);
     }
@@ -61,7 +63,8 @@ public sealed class RaftPlanTests
     public void Only_unresponsive_nodes_remain_pending_once_all_reachable_nodes_are_voters()
     {
         Assert.True(RaftPlan.AreOnlyUnresponsiveLeft([Leader(1, 2, 3), Follower(2, of: 1, 1, 3), Unresponsive(3)]));
-        Assert.False(RaftPlan.AreOnlyUnresponsiveLeft([Leader(1, 2), Follower(2, of: 1, 1).With(info => info with { IsVoting = false }), Unresponsive(3)]));
+        Assert.False(RaftPlan.AreOnlyUnresponsiveLeft(
+            [Leader(1, 2), Follower(2, of: 1, 1).With(info => info with { IsVoting = false }), Unresponsive(3)]));
         Assert.False(RaftPlan.AreOnlyUnresponsiveLeft([Leader(1, 2), Follower(2, of: -1, 1), Unresponsive(3)]));
         Assert.False(RaftPlan.AreOnlyUnresponsiveLeft([Leader(1), NewNode(2), Unresponsive(3)]));
         Assert.False(RaftPlan.AreOnlyUnresponsiveLeft([Follower(1, of: 3, 3), Unresponsive(3)]));

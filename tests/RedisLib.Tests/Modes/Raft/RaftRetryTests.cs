@@ -79,7 +79,8 @@ public sealed class RaftRetryTests
         await using var peer = Serve(UnknownCommand, reply, "+OK\r\n");
         await using var connection = Connect(peer);
 
-        var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.WriteAsync("key", "value"u8.ToArray()));
+        var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () =>
+            await connection.WriteAsync("key", "value"u8.ToArray()));
 
         Assert.True(exception.MayHaveBeenApplied);
         Assert.Equal(2, _writes.Count);
@@ -91,7 +92,8 @@ public sealed class RaftRetryTests
         await using var peer = Serve("", UnknownCommand, "+OK\r\n");
         await using var connection = Connect(peer);
 
-        var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.WriteAsync("key", "value"u8.ToArray()));
+        var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () =>
+            await connection.WriteAsync("key", "value"u8.ToArray()));
 
         Assert.True(exception.MayHaveBeenApplied);
         Assert.Equal(2, _writes.Count);
@@ -107,14 +109,16 @@ public sealed class RaftRetryTests
         await using var peer = Serve($"-{error}\r\n", "+OK\r\n");
         await using var connection = Connect(peer);
 
-        var exception = await Assert.ThrowsAsync<RedisServerException>(async () => await connection.ExecuteAsync(RedisCommand.Create("EVAL", "return 1", 1, "key", "value")));
+        var exception = await Assert.ThrowsAsync<RedisServerException>(async () =>
+            await connection.ExecuteAsync(RedisCommand.Create("EVAL", "return 1", 1, "key", "value")));
 
         Assert.Equal(error, exception.ServerMessage);
         Assert.Single(_writes);
     }
 
     private static IRedisConnection Connect(ScriptedPeer peer) => RedisConnection.Create(
-        new RedisOptions { Mode = RedisMode.Raft, Endpoints = [peer.Endpoint], OperationTimeout = TimeSpan.FromSeconds(30), CommandTimeout = TimeSpan.FromSeconds(20) });
+        new RedisOptions { Mode = RedisMode.Raft, Endpoints = [peer.Endpoint], OperationTimeout = TimeSpan.FromSeconds(
+            30), CommandTimeout = TimeSpan.FromSeconds(20) });
 
     /// <summary>
     /// Starts a fake single-node Raft group that responds to writes with the specified replies, in order. An empty reply closes the
@@ -127,7 +131,8 @@ public sealed class RaftRetryTests
         {
             while (true)
             {
-                var request = await session.ReadAsync("HELLO\r\n$1\r\n3\r\n", "FOLLOWER\r\n", "RAFT.INFO\r\n", "ROLE\r\n", "PING\r\n", "value\r\n");
+                var request = await session.ReadAsync(
+                    "HELLO\r\n$1\r\n3\r\n", "FOLLOWER\r\n", "RAFT.INFO\r\n", "ROLE\r\n", "PING\r\n", "value\r\n");
                 var isWrite = request.EndsWith("value\r\n", StringComparison.Ordinal);
                 var reply = request switch
                 {

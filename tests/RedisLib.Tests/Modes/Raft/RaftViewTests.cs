@@ -63,7 +63,8 @@ public sealed class RaftViewTests
     [Fact]
     public void A_node_reachable_at_a_configured_address_is_not_also_queried_at_its_announced_address()
     {
-        var leader = Leader(1, 2).With(info => info with { Peers = [new RaftPeer(2, new RedisEndpoint("inside", 6379), IsConnected: true, IsVoting: true)] });
+        var leader = Leader(1, 2)
+            .With(info => info with { Peers = [new RaftPeer(2, new RedisEndpoint("inside", 6379), IsConnected: true, IsVoting: true)] });
 
         Assert.Equal(Configured, CreateView(leader, Follower(2, of: 1, 1), Unresponsive(3)).Known);
     }

@@ -17,15 +17,20 @@ public sealed class KnownSentinelsTests
 
     [Fact]
     public void A_sentinel_that_no_peer_lists_is_dropped() =>
-        Assert.Equal([At(11), At(12)], Discover(ReportWithPeers(11, 12), ReportWithPeers(12, 11), UnresponsiveSentinel(13)).All.Order(ByPort));
+        Assert.Equal(
+            [At(11), At(12)], Discover(ReportWithPeers(11, 12), ReportWithPeers(12, 11), UnresponsiveSentinel(13)).All.Order(ByPort));
 
     [Fact]
     public void A_reset_sentinel_with_an_empty_peer_list_does_not_remove_other_sentinels() =>
-        Assert.Equal([At(11), At(12), At(13)], Discover(ReportWithPeers(11), ReportWithPeers(12, 11, 13), ReportWithPeers(13, 11, 12)).All.Order(ByPort));
+        Assert.Equal(
+            [At(11), At(12), At(13)],
+            Discover(ReportWithPeers(11), ReportWithPeers(12, 11, 13), ReportWithPeers(13, 11, 12)).All.Order(ByPort));
 
     [Fact]
     public void The_only_reachable_sentinel_is_kept_along_with_its_peers() =>
-        Assert.Equal([At(11), At(12), At(13)], Discover(ReportWithPeers(11, 12, 13), UnresponsiveSentinel(12), UnresponsiveSentinel(13)).All.Order(ByPort));
+        Assert.Equal(
+            [At(11), At(12), At(13)],
+            Discover(ReportWithPeers(11, 12, 13), UnresponsiveSentinel(12), UnresponsiveSentinel(13)).All.Order(ByPort));
 
     [Fact]
     public void A_sentinel_that_all_peers_report_as_down_is_known_but_not_reachable()
@@ -51,7 +56,8 @@ public sealed class KnownSentinelsTests
         Assert.True(Discover(byAddress).HasMajority(byAddress));
     }
 
-    private static readonly Comparer<RedisEndpoint> ByPort = Comparer<RedisEndpoint>.Create((left, right) => left.Port.CompareTo(right.Port));
+    private static readonly Comparer<RedisEndpoint> ByPort =
+        Comparer<RedisEndpoint>.Create((left, right) => left.Port.CompareTo(right.Port));
 
     private static KnownSentinels Discover(params SentinelReport[] reports) => KnownSentinels.Create(reports[0], reports);
 

@@ -8,7 +8,9 @@ public sealed class SentinelAgreementTests
 {
     [Fact]
     public void The_report_with_the_highest_epoch_wins_even_from_a_minority() =>
-        Assert.Equal(At(2), Choose([Reporting(11, 1, 3), Reporting(12, 2, 4), Reporting(13, 1, 3)], named: 1, highestEpoch: 3, isSwitchRecent: true));
+        Assert.Equal(
+            At(2),
+            Choose([Reporting(11, 1, 3), Reporting(12, 2, 4), Reporting(13, 1, 3)], named: 1, highestEpoch: 3, isSwitchRecent: true));
 
     [Fact]
     public void A_lower_epoch_from_a_minority_is_ignored() =>
@@ -21,11 +23,14 @@ public sealed class SentinelAgreementTests
     [Fact]
     public void The_majority_is_based_on_known_sentinels_and_ignores_other_unresponsive_addresses() =>
         Assert.Equal(At(1), Choose(
-            [Reporting(11, 1, 0), Reporting(12, 1, 0), UnresponsiveSentinel(21), UnresponsiveSentinel(22), UnresponsiveSentinel(23)], named: 2, highestEpoch: 4));
+            [Reporting(11, 1, 0), Reporting(12, 1, 0), UnresponsiveSentinel(21), UnresponsiveSentinel(22), UnresponsiveSentinel(23)],
+            named: 2,
+            highestEpoch: 4));
 
     [Fact]
     public void A_majority_that_missed_a_recent_failover_is_ignored() =>
-        Assert.Null(Choose([Reporting(11, 1, 3), Reporting(12, 1, 3), UnresponsiveSentinel(13)], named: 2, highestEpoch: 4, isSwitchRecent: true));
+        Assert.Null(
+            Choose([Reporting(11, 1, 3), Reporting(12, 1, 3), UnresponsiveSentinel(13)], named: 2, highestEpoch: 4, isSwitchRecent: true));
 
     [Fact]
     public void Conflicting_reports_with_lower_epochs_do_not_form_a_majority() =>
@@ -36,24 +41,29 @@ public sealed class SentinelAgreementTests
     [InlineData(2, 1, 2)]
     [InlineData(2, 2, 1)]
     public void The_majority_decides_between_masters_with_equal_epochs(int first, int second, int third) =>
-        Assert.Equal(At(2), Choose([Reporting(11, first, 0), Reporting(12, second, 0), Reporting(13, third, 0)], named: null, highestEpoch: 0));
+        Assert.Equal(
+            At(2), Choose([Reporting(11, first, 0), Reporting(12, second, 0), Reporting(13, third, 0)], named: null, highestEpoch: 0));
 
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 1)]
     public void The_current_master_is_kept_if_epochs_are_equal_and_there_is_no_majority(int first, int second) =>
-        Assert.Equal(At(2), Choose([Reporting(11, first, 5), Reporting(12, second, 5), UnresponsiveSentinel(13)], named: 2, highestEpoch: 5));
+        Assert.Equal(
+            At(2), Choose([Reporting(11, first, 5), Reporting(12, second, 5), UnresponsiveSentinel(13)], named: 2, highestEpoch: 5));
 
     [Fact]
     public void A_minority_does_not_replace_the_master_of_the_same_epoch() =>
         Assert.Null(Choose([Reporting(11, 1, 5), UnresponsiveSentinel(12), UnresponsiveSentinel(13)], named: 2, highestEpoch: 5));
 
     [Fact]
-    public void No_master_is_chosen_if_no_sentinel_responds() => Assert.Null(Choose([UnresponsiveSentinel(11)], named: null, highestEpoch: 0));
+    public void No_master_is_chosen_if_no_sentinel_responds() =>
+        Assert.Null(Choose([UnresponsiveSentinel(11)], named: null, highestEpoch: 0));
 
     [Fact]
     public void The_replica_that_a_sentinel_is_promoting_is_the_candidate() =>
-        Assert.Equal(At(2), SentinelAgreement.FindCandidate([Promoting(11, 2, epoch: 3), Reporting(12, 1, 3), UnresponsiveSentinel(13)], highestEpoch: 3));
+        Assert.Equal(
+            At(2),
+            SentinelAgreement.FindCandidate([Promoting(11, 2, epoch: 3), Reporting(12, 1, 3), UnresponsiveSentinel(13)], highestEpoch: 3));
 
     [Fact]
     public void There_is_no_candidate_if_no_sentinel_is_promoting_a_replica() =>

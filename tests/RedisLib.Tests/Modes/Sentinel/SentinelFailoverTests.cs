@@ -15,7 +15,8 @@ public sealed class SentinelFailoverTests
     {
         var replica = new SentinelInstance(At(2), ["slave"], new Dictionary<string, string> { ["role-reported"] = role });
 
-        Assert.Equal(mayBePromoted, SentinelFailover.GetPromotionBlocker([SentinelAt(7, 1, [2], [8]), SentinelAt(8, 1, [], [7]) with { Replicas = [replica] }]) is null);
+        Assert.Equal(mayBePromoted, SentinelFailover.GetPromotionBlocker(
+            [SentinelAt(7, 1, [2], [8]), SentinelAt(8, 1, [], [7]) with { Replicas = [replica] }]) is null);
     }
 
     [Fact]
@@ -39,7 +40,8 @@ public sealed class SentinelFailoverTests
 
     [Fact]
     public void Writes_stay_paused_while_a_failover_is_in_progress() =>
-        Assert.False(MayTakeWritesAgain(Master(1), SentinelAt(7, 1, [2], [8], masterFlags: "master,failover_in_progress"), SentinelAt(8, 1, [2], [7])));
+        Assert.False(MayTakeWritesAgain(
+            Master(1), SentinelAt(7, 1, [2], [8], masterFlags: "master,failover_in_progress"), SentinelAt(8, 1, [2], [7])));
 
     [Fact]
     public void Writes_stay_paused_on_a_replaced_master_until_it_is_demoted() =>

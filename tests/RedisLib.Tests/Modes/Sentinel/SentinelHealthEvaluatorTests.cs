@@ -23,7 +23,8 @@ public sealed class SentinelHealthEvaluatorTests
     [Fact]
     public void The_report_with_the_highest_epoch_is_the_newest()
     {
-        var newest = SentinelHealthEvaluator.FindNewest([SentinelAt(11, 1, [], [], epoch: 3), SentinelAt(12, 2, [], [], epoch: 4), UnresponsiveSentinel(13)]);
+        var newest = SentinelHealthEvaluator.FindNewest(
+            [SentinelAt(11, 1, [], [], epoch: 3), SentinelAt(12, 2, [], [], epoch: 4), UnresponsiveSentinel(13)]);
 
         Assert.Equal(At(2), newest!.CurrentMaster);
     }
@@ -59,7 +60,8 @@ public sealed class SentinelHealthEvaluatorTests
     [Fact]
     public void A_mismatch_between_the_actual_master_and_the_sentinels_master_is_reported()
     {
-        var description = SentinelHealthEvaluator.Describe([Replica(1, of: 2), Master(2, 1, 3), Replica(3, of: 2)], [Watching(11), Watching(12), Watching(13)]);
+        var description = SentinelHealthEvaluator.Describe(
+            [Replica(1, of: 2), Master(2, 1, 3), Replica(3, of: 2)], [Watching(11), Watching(12), Watching(13)]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
         Assert.Contains("the sentinels report h:1 as the master, but h:2 is acting as the master", description.Problems);
@@ -71,7 +73,8 @@ public sealed class SentinelHealthEvaluatorTests
     [InlineData("master", 2, 1, "sees 1 of 2 other sentinels")]
     public void Nodes_that_a_sentinel_cannot_see_are_reported(string masterFlags, int replicas, int others, string problem)
     {
-        var sentinel = SentinelAt(13, 1, [2, .. Enumerable.Range(3, replicas - 1)], [11, .. Enumerable.Range(12, others - 1)], epoch: 5, masterFlags);
+        var sentinel = SentinelAt(
+            13, 1, [2, .. Enumerable.Range(3, replicas - 1)], [11, .. Enumerable.Range(12, others - 1)], epoch: 5, masterFlags);
 
         Assert.Contains($"h:13: {problem}", SentinelHealthEvaluator.Describe(DataNodes, [Watching(11), Watching(12), sentinel]).Problems);
     }

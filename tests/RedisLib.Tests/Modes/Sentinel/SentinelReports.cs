@@ -9,7 +9,8 @@ internal static class SentinelReports
     public static SentinelReport SentinelAt(
         int port, int master, IReadOnlyList<int> replicas, IReadOnlyList<int> others, long epoch = 0, string masterFlags = "master") => new(
             At(port),
-            new SentinelInstance(At(master), masterFlags.Split(','), new Dictionary<string, string> { ["config-epoch"] = $"{epoch}", ["quorum"] = "2" }),
+            new SentinelInstance(
+                At(master), masterFlags.Split(','), new Dictionary<string, string> { ["config-epoch"] = $"{epoch}", ["quorum"] = "2" }),
             At(master),
             [.. replicas.Select(replica => Instance(replica, "slave"))],
             [.. others.Select(other => Instance(other, "sentinel"))],

@@ -65,7 +65,8 @@ internal sealed class CachingClient
         var (connection, name, node) = (++_connections, $"client{_number}:1", _simulator.PickNode(_ => true));
         var source = Process.Has(ClientDefect.FillsFromAnyNode) ? _simulator.PickNode(_ => true) : node;
         (_isTracking, _mayFill) = (false, Process.Has(ClientDefect.FillsUnconfirmed) || source != node);
-        return (new LeaseConnection(_simulator, node, name, Process, _table, source == node ? Track : _ => { }, () => OnConnectionLost(connection)),
+        return (new LeaseConnection(
+            _simulator, node, name, Process, _table, source == node ? Track : _ => { }, () => OnConnectionLost(connection)),
             new DataConnection(_simulator, source, name, Process, () => OnConnectionLost(connection)));
     }
 
@@ -76,7 +77,8 @@ internal sealed class CachingClient
     });
 
     /// <summary>Makes the client detect a lost connection, either immediately or after a random delay.</summary>
-    private void OnConnectionLost(int connection) => _simulator.Scheduler.Schedule(Process.RandomDuration() * _simulator.Random.Next(2), () => Reconnect(connection));
+    private void OnConnectionLost(int connection) =>
+        _simulator.Scheduler.Schedule(Process.RandomDuration() * _simulator.Random.Next(2), () => Reconnect(connection));
 
     private void Reconnect(int connection)
     {
@@ -136,7 +138,8 @@ internal sealed class CachingClient
         }
         else if (command is ["SET", var key, _] && _data.IsIdle)
         {
-            _data.Send(LuaWrappers.BuildRequest(command, operation.Runner), _ => _table.Invalidate(Encoding.ASCII.GetBytes(key)), operation);
+            _data.Send(
+                LuaWrappers.BuildRequest(command, operation.Runner), _ => _table.Invalidate(Encoding.ASCII.GetBytes(key)), operation);
         }
     }
 

@@ -20,7 +20,8 @@ internal sealed class LeaseConnection
     private long _invalidations;
     private bool _isBroken;
 
-    public LeaseConnection(Simulator simulator, SimulatedNode node, string name, ClientProcess process, CacheTable table, Action<long> opened, Action lost)
+    public LeaseConnection(
+        Simulator simulator, SimulatedNode node, string name, ClientProcess process, CacheTable table, Action<long> opened, Action lost)
     {
         (_process, _table, _pushes) = (process, table, process.CreateQueue(ClientThread.Invalidations));
         var replies = process.CreateQueue(ClientThread.Leases);

@@ -46,7 +46,8 @@ internal static class Caches
 
         // The second instance bypasses its local cache, so it must get the value from Redis.
         await Eventually.Is(async () => await second.GetRequiredService<HybridCache>().GetOrCreateAsync(
-            "number", _ => ValueTask.FromResult(2), new HybridCacheEntryOptions { Flags = HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCacheWrite }) == made);
+            "number", _ => ValueTask.FromResult(2), new HybridCacheEntryOptions { Flags =
+                HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCacheWrite }) == made);
     }
 
     private static async Task FusionCacheAsync(TestDeployment deployment)

@@ -13,7 +13,8 @@ internal static class RestrictedUser
 
     private static async Task UseAsync(TestDeployment deployment)
     {
-        var options = ConfigurationOptions.Parse($"{deployment.ConnectionString},ssl=true,user=app,password=app-secret,configCheckSeconds=1");
+        var options = ConfigurationOptions.Parse(
+            $"{deployment.ConnectionString},ssl=true,user=app,password=app-secret,configCheckSeconds=1");
         options.SslClientAuthenticationOptions =
             host => new() { TargetHost = host, CertificateChainPolicy = deployment.Tls!.CreateChainPolicy() };
         await using var connection = await ConnectionMultiplexer.ConnectAsync(options);

@@ -13,7 +13,10 @@ internal static class Web
     public static IEnumerable<Library> All { get; } =
     [
         Library.Of("Microsoft.AspNetCore.OutputCaching.StackExchangeRedis", typeof(RedisOutputCacheOptions), OutputCacheAsync),
-        Library.Of("Microsoft.AspNetCore.DataProtection.StackExchangeRedis", typeof(StackExchangeRedisDataProtectionBuilderExtensions), DataProtectionAsync),
+        Library.Of(
+            "Microsoft.AspNetCore.DataProtection.StackExchangeRedis",
+            typeof(StackExchangeRedisDataProtectionBuilderExtensions),
+            DataProtectionAsync),
         Library.Of("Microsoft.AspNetCore.SignalR.StackExchangeRedis", typeof(RedisHubLifetimeManager<>), SignalRAsync),
     ];
 
@@ -31,7 +34,8 @@ internal static class Web
         static async Task<WebApplication> StartAsync(TestDeployment deployment)
         {
             var builder = Builder();
-            builder.Services.AddOutputCache().AddStackExchangeRedisOutputCache(options => options.Configuration = deployment.ConnectionString);
+            builder.Services.AddOutputCache()
+                .AddStackExchangeRedisOutputCache(options => options.Configuration = deployment.ConnectionString);
             var application = builder.Build();
             application.UseOutputCache();
             application.MapGet("/page", () => $"{Guid.NewGuid()}").CacheOutput(policy => policy.Expire(TimeSpan.FromMinutes(5)));

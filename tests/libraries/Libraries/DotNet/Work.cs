@@ -40,7 +40,8 @@ internal static class Work
         var options = new RedisStorageOptions { FetchTimeout = TimeSpan.FromSeconds(1), InvisibilityTimeout = TimeSpan.FromSeconds(10) };
         var storage = new RedisStorage(redis, options);
         var client = new BackgroundJobClient(storage);
-        using var server = new BackgroundJobServer(new BackgroundJobServerOptions { WorkerCount = 2, SchedulePollingInterval = TimeSpan.FromSeconds(1) }, storage);
+        using var server = new BackgroundJobServer(
+            new BackgroundJobServerOptions { WorkerCount = 2, SchedulePollingInterval = TimeSpan.FromSeconds(1) }, storage);
 
         for (var i = 0; i < Jobs; i++)
         {
@@ -71,7 +72,9 @@ internal static class Work
         // A new activation of the grain must see the stored state, regardless of which silo hosts it.
         var known = await counter.AddAsync();
         await counter.LeaveAsync();
-        await Eventually.Is(async () => await second.Services.GetRequiredService<IGrainFactory>().GetGrain<ICounter>("visits").AddAsync() > known, TimeSpan.FromSeconds(60));
+        await Eventually.Is(
+            async () => await second.Services.GetRequiredService<IGrainFactory>().GetGrain<ICounter>("visits").AddAsync() > known,
+            TimeSpan.FromSeconds(60));
         await Eventually.Is(async () => await counter.RemindAsync(), TimeSpan.FromSeconds(60));
         await second.StopAsync();
         await first.StopAsync();

@@ -82,7 +82,8 @@ internal sealed class TlsFiles
         if (_caFiles.Count == 0)
         {
             throw new TlsException(_skipped.FirstOrDefault()
-                ?? $"{DirectorySetting} {Path.Combine(BaseDirectory, value)} has no certificates with hashed names. Run 'openssl rehash' on it");
+                ?? $"{DirectorySetting} {Path.Combine(BaseDirectory, value)} has no certificates with hashed names. "
+                    + "Run 'openssl rehash' on it");
         }
     }
 

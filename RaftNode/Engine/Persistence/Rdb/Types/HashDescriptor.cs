@@ -20,7 +20,8 @@ internal sealed class HashDescriptor : TableDescriptor<HashValue>
 
     public override IReadOnlyList<RdbType> RdbTypes { get; } =
     [
-        RdbType.Hash, RdbType.HashListpack, RdbType.HashZiplist, RdbType.HashZipmap, .. RdbHashTtlReader.FileTypes, .. HashTemplates.FileTypes,
+        RdbType.Hash, RdbType.HashListpack, RdbType.HashZiplist, RdbType.HashZipmap, .. RdbHashTtlReader.FileTypes,
+        .. HashTemplates.FileTypes,
     ];
 
     public override RdbType GetRdbType(Entry entry, ObjectStore objects, int version) => entry.Encoding switch

@@ -4,7 +4,9 @@ using System.Security.Cryptography;
 namespace RaftNode.Persistence.Rdb.Types;
 
 /// <summary>Computes a 20-byte digest of the data added to it. Equal data produces the same digest on any server.</summary>
-/// <param name="computeHash">A function that hashes bytes into a destination span, or <see langword="null"/> to use SHA-1 as Redis does.</param>
+/// <param name="computeHash">
+/// A function that hashes bytes into a destination span, or <see langword="null"/> to use SHA-1 as Redis does.
+/// </param>
 internal sealed class ValueDigest(Action<ReadOnlySpan<byte>, Span<byte>>? computeHash = null)
 {
     private readonly Action<ReadOnlySpan<byte>, Span<byte>> _computeHash = computeHash ?? ComputeSha1;

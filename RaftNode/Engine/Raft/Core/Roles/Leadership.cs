@@ -116,7 +116,8 @@ internal sealed class Leadership
     /// <inheritdoc cref="RaftCore.GrantLease"/>
     public TimeSpan GrantLease(TimeSpan requested)
     {
-        var isStaying = _transfer.Target == 0 && _laterTerm == 0 && !IsLeaving && _state.Settings.Leases.CanGrantLease(_transfer.HasSentTimeoutNow);
+        var isStaying = _transfer.Target == 0 && _laterTerm == 0 && !IsLeaving
+            && _state.Settings.Leases.CanGrantLease(_transfer.HasSentTimeoutNow);
         return isStaying && _heartbeats.IsLeaseValid ? _clientLeases.Extend(requested, _heartbeats.LeaseRemaining) : TimeSpan.Zero;
     }
 

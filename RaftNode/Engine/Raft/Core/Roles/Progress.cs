@@ -76,7 +76,8 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     public CatchUpTracker CatchUp { get; } = new();
 
     /// <summary>Returns the follower's average reply latency or the age of its outstanding request, whichever is greater.</summary>
-    public TimeSpan GetLatency(TimeSpan time) => TimeSpan.FromTicks(Math.Max(_entries.GetLatency(time).Ticks, _rounds.GetLatency(time).Ticks));
+    public TimeSpan GetLatency(TimeSpan time) =>
+        TimeSpan.FromTicks(Math.Max(_entries.GetLatency(time).Ticks, _rounds.GetLatency(time).Ticks));
 
     /// <summary>Records that a heartbeat was sent to the follower.</summary>
     public void RecordHeartbeatSent(long round, TimeSpan time) => _rounds.RecordSent(round, time);

@@ -159,7 +159,9 @@ internal sealed class RaftState
     /// </remarks>
     public void RecordLeaderContact()
     {
-        _messagesCurrentFrom = Now - LeaderContact > Settings.LeaderStickiness ? Now + (Settings.HeartbeatInterval / 2) : _messagesCurrentFrom;
+        _messagesCurrentFrom = Now - LeaderContact > Settings.LeaderStickiness
+            ? Now + (Settings.HeartbeatInterval / 2)
+            : _messagesCurrentFrom;
         LeaderContact = Now;
     }
 

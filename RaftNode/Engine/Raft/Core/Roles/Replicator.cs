@@ -185,7 +185,8 @@ internal sealed class Replicator(RaftState state)
     /// <summary>Sends a snapshot chunk that the host has read from disk, if the follower still needs it.</summary>
     public void Send(Progress progress, SnapshotChunk chunk)
     {
-        if (progress.Snapshot is { IsReadPending: true } sending && sending.Content.Position == chunk.Position && sending.Offset == chunk.Offset)
+        if (progress.Snapshot is { IsReadPending: true } sending && sending.Content.Position == chunk.Position
+            && sending.Offset == chunk.Offset)
         {
             sending.RecordSent(chunk.Total, state.Now);
             Send(progress, sending, chunk.Offset, chunk.Total, chunk.Data);

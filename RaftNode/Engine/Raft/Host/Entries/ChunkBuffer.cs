@@ -45,8 +45,8 @@ internal sealed class ChunkBuffer
     }
 
     /// <summary>
-    /// Returns a range of the buffered request with the specified prefix and suffix. The result is valid until <see cref="RestoreOverwritten"/> is
-    /// called.
+    /// Returns a range of the buffered request with the specified prefix and suffix. The result is valid until
+    /// <see cref="RestoreOverwritten"/> is called.
     /// </summary>
     /// <exception cref="EntryException">The range is outside the chunks received so far.</exception>
     public ArraySegment<byte> Join(ReadOnlySpan<byte> prefix, SentRange part, ReadOnlySpan<byte> suffix)

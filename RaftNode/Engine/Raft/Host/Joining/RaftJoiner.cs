@@ -25,7 +25,8 @@ internal sealed class RaftJoiner(RaftLifecycle lifecycle, BackgroundWork request
     {
         var own = lifecycle.Endpoints;
         string[] command = ["RAFT.NODE", "ADD", $"{context.Settings.Id}", own.Peer.ToString(), own.Client.ToString()];
-        var request = new PeerRequest<JoinReply>(own.Credentials, command, JoinReply.Read) { RequiresSamePassword = true, Tls = own.RequestTls };
+        var request = new PeerRequest<JoinReply>(
+            own.Credentials, command, JoinReply.Read) { RequiresSamePassword = true, Tls = own.RequestTls };
         _attempt?.Cancel();
         var attempt = _attempt = CancellationTokenSource.CreateLinkedTokenSource(lifecycle.Stopping);
         requests.BeginRequest(() => request.SendAsync(addresses, JoinTimeout, context.Logger.JoinFailed, attempt.Token), result =>

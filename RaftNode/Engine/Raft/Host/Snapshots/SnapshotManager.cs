@@ -13,7 +13,8 @@ namespace RaftNode.Raft.Host.Snapshots;
 /// snapshots received from the leader.
 /// </summary>
 internal sealed class SnapshotManager(
-    RaftCore core, LogApplier execution, IRaftLogWriter log, SnapshotStore store, BackgroundWork background, RaftContext context) : IDisposable
+    RaftCore core, LogApplier execution, IRaftLogWriter log, SnapshotStore store, BackgroundWork background,
+    RaftContext context) : IDisposable
 {
     /// <summary>The error reply to RAFT.SNAPSHOT while the disk can't be written to.</summary>
     public const string DiskUnavailableError = "ERR cannot take a snapshot because this node's disk is not writable";

@@ -47,7 +47,8 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
             Peers.CheckVersion(peer.Id, version) ?? CheckEncryption(socket) ?? Peers.CheckPeer(peer);
     }
 
-    public PeerRejection? CheckEncryption(INetworkSocket socket) => Settings.Tls() is { Settings.IsPeerTlsEnabled: true } && !socket.IsEncrypted
+    public PeerRejection? CheckEncryption(INetworkSocket socket) => Settings.Tls() is { Settings.IsPeerTlsEnabled: true }
+        && !socket.IsEncrypted
         ? new(RejectionReason.ClearText, $"node {Settings.Id} requires TLS. Set tls-cluster to yes on all nodes")
         : null;
 

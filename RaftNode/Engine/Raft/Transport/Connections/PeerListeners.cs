@@ -107,7 +107,8 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
     private void Admit(INetworkSocket socket, TimeSpan now)
     {
         // At the limit, close the oldest unauthenticated connection so that idle connections can't lock out real peers.
-        var unauthenticated = context.Connections.Where(pair => pair.Value is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
+        var unauthenticated = context.Connections.Where(pair => pair.Value is { IsDialed: false, Phase: ConnectionPhase.Handshaking })
+            .ToList();
         if (unauthenticated.Count >= context.Settings.MaxUnauthenticated)
         {
             unauthenticated.MinBy(pair => (pair.Value.PhaseAt, pair.Key)).Value.Fail("there are too many unauthenticated connections", now);

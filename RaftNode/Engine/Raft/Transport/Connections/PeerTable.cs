@@ -74,7 +74,8 @@ internal sealed class PeerTable(TransportSettings settings)
         }
 
         return Find(newcomer.Id)?.IsDuplicate(newcomer) == true
-            ? new PeerRejection(RejectionReason.Duplicate, $"another process is already connected to node {settings.Id} as node {newcomer.Id}")
+            ? new PeerRejection(
+                RejectionReason.Duplicate, $"another process is already connected to node {settings.Id} as node {newcomer.Id}")
             : null;
     }
 }

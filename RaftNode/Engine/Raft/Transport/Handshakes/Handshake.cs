@@ -16,7 +16,8 @@ namespace RaftNode.Raft.Transport.Handshakes;
 /// <param name="admit">
 /// A function that checks an authenticated peer and its protocol version. It returns a rejection, or null to accept the peer.
 /// </param>
-internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, int, PeerRejection?> admit)
+internal sealed class Handshake(
+    TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, int, PeerRejection?> admit)
 {
     private readonly byte[] _cluster = Encoding.UTF8.GetBytes(self.Cluster);
     private byte[] _hello = [];
@@ -123,5 +124,6 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
     /// encoding is unambiguous.
     /// </summary>
     private byte[] ComputeProof(ReadOnlySpan<byte> label) =>
-        HMACSHA256.HashData(self.Secret.Span, new MessageWriter().LengthPrefixed(label).LengthPrefixed(_hello).LengthPrefixed(_challenge).Written.Span);
+        HMACSHA256.HashData(
+            self.Secret.Span, new MessageWriter().LengthPrefixed(label).LengthPrefixed(_hello).LengthPrefixed(_challenge).Written.Span);
 }

@@ -127,7 +127,8 @@ internal sealed class DirectoryDisk : IDisk, IDisposable
             }
             catch (IOException exception)
             {
-                throw new IOException($"Could not lock {_directory}. Another process may be using the directory: {exception.Message}", exception);
+                throw new IOException(
+                    $"Could not lock {_directory}. Another process may be using the directory: {exception.Message}", exception);
             }
         }
     }

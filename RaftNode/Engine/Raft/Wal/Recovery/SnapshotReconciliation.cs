@@ -39,7 +39,8 @@ internal readonly record struct SnapshotReconciliation(bool IsReset, HardState H
     /// Returns the position that a corrupt log must reach to be considered repaired. It is always past the current end, because the lost
     /// records may have replaced the remaining entries with entries from an older term.
     /// </summary>
-    private static LogPosition GetRepairTarget(ScannedLog log) => Max(log.RepairTarget, log.Index.Last with { Index = log.Index.Last.Index + 1 });
+    private static LogPosition GetRepairTarget(ScannedLog log) =>
+        Max(log.RepairTarget, log.Index.Last with { Index = log.Index.Last.Index + 1 });
 
     private static LogPosition Max(LogPosition one, LogPosition other) => one > other ? one : other;
 }

@@ -21,7 +21,8 @@ internal sealed class AclDefinitions(AclReadCommands queries, AclWriteCommands c
 
     private Command[] Queries =>
     [
-        DefineOptional("cat", BaseFlags, queries.ListCategories, "List the ACL categories, or the commands in a category", "[categoryname]"),
+        DefineOptional(
+            "cat", BaseFlags, queries.ListCategories, "List the ACL categories, or the commands in a category", "[categoryname]"),
         Define("dryrun", -4, AdminFlags, queries.DryRun, "Check whether a user can run a command, without running it") with
         {
             Since = "7.0.0", Arguments = "username command [arg...]",
@@ -53,7 +54,8 @@ internal sealed class AclDefinitions(AclReadCommands queries, AclWriteCommands c
         },
     ];
 
-    private static Command Define(string name, int arity, CommandFlags flags, CommandHandler handler, string summary, string complexity = "O(1)") =>
+    private static Command Define(
+        string name, int arity, CommandFlags flags, CommandHandler handler, string summary, string complexity = "O(1)") =>
         new($"acl|{name}", arity, flags, KeySpecification.None, handler) { Summary = summary, Since = "6.0.0", Complexity = complexity };
 
     /// <summary>Creates the definition of a subcommand that takes one optional argument.</summary>
@@ -78,6 +80,11 @@ internal sealed class AclDefinitions(AclReadCommands queries, AclWriteCommands c
     [
         "ACL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
         .. Container.Subcommands.OrderBy(definition => definition.Name, StringComparer.Ordinal).SelectMany(
-            definition => (string[])[$"{definition.Name.Split('|')[1].ToUpperInvariant()} {definition.Arguments}".TrimEnd(), $"    {definition.Summary}."]),
+            definition =>
+                (string[])
+                [
+                    $"{definition.Name.Split('|')[1].ToUpperInvariant()} {definition.Arguments}".TrimEnd(),
+                    $"    {definition.Summary}.",
+                ]),
     ]);
 }

@@ -42,7 +42,8 @@ internal sealed class AclFeature : Feature
         _configured = new ConfiguredUsers(server);
         server.Users.Changed = clients.Update;
         server.SettingsTable.Directives.UserLines = _configured.GetRewriteLines;
-        var definitions = new AclDefinitions(new AclReadCommands(server), new AclWriteCommands(server, _configured, clients), server.Configuration.Raft.IsEnabled);
+        var definitions = new AclDefinitions(
+            new AclReadCommands(server), new AclWriteCommands(server, _configured, clients), server.Configuration.Raft.IsEnabled);
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of([definitions.Container]), Open = _configured.Open, Forget = server.Authentication.Forget,

@@ -99,8 +99,11 @@ internal sealed class AclReadCommands(ServerContext server)
         }
         else if (server.Services.Permissions.Check(user, command, request, context.Client.Database) is { } denial)
         {
-            var (verb, name) = (denial.PermissionKind == PermissionKind.Command ? "run" : "access", AclText.Decode(denial.GetObject(request)));
-            var denied = denial is { PermissionKind: PermissionKind.Database, Position: 0 } ? $"the database of '{name}'" : $"the '{name}' {denial.Reason}";
+            var (verb, name) =
+                (denial.PermissionKind == PermissionKind.Command ? "run" : "access", AclText.Decode(denial.GetObject(request)));
+            var denied = denial is { PermissionKind: PermissionKind.Database, Position: 0 }
+                ? $"the database of '{name}'"
+                : $"the '{name}' {denial.Reason}";
             Write(context.Reply, $"This user has no permissions to {verb} {denied}");
         }
         else

@@ -16,7 +16,8 @@ internal sealed class AffectedClients(ServerContext server)
                 continue;
             }
 
-            if (user is null || server.Services.Publisher.GetSubscriptions(session).Any(subscription => !user.CanSubscribe(subscription.Name, subscription.IsPattern)))
+            if (user is null || server.Services.Publisher.GetSubscriptions(session)
+                .Any(subscription => !user.CanSubscribe(subscription.Name, subscription.IsPattern)))
             {
                 Disconnect(session);
                 continue;

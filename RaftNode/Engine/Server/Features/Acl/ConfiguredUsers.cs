@@ -53,7 +53,9 @@ internal sealed class ConfiguredUsers(ServerContext server)
         var users = FilePath is null
             ? _settings.Lines.Select(ReadLine).ToDictionary(user => user.Name, StringComparer.Ordinal)
             : AclFile.Read(FilePath, Parser);
-        users[User.DefaultName] = users.TryGetValue(User.DefaultName, out var declared) ? AddImpliedRules(WithPassword(declared)) : PlainDefault;
+        users[User.DefaultName] = users.TryGetValue(User.DefaultName, out var declared)
+            ? AddImpliedRules(WithPassword(declared))
+            : PlainDefault;
         return [.. users.Values.Select(user => new UserChange(user.Name, user))];
     }
 
@@ -83,7 +85,8 @@ internal sealed class ConfiguredUsers(ServerContext server)
             throw new SettingException("the Raft group manages the default user's passwords. Add this password with ACL SETUSER first");
         }
 
-        users.ChangeLocal([new UserChange(User.DefaultName, users.Local[User.DefaultName] with { Passwords = Passwords.FromRequirePass(bytes) })]);
+        users.ChangeLocal(
+            [new UserChange(User.DefaultName, users.Local[User.DefaultName] with { Passwords = Passwords.FromRequirePass(bytes) })]);
     }
 
     /// <summary>
@@ -103,7 +106,8 @@ internal sealed class ConfiguredUsers(ServerContext server)
         user.Name == User.DefaultName && user.Passwords.IsSameAs(Passwords.None) ? $"{user.Line} resetpass" : user.Line;
 
     /// <summary>
-    /// Adds the channel and <c>nopass</c> rules that are implied when the only <c>user</c> directive is a <see cref="UnrestrictedUserLine"/>.
+    /// Adds the channel and <c>nopass</c> rules that are implied when the only <c>user</c> directive is a
+    /// <see cref="UnrestrictedUserLine"/>.
     /// </summary>
     private User AddImpliedRules(User user)
     {

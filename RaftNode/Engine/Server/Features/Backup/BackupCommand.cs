@@ -78,6 +78,7 @@ internal sealed class BackupCommand(ServerContext server, RaftBackup backup)
         });
         _waits.Add((session, session.Blocked!, IsDone));
 
-        bool IsDone() => backup.Term != term || (term.Covers(timestamp) && term.IsVerifiedSince(timestamp)) || term.BlockingError is not null;
+        bool IsDone() =>
+            backup.Term != term || (term.Covers(timestamp) && term.IsVerifiedSince(timestamp)) || term.BlockingError is not null;
     }
 }

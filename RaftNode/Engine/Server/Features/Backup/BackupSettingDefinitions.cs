@@ -19,7 +19,8 @@ internal static class BackupSettingDefinitions
     public static IEnumerable<Setting> Create(BackupSettings settings) => new[]
     {
         // Treat the location as a secret, because a misconfigured URL may contain credentials.
-        Setting.Create("raft.backup", () => $"{settings.Location}", ParseLocation, value => settings.Location = value) with { IsSecret = true },
+        Setting.Create(
+            "raft.backup", () => $"{settings.Location}", ParseLocation, value => settings.Location = value) with { IsSecret = true },
         Setting.Memory("raft.backup-backlog", () => settings.BacklogBytes, value => settings.BacklogBytes = value),
         Duration("raft.backup-interval", () => settings.Interval, value => settings.Interval = value),
         Duration("raft.backup-retention", () => settings.Retention, value => settings.Retention = value),

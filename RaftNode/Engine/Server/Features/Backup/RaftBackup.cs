@@ -70,7 +70,8 @@ internal sealed class RaftBackup(ServerContext server, BackupSettings settings, 
             _warnedAt = null;
             Term = leadership is null
                 ? null
-                : new BackupTerm(new BackupContext(settings, _archive!, group.Cluster, node!, leadership, server.Log, () => _failures++), Now);
+                : new BackupTerm(
+                    new BackupContext(settings, _archive!, group.Cluster, node!, leadership, server.Log, () => _failures++), Now);
         }
 
         _withoutSuccessorAt = Term is not null || node?.Core.Leader == 0 ? Now : _withoutSuccessorAt;
@@ -99,7 +100,9 @@ internal sealed class RaftBackup(ServerContext server, BackupSettings settings, 
         ? [("backup_status", IsEnabled ? "standby" : "off"), ("backup_location", $"{settings.Location}")]
         :
         [
-            ("backup_status", term.Error is not null ? "failing" : term is { Catalog.Base: null } or { LatestRestorableTime: null } ? "starting" : "ok"),
+            ("backup_status", term.Error is not null
+                ? "failing"
+                : term is { Catalog.Base: null } or { LatestRestorableTime: null } ? "starting" : "ok"),
             ("backup_location", $"{settings.Location}"),
             ("backup_until", term.LatestRestorableTime is { } reach ? IsoTimestamp.Format(reach) : ""),
             ("backup_lag_ms", term.GetLag(Now)),

@@ -58,7 +58,8 @@ internal static class TrackingRequest
     private static string? Validate(IReadOnlyList<byte[]> added, SortedSet<byte[]> existing) => added.Count + existing.Count > MaxPrefixes
         ? $"ERR CLIENT TRACKING allows at most {MaxPrefixes} prefixes per client. Use fewer, shorter prefixes"
         : added
-            .Select((prefix, i) => FindOverlap(prefix, existing, "an existing") ?? FindOverlap(prefix, added.Skip(i + 1), "another provided"))
+            .Select((prefix, i) =>
+                FindOverlap(prefix, existing, "an existing") ?? FindOverlap(prefix, added.Skip(i + 1), "another provided"))
             .FirstOrDefault(error => error is not null);
 
     private static string? FindOverlap(byte[] prefix, IEnumerable<byte[]> others, string kind) =>

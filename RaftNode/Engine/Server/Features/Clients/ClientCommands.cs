@@ -85,7 +85,8 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         new("client", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
             Summary = "A container for client connection commands", Since = "2.4.0", Complexity = "Depends on subcommand.",
-            Subcommands = [.. Subcommands.Concat(ClientOptionCommands.Definitions).OrderBy(definition => definition.Name, StringComparer.Ordinal)],
+            Subcommands =
+                [.. Subcommands.Concat(ClientOptionCommands.Definitions).OrderBy(definition => definition.Name, StringComparer.Ordinal)],
             Categories = AclCategories.None,
         },
     ];

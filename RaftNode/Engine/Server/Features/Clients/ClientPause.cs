@@ -53,7 +53,8 @@ internal sealed class ClientPause : Guard
 
     public override bool ShouldDelay(Session session, Command command, in RespRequest request) =>
         session is { IsMonitor: false, IsReplica: false }
-        && (_pausesAll || (CommandUse.MayChangeData(Transaction.GetFlags(session, command)) && !command.Flags.Has(CommandFlags.ChangesRole)));
+        && (_pausesAll
+            || (CommandUse.MayChangeData(Transaction.GetFlags(session, command)) && !command.Flags.Has(CommandFlags.ChangesRole)));
 
     public override void HoldClient(Session session)
     {

@@ -11,7 +11,8 @@ internal sealed class ClientsFeature : Feature
         server.Denials.Describe = session => new ClientInfoFormatter(server).Format(session, context: null);
         return new FeatureParts
         {
-            Commands = CommandGroup.Connection.Of(new ConnectionCommands(server).Definitions, new ClientCommands(server, pause).Definitions),
+            Commands = CommandGroup.Connection.Of(
+                new ConnectionCommands(server).Definitions, new ClientCommands(server, pause).Definitions),
             Guard = pause,
             Alarm = pause.Alarm,
             Forget = pause.Forget,

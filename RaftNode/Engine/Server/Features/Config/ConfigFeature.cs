@@ -8,6 +8,7 @@ internal sealed class ConfigFeature : Feature
     public override FeatureParts Attach(ServerContext server) => new()
     {
         Commands = CommandGroup.Server.Of(
-            new ConfigCommands(server.SettingsTable, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Definitions),
+            new ConfigCommands(
+                server.SettingsTable, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Definitions),
     };
 }

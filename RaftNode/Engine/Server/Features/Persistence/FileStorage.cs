@@ -21,7 +21,8 @@ internal sealed class FileStorage : IStorage
         var file = new DatabaseFile(server.Databases, state, _configuration.Store, _configuration.Rdb, _configuration.Snapshots, time, log);
         Saver = new Saver(server.Snapshots, file, _configuration.Snapshots, state, log);
         AppendOnlyLog = new AppendOnlyLog(
-            _configuration, new AofReplay(server), new AofBaseWriter(_configuration, file, time), Saver, server.Snapshots, server.Propagation,
+            _configuration, new AofReplay(server), new AofBaseWriter(_configuration, file, time), Saver, server.Snapshots,
+            server.Propagation,
             state, time, log);
         Shutdown = new ServerShutdown(server, Saver, AppendOnlyLog);
         _modeCheck = new StorageModeCheck(_configuration, server.Databases, server.State, Saver, AppendOnlyLog);

@@ -9,7 +9,8 @@ namespace RaftNode.Server.Features.Persistence;
 internal sealed class PersistenceFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
-        [.. AofSettingDefinitions.Create(configuration.Aof), .. SnapshotSettingDefinitions.Create(configuration.Snapshots, configuration.Rdb)];
+        [.. AofSettingDefinitions.Create(
+            configuration.Aof), .. SnapshotSettingDefinitions.Create(configuration.Snapshots, configuration.Rdb)];
 
     public override FeatureParts Attach(ServerContext server)
     {
@@ -19,7 +20,9 @@ internal sealed class PersistenceFeature : Feature
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(
-                new SnapshotCommands(saver, server.Snapshots).Definitions, new AofCommands(log).Definitions, new ShutdownCommand(storage.Shutdown).Definitions),
+                new SnapshotCommands(saver, server.Snapshots).Definitions,
+                new AofCommands(log).Definitions,
+                new ShutdownCommand(storage.Shutdown).Definitions),
             Debugging = [.. new DebugSnapshotCommands(saver, server.Log).Subcommands, .. new DebugAofCommands(log, server.Log).Subcommands],
             Info = [new PersistenceSection(saver, server.Snapshots.Progress, log, () => server.IsLoading).Section],
             Storage = storage,

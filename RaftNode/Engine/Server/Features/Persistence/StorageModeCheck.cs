@@ -14,7 +14,8 @@ namespace RaftNode.Server.Features.Persistence;
 internal sealed class StorageModeCheck(
     ServerConfiguration configuration, IReadOnlyList<Keyspace> databases, StoreState state, Saver saver, AppendOnlyLog log)
 {
-    private bool HasRaftData => File.Exists(Path.Combine(configuration.Snapshots.DirectoryPath, configuration.Raft.DirectoryName, IdentityFile.Name));
+    private bool HasRaftData =>
+        File.Exists(Path.Combine(configuration.Snapshots.DirectoryPath, configuration.Raft.DirectoryName, IdentityFile.Name));
 
     private bool IsEmpty => databases.All(database => database.Count == 0) && state.Libraries.All.Count == 0;
 

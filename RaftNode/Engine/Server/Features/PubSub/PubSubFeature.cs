@@ -20,7 +20,8 @@ internal sealed class PubSubFeature : Feature
         server.KeyspaceEvents.Publish = new KeyspaceNotifications(publisher, server.Settings).Publish;
         return new FeatureParts
         {
-            Commands = CommandGroup.PubSub.Of(new PubSubCommands(publisher, server.Outputs, server.Configuration.Raft.IsEnabled).Definitions),
+            Commands = CommandGroup.PubSub.Of(
+                new PubSubCommands(publisher, server.Outputs, server.Configuration.Raft.IsEnabled).Definitions),
             Info =
             [
                 new InfoSection("Stats", () =>

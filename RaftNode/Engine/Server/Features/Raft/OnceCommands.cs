@@ -17,7 +17,8 @@ internal sealed class OnceCommands(RetryTable retries, RaftVersion version, Serv
 
     private const CommandFlags Flags = CommandFlags.Write | CommandFlags.NoScript | CommandFlags.NoMulti;
 
-    private static ReadOnlySpan<byte> ReplyTooLargeError => "-ERR the request was executed before, and its answer was too long to be kept\r\n"u8;
+    private static ReadOnlySpan<byte> ReplyTooLargeError =>
+        "-ERR the request was executed before, and its answer was too long to be kept\r\n"u8;
 
     public IEnumerable<Command> Definitions =>
     [
@@ -117,7 +118,8 @@ internal sealed class OnceCommands(RetryTable retries, RaftVersion version, Serv
     }
 
     /// <summary>Returns the reply to cache for retries. A reply that is too large for a snapshot field is replaced with an error.</summary>
-    private static byte[] GetReplyToCache(ReadOnlySpan<byte> reply) => reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : ReplyTooLargeError.ToArray();
+    private static byte[] GetReplyToCache(ReadOnlySpan<byte> reply) =>
+        reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : ReplyTooLargeError.ToArray();
 
     private void Done(CommandContext context)
     {

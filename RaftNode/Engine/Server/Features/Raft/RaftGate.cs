@@ -18,7 +18,8 @@ namespace RaftNode.Server.Features.Raft;
 /// Decides, for each attempt to run a command, whether the command runs locally, waits, is forwarded to the leader or is rejected.
 /// </summary>
 internal sealed class RaftGate(
-    ServerCore server, RaftView group, GracefulTransfer transfer, LargeRequests largeRequests, FollowerProxy proxy, MaintenanceWindow maintenance)
+    ServerCore server, RaftView group, GracefulTransfer transfer, LargeRequests largeRequests, FollowerProxy proxy,
+    MaintenanceWindow maintenance)
     : IRaftGate
 {
     private const string Moved = "MOVED";
@@ -292,7 +293,9 @@ internal sealed class RaftGate(
         };
 
     private Route RouteFollowerRead(Session session) =>
-        session.Reads == ReadMode.Stale || ReadIndexWaits.IsConfirmed(session, group.Node!.Execution) ? Route.Local : Route.WaitForReadIndex;
+        session.Reads == ReadMode.Stale || ReadIndexWaits.IsConfirmed(session, group.Node!.Execution)
+            ? Route.Local
+            : Route.WaitForReadIndex;
 
     private void Admit(in RoutingDecision decision, Session session, RaftSession client, Command command, in RespRequest request)
     {

@@ -10,7 +10,8 @@ internal static class RaftSettingDefinitions
     private const int MaxMilliseconds = 3_600_000;
     private const long Megabyte = 1 << 20;
 
-    public static IEnumerable<Setting> Create(RaftHostSettings settings) => CreateImmutable(settings).Select(setting => setting with { IsImmutable = true })
+    public static IEnumerable<Setting> Create(
+        RaftHostSettings settings) => CreateImmutable(settings).Select(setting => setting with { IsImmutable = true })
         .Concat(CreateMutable(settings)).OrderBy(setting => setting.Name, StringComparer.Ordinal);
 
     private static IEnumerable<Setting> CreateMutable(RaftHostSettings settings) =>

@@ -70,7 +70,8 @@ internal sealed class ReadIndexWaits(RaftHostSettings settings, ClientHolds hold
     {
         if (_new.Count + _requested.Count + _confirmed.Count > 0)
         {
-            Resume(_requested.Values.Concat(_confirmed.Select(one => one.Readers)).Append(_new).SelectMany(readers => readers), index: null);
+            Resume(
+                _requested.Values.Concat(_confirmed.Select(one => one.Readers)).Append(_new).SelectMany(readers => readers), index: null);
             _requested.Clear();
             _confirmed.Clear();
             _new.Clear();

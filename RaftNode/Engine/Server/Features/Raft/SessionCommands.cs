@@ -16,7 +16,8 @@ internal sealed class SessionCommands(RaftView group)
             Summary = "Set the read consistency of this connection, which determines the nodes that can serve its reads",
             Arguments = "(LINEARIZABLE | LEASE | FOLLOWER | STALE milliseconds:integer)",
         },
-        RaftCommand.Define("raft.proxy", 2, RaftCommand.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
+        RaftCommand.Define(
+            "raft.proxy", 2, RaftCommand.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
         {
             Summary = "Set whether a follower forwards this connection's requests to the leader (YES), "
                 + "forwards them at most one more hop (ONCE), or replies with a redirect (NO)",

@@ -15,7 +15,8 @@ internal sealed class ReplicationFeature : Feature
     private Action? _applyRules;
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
-        [.. ReplicaSettingDefinitions.Create(_settings, () => _applyRules?.Invoke()), .. _masterSettings.GetDefinitions(configuration), _importSettings.Definition];
+        [.. ReplicaSettingDefinitions.Create(
+            _settings, () => _applyRules?.Invoke()), .. _masterSettings.GetDefinitions(configuration), _importSettings.Definition];
 
     public override FeatureParts Attach(ServerContext server)
     {

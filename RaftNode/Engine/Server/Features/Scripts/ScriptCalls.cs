@@ -102,7 +102,8 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     /// <summary>Implements <c>redis.acl_check_cmd</c>, which returns whether the script's ACL user may run a command.</summary>
     public bool MayExecute(in LuaCall call)
     {
-        if (_session is null || call.Count == 0 || !TryBuildRequest(call) || server.Services.Commands.Find(_request.Request) is not { } command)
+        if (_session is null || call.Count == 0 || !TryBuildRequest(call)
+            || server.Services.Commands.Find(_request.Request) is not { } command)
         {
             throw new LuaException(RedisLibrary.Error("Invalid command passed to redis.acl_check_cmd()"));
         }

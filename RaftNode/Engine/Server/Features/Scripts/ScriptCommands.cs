@@ -8,7 +8,9 @@ namespace RaftNode.Server.Features.Scripts;
 /// </summary>
 /// <param name="cache">The script cache.</param>
 /// <param name="engine">The engine that runs the scripts.</param>
-/// <param name="isRaftEnabled">Whether this server is in a Raft group, where SCRIPT LOAD and SCRIPT FLUSH are replicated like writes.</param>
+/// <param name="isRaftEnabled">
+/// Whether this server is in a Raft group, where SCRIPT LOAD and SCRIPT FLUSH are replicated like writes.
+/// </param>
 internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, bool isRaftEnabled)
 {
     public const CommandFlags RunFlags =
@@ -51,7 +53,12 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
     public IEnumerable<Command> Definitions =>
     [
-        new("eval", -3, RunFlags, GetKeySpecification(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunText(context, isReadOnly: false))
+        new(
+            "eval",
+            -3,
+            RunFlags,
+            GetKeySpecification(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            context => RunText(context, isReadOnly: false))
         {
             Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity,
             Arguments = $"script:string {RunArguments}", Difference = Difference,
@@ -62,13 +69,23 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
             Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity,
             Arguments = $"script:string {RunArguments}", Difference = Difference,
         },
-        new("evalsha", -3, RunFlags, GetKeySpecification(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunHash(context, isReadOnly: false))
+        new(
+            "evalsha",
+            -3,
+            RunFlags,
+            GetKeySpecification(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            context => RunHash(context, isReadOnly: false))
         {
             Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity,
             Arguments = $"sha1:string {RunArguments}", Difference = Difference,
             IsReadOnlyRequest = (in request, _) => cache.Find(request[1]) is { } script && script.Flags.HasFlag(ScriptFlags.NoWrites),
         },
-        new("evalsha_ro", -3, ReadFlags, GetKeySpecification(KeyUse.ReadOnly | KeyUse.Access), context => RunHash(context, isReadOnly: true))
+        new(
+            "evalsha_ro",
+            -3,
+            ReadFlags,
+            GetKeySpecification(KeyUse.ReadOnly | KeyUse.Access),
+            context => RunHash(context, isReadOnly: true))
         {
             Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity,
             Arguments = $"sha1:string {RunArguments}", Difference = Difference,

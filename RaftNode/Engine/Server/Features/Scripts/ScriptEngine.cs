@@ -85,7 +85,8 @@ internal sealed class ScriptEngine
     /// </summary>
     public void Run(CommandContext context, Function function, int firstKey, int keyCount, bool isReadOnly)
     {
-        var (keys, arguments) = (CreateTable(context, firstKey, firstKey + keyCount), CreateTable(context, firstKey + keyCount, context.Count));
+        var (keys, arguments) =
+            (CreateTable(context, firstKey, firstKey + keyCount), CreateTable(context, firstKey + keyCount, context.Count));
         Run(context, function.Name, function.Body, function.Flags, isReadOnly, keys, arguments);
     }
 

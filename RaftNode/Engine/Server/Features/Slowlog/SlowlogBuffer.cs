@@ -44,7 +44,8 @@ internal sealed class SlowlogBuffer
     {
         var session = (Session)context.Client;
         _entries.AddFirst(new SlowlogEntry(
-            ++_lastId, context.Now / 1000, nanoseconds / 1000, Truncate(context.Request, context.RedactedArguments), session.Socket.RemoteAddress,
+            ++_lastId, context.Now / 1000, nanoseconds / 1000, Truncate(context.Request, context.RedactedArguments),
+            session.Socket.RemoteAddress,
             session.Name));
         Trim();
     }

@@ -64,7 +64,8 @@ internal sealed class ServerLogger : ILogger, IDisposable
 
         var values = state as IReadOnlyList<KeyValuePair<string, object?>>;
         _writer.Add(
-            LogLine.Format(_time.GetUtcNow(), LogVerbosities.FromLogLevel(logLevel), eventId, formatter(state, exception), values, exception));
+            LogLine.Format(
+                _time.GetUtcNow(), LogVerbosities.FromLogLevel(logLevel), eventId, formatter(state, exception), values, exception));
         Secondary?.Log(logLevel, eventId, state, exception, formatter);
     }
 

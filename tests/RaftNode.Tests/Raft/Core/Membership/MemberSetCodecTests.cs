@@ -24,7 +24,8 @@ public sealed class MemberSetCodecTests
     {
         var one = MemberSet.Create([new Member(1, new HostAndPort("a", 2), new HostAndPort("b", 3), MemberRole.Voter)], [9]);
 
-        Assert.Equal("010100010000000000000001010061020001006203000100" + "0900000000000000", Convert.ToHexString(MemberSetCodec.Encode(one)));
+        Assert.Equal(
+            "010100010000000000000001010061020001006203000100" + "0900000000000000", Convert.ToHexString(MemberSetCodec.Encode(one)));
     }
 
     [Fact]
@@ -32,7 +33,9 @@ public sealed class MemberSetCodecTests
     {
         var bytes = MemberSetCodec.Encode(Three);
 
-        Assert.All(Enumerable.Range(0, bytes.Length), length => Assert.Throws<FormatException>(() => MemberSetCodec.Decode(bytes.AsSpan(0, length))));
+        Assert.All(
+            Enumerable.Range(0, bytes.Length),
+            length => Assert.Throws<FormatException>(() => MemberSetCodec.Decode(bytes.AsSpan(0, length))));
     }
 
     [Fact]
@@ -65,7 +68,8 @@ public sealed class MemberSetCodecTests
     [Fact]
     public void Encoding_rejects_an_address_that_could_not_be_decoded()
     {
-        var longName = MemberSet.Create([new Member(1, new HostAndPort(new string('a', 256), 1), new HostAndPort("b", 3), MemberRole.Voter)]);
+        var longName = MemberSet.Create(
+            [new Member(1, new HostAndPort(new string('a', 256), 1), new HostAndPort("b", 3), MemberRole.Voter)]);
         var port = MemberSet.Create([new Member(1, new HostAndPort("a", 65536), new HostAndPort("b", 3), MemberRole.Voter)]);
 
         Assert.Throws<ArgumentException>(() => MemberSetCodec.Encode(longName));

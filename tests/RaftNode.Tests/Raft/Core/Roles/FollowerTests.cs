@@ -92,7 +92,8 @@ public sealed class FollowerTests
     public void B7_a_late_append_at_the_beginning_of_the_log_does_nothing_to_a_compacted_follower()
     {
         var node = CreateCompacted();
-        var reply = node.Exchange<AppendReply>(new AppendRequest(2, 1, 2, LogPosition.Origin, 0, [TestNode.Entry(1, 1), TestNode.Entry(2, 2)]));
+        var reply = node.Exchange<AppendReply>(
+            new AppendRequest(2, 1, 2, LogPosition.Origin, 0, [TestNode.Entry(1, 1), TestNode.Entry(2, 2)]));
 
         Assert.Equal((true, 2), (reply.IsAccepted, reply.Index));
         Assert.Equal((new LogPosition(2, 3), 3, 3), (node.Raft.Last, node.Raft.Commit, node.Raft.LogStart.Index));
@@ -241,5 +242,6 @@ public sealed class FollowerTests
         return node;
     }
 
-    private static AppendRequest Append(long term, LogPosition previous, params LogEntry[] entries) => new(2, 1, term, previous, 0, entries);
+    private static AppendRequest Append(long term, LogPosition previous, params LogEntry[] entries) =>
+        new(2, 1, term, previous, 0, entries);
 }

@@ -318,7 +318,8 @@ public sealed class LeadershipTests
         node.Wait(60);
         node.ReplyToHeartbeats(2);
 
-        Assert.Equal([3, 4], Assert.Single(node.TakeSent<AppendRequest>(), request => request.To == 2).Entries.Select(entry => entry.Index));
+        Assert.Equal(
+            [3, 4], Assert.Single(node.TakeSent<AppendRequest>(), request => request.To == 2).Entries.Select(entry => entry.Index));
     }
 
     [Fact]

@@ -45,7 +45,9 @@ public sealed class MembershipChangeTests
     {
         var members = TestNode.Voters(3);
         Assert.Equal(MembershipError.None, new RemoveMember(3).Apply(members, out members));
-        Assert.Equal(MembershipError.IdTaken, new AddMember(RaftGroup.Member(3)).Apply(MemberSetCodec.Decode(MemberSetCodec.Encode(members)), out _));
+        Assert.Equal(
+            MembershipError.IdTaken,
+            new AddMember(RaftGroup.Member(3)).Apply(MemberSetCodec.Decode(MemberSetCodec.Encode(members)), out _));
     }
 
     [Fact]

@@ -153,7 +153,9 @@ public sealed class PreferredVoterTests
         leader.Raft.ExpediteReplication();
         leader.Acknowledge(first, entry.Index);
 
-        Assert.Equal([(2UL, entry.Index), (3UL, entry.Index)], leader.TakeSent<HeartbeatRequest>().Select(request => (request.To, request.LeaderCommit)).Order());
+        Assert.Equal(
+            [(2UL, entry.Index), (3UL, entry.Index)],
+            leader.TakeSent<HeartbeatRequest>().Select(request => (request.To, request.LeaderCommit)).Order());
         Assert.Equal(heartbeat, leader.Raft.NextDeadline);
     }
 

@@ -283,7 +283,8 @@ public sealed class SnapshotTests
 
     private static void Send(TestNode node, long offset, string data, long total)
     {
-        node.Raft.SendSnapshotChunk(new SnapshotChunk(3, node.Raft.Snapshot.Position, offset, total, System.Text.Encoding.ASCII.GetBytes(data)));
+        node.Raft.SendSnapshotChunk(
+            new SnapshotChunk(3, node.Raft.Snapshot.Position, offset, total, System.Text.Encoding.ASCII.GetBytes(data)));
         node.DrainEffects();
     }
 

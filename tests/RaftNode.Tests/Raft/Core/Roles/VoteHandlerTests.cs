@@ -209,7 +209,8 @@ public sealed class VoteHandlerTests
         node.Receive(new HeartbeatRequest(2, 1, 3, Commit: 4, Round: 1));
         Assert.Empty(node.Committed);
 
-        node.Receive(new AppendRequest(2, 1, 3, new LogPosition(1, 1), Commit: 4, [TestNode.Entry(3, 2), TestNode.Entry(3, 3), TestNode.Entry(3, 4)]));
+        node.Receive(new AppendRequest(
+            2, 1, 3, new LogPosition(1, 1), Commit: 4, [TestNode.Entry(3, 2), TestNode.Entry(3, 3), TestNode.Entry(3, 4)]));
         Assert.Equal([1, 3, 3, 3], node.Committed.Select(entry => entry.Position.Term));
     }
 
@@ -220,7 +221,8 @@ public sealed class VoteHandlerTests
     [Fact]
     public void A_learner_campaigns_after_a_long_time_without_a_leader_and_then_transfers_leadership()
     {
-        var members = MemberSet.Create([.. TestNode.Voters(4).Members.Skip(1), TestNode.Voters(1).Members[0] with { Role = MemberRole.Learner }]);
+        var members = MemberSet.Create(
+            [.. TestNode.Voters(4).Members.Skip(1), TestNode.Voters(1).Members[0] with { Role = MemberRole.Learner }]);
         var node = CreateIdleFollower(RecoveredState.Bootstrap(members));
         node.Wait(2000);
         Assert.Equal(RaftRole.Follower, node.Raft.Role);

@@ -23,7 +23,8 @@ public sealed class MembershipScenarios
             one.Change(Change(first, 5));
             group.RunUntil(() => group.Leader is { } next && next != one);
             var two = group.Leader!;
-            Assert.Equal(MembershipError.NotReady, two.Raft!.IsEstablishedLeader ? MembershipError.NotReady : two.Change(Change(second, 6)));
+            Assert.Equal(
+                MembershipError.NotReady, two.Raft!.IsEstablishedLeader ? MembershipError.NotReady : two.Change(Change(second, 6)));
             group.RunUntil(() => two.Raft.IsEstablishedLeader);
             Assert.Equal(MembershipError.None, two.Change(Change(second, 6)));
             group.Run(2000);
@@ -32,7 +33,8 @@ public sealed class MembershipScenarios
             group.Write();
         }
 
-        static MembershipChange Change(string kind, ulong id) => kind == "add" ? new AddMember(RaftGroup.Member(id)) : new RemoveMember(id - 4);
+        static MembershipChange Change(string kind, ulong id) =>
+            kind == "add" ? new AddMember(RaftGroup.Member(id)) : new RemoveMember(id - 4);
     }
 
     /// <summary>Scenario J3: an isolated leader accepts a membership change while the majority elects a new leader.</summary>

@@ -30,7 +30,8 @@ internal sealed class RaftGroup
                 receiver.Receive(message);
             }
         });
-        var bootstrap = RecoveredState.Bootstrap(MemberSet.Create(Enumerable.Range(1, voters).Select(id => Member((ulong)id, MemberRole.Voter))));
+        var bootstrap = RecoveredState.Bootstrap(
+            MemberSet.Create(Enumerable.Range(1, voters).Select(id => Member((ulong)id, MemberRole.Voter))));
         foreach (var id in Enumerable.Range(1, voters))
         {
             Add((ulong)id, bootstrap);
@@ -76,7 +77,8 @@ internal sealed class RaftGroup
 
     /// <summary>Runs the simulation until the condition is true.</summary>
     /// <exception cref="ViolationException">The condition is still false after the timeout.</exception>
-    public void RunUntil(Func<bool> condition, double milliseconds = 5000, [CallerArgumentExpression(nameof(condition))] string description = "")
+    public void RunUntil(
+        Func<bool> condition, double milliseconds = 5000, [CallerArgumentExpression(nameof(condition))] string description = "")
     {
         var until = Agenda.Now + TimeSpan.FromMilliseconds(milliseconds);
         while (!condition())

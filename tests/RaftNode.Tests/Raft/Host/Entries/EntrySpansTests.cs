@@ -57,7 +57,8 @@ public sealed class EntrySpansTests : IDisposable
         EntrySpans.End(EntrySpans.Begin("append", entry with { Payload = payload }, _time));
     }
 
-    private static ActivityContext Trace { get; } = new(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded, isRemote: true);
+    private static ActivityContext Trace { get; } =
+        new(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded, isRemote: true);
 
     private LogEntry CreateEntry(ActivityContext? trace)
     {

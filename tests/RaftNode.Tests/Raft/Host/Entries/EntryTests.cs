@@ -65,7 +65,10 @@ public sealed class EntryTests
         var whole = writer.Seal(Time)[0].ToArray();
         var traced = EntryTraces.Insert(whole, [Trace]);
 
-        Assert.Contains("version 4, but this server supports versions up to 3", Assert.Throws<EntryException>(() => Read(new byte[] { 4, 0, 0, 0, 0, 0, 0, 0, 0 }, out _)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "version 4, but this server supports versions up to 3",
+            Assert.Throws<EntryException>(() => Read(new byte[] { 4, 0, 0, 0, 0, 0, 0, 0, 0 }, out _)).Message,
+            StringComparison.Ordinal);
         for (var length = 0; length < whole.Length; length++)
         {
             if (length != EntryWriter.HeaderBytes)
@@ -79,7 +82,8 @@ public sealed class EntryTests
             if (length != traced.Length - whole.Length + EntryWriter.HeaderBytes)
             {
                 Assert.Throws<EntryException>(() => Read(traced.AsMemory(0, length), out _));
-                Assert.Equal(length >= traced.Length - whole.Length + EntryWriter.HeaderBytes, EntryTraces.HasTraces(traced.AsSpan(0, length)));
+                Assert.Equal(
+                    length >= traced.Length - whole.Length + EntryWriter.HeaderBytes, EntryTraces.HasTraces(traced.AsSpan(0, length)));
             }
         }
     }
@@ -113,7 +117,8 @@ public sealed class EntryTests
     [Fact]
     public void An_entry_stores_trace_contexts_separately_from_its_requests()
     {
-        var other = new ActivityContext(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded, isRemote: true);
+        var other = new ActivityContext(
+            ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded, isRemote: true);
         var writer = new EntryWriter();
         writer.Add(InTrace(CreateEffects((0, "SET a 1")), Trace), Time);
         writer.Add(CreateEffects((0, "SET b 1")), Time);
@@ -134,7 +139,10 @@ public sealed class EntryTests
         "03000000" + "28000000" + Convert.ToHexString("*2\r\n$3\r\nDEL\r\n$1\r\nb\r\n*2\r\n$3\r\nDEL\r\n$1\r\nc\r\n"u8);
 
     private static ActivityContext Trace { get; } = new(
-        ActivityTraceId.CreateFromString("0af7651916cd43dd8448eb211c80319c"), ActivitySpanId.CreateFromString("b7ad6b7169203331"), ActivityTraceFlags.Recorded, isRemote: true);
+        ActivityTraceId.CreateFromString("0af7651916cd43dd8448eb211c80319c"),
+        ActivitySpanId.CreateFromString("b7ad6b7169203331"),
+        ActivityTraceFlags.Recorded,
+        isRemote: true);
 
     private static Effects InTrace(Effects effects, ActivityContext trace)
     {
@@ -173,5 +181,6 @@ public sealed class EntryTests
         return requests;
     }
 
-    private static string Text(RespRequest request) => string.Join(' ', Enumerable.Range(0, request.Count).Select(index => Encoding.UTF8.GetString(request[index])));
+    private static string Text(RespRequest request) =>
+        string.Join(' ', Enumerable.Range(0, request.Count).Select(index => Encoding.UTF8.GetString(request[index])));
 }

@@ -95,7 +95,8 @@ public sealed class LongRequestEntriesTests
 
             Array.ForEach([.. Chunks(next, 1000)], chunk => Read(reader, chunk));
 
-            Assert.Equal(["SET other " + new string('y', 100)], Read(reader, CreatePayload(next, new ChunkedArguments(next), new Random(0))));
+            Assert.Equal(
+                ["SET other " + new string('y', 100)], Read(reader, CreatePayload(next, new ChunkedArguments(next), new Random(0))));
         }
     }
 
@@ -109,7 +110,8 @@ public sealed class LongRequestEntriesTests
             "03" + "7B68E5CF8B010000" + "20000000" + "00000000" + Convert.ToHexString("$3\r\nSET\r\n$3\r\nkey\r\n$8\r\n01234567\r\n"u8),
             Convert.ToHexString(Assert.Single(Chunks(requests, 100)).Span));
         Assert.Equal(
-            "01" + "7B68E5CF8B010000" + "00000000" + "FFFFFFFF" + "00000000" + "20000000" + "04000000" + "00000000" + Convert.ToHexString("*3\r\n"u8),
+            "01" + "7B68E5CF8B010000" + "00000000" + "FFFFFFFF" + "00000000" + "20000000" + "04000000" + "00000000"
+                + Convert.ToHexString("*3\r\n"u8),
             Convert.ToHexString(CreatePayload(requests, new ChunkedArguments(requests), new Random(0)).Span));
         Assert.Equal("03" + "7B68E5CF8B010000" + "00000000" + "00000000", Convert.ToHexString(EntryChunk.CreateEnd(Time).Span));
     }
@@ -175,7 +177,8 @@ public sealed class LongRequestEntriesTests
     }
 
     private static RespRequest Request(Random random) => CreateRequest(
-        [$"C{random.Next(100)}", .. Enumerable.Range(0, random.Next(6)).Select(_ => new string((char)('a' + random.Next(26)), random.Next(4) == 0 ? random.Next(2000) : random.Next(20)))]);
+        [$"C{random.Next(100)}", .. Enumerable.Range(0, random.Next(6))
+            .Select(_ => new string((char)('a' + random.Next(26)), random.Next(4) == 0 ? random.Next(2000) : random.Next(20)))]);
 
     private static RespRequest CreateRequest(params string[] words)
     {

@@ -27,7 +27,8 @@ public sealed class MessageCodecTests
     {
         var messages = typeof(RaftMessage).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(RaftMessage)));
 
-        Assert.Equal(messages.Select(type => type.Name).Order(), SampleMessages.OfEachKind.Select(message => message.GetType().Name).Order());
+        Assert.Equal(
+            messages.Select(type => type.Name).Order(), SampleMessages.OfEachKind.Select(message => message.GetType().Name).Order());
         Assert.Equal(SampleMessages.OfEachKind.Count, Enum.GetValues<MessageKind>().Length);
     }
 
@@ -80,7 +81,8 @@ public sealed class MessageCodecTests
     [Fact]
     public void Election_messages_have_the_highest_priority_and_bulk_data_the_lowest()
     {
-        var priorities = SampleMessages.OfEachKind.ToLookup(message => MessageCodec.Encode(message).MessagePriority, message => message.GetType().Name);
+        var priorities = SampleMessages.OfEachKind.ToLookup(
+            message => MessageCodec.Encode(message).MessagePriority, message => message.GetType().Name);
 
         Assert.Equal(["PreVoteRequest", "PreVoteReply", "VoteRequest", "VoteReply", "TransferRequest"], priorities[MessagePriority.Vote]);
         Assert.Equal(["AppendRequest", "SnapshotRequest"], priorities[MessagePriority.Bulk]);
@@ -91,7 +93,8 @@ public sealed class MessageCodecTests
     [MemberData(nameof(Kinds))]
     public void F10_a_truncated_or_overlong_message_is_rejected(string kind)
     {
-        var bytes = SampleMessages.ToBytes(MessageCodec.Encode(SampleMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
+        var bytes = SampleMessages.ToBytes(
+            MessageCodec.Encode(SampleMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
         for (var length = 0; length < bytes.Length; length++)
         {
             // Snapshot data extends to the end of the message, so truncating it just produces a valid, shorter chunk.
@@ -111,7 +114,8 @@ public sealed class MessageCodecTests
     [MemberData(nameof(Kinds))]
     public void J21_F10_corrupt_input_either_decodes_or_throws_PeerProtocolException(string kind)
     {
-        var bytes = SampleMessages.ToBytes(MessageCodec.Encode(SampleMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
+        var bytes = SampleMessages.ToBytes(
+            MessageCodec.Encode(SampleMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
         for (var bit = 0; bit < bytes.Length * 8; bit++)
         {
             var flipped = bytes.ToArray();
@@ -148,7 +152,8 @@ public sealed class MessageCodecTests
     [Fact]
     public void A_log_index_that_overflows_is_rejected()
     {
-        var request = new AppendRequest(1, 2, 3, new LogPosition(1, long.MaxValue), 0, [new LogEntry(new LogPosition(1, long.MinValue), EntryKind.Data, default)]);
+        var request = new AppendRequest(
+            1, 2, 3, new LogPosition(1, long.MaxValue), 0, [new LogEntry(new LogPosition(1, long.MinValue), EntryKind.Data, default)]);
 
         Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SampleMessages.ToBytes(MessageCodec.Encode(request))));
     }

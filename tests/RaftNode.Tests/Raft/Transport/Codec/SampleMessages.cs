@@ -26,7 +26,13 @@ internal static class SampleMessages
     ];
 
     public static AppendRequest Append(ulong from, ulong to, int payloadBytes, long index = 1) =>
-        new(from, to, 1, new LogPosition(1, index - 1), 0, [new LogEntry(new LogPosition(1, index), EntryKind.Data, new byte[payloadBytes])]);
+        new(
+            from,
+            to,
+            1,
+            new LogPosition(1, index - 1),
+            0,
+            [new LogEntry(new LogPosition(1, index), EntryKind.Data, new byte[payloadBytes])]);
 
     public static MemberSet Members(params ulong[] ids) => MemberSet.Create(ids.Select(id => new Member(
         id, new HostAndPort("127.0.0.1", 7000 + (int)id), new HostAndPort("127.0.0.1", 6000 + (int)id), MemberRole.Voter)));

@@ -17,7 +17,8 @@ public sealed class BackoffTests
         peer.Join(new HostAndPort("elsewhere", 1));
         Assert.Equal([20.0, 40], [NextWait(), NextWait()]);
         var context = new PeerContext(settings, Network: null!, Poller: null!, Events: null!, Log: null!);
-        var dialed = new PeerConnection(context, token: 1, socket: null!, new HandshakePair().Exchange().Dialer.Protocol, peer, TimeSpan.Zero);
+        var dialed = new PeerConnection(
+            context, token: 1, socket: null!, new HandshakePair().Exchange().Dialer.Protocol, peer, TimeSpan.Zero);
         peer.Attach(dialed, TimeSpan.Zero);
         Assert.Equal(20, NextWait());
 

@@ -54,7 +54,8 @@ public sealed class PeerTableTests
         Assert.Equal([2UL, 3], Update(SampleMessages.Members(1, 2, 3)));
         Assert.Empty(Update(SampleMessages.Members(1, 2, 3)));
 
-        var moved = SampleMessages.Members(1, 2, 3).Members.Select(member => member.Id == 3 ? member with { Peer = new HostAndPort("elsewhere", 1) } : member);
+        var moved = SampleMessages.Members(1, 2, 3).Members.Select(member =>
+            member.Id == 3 ? member with { Peer = new HostAndPort("elsewhere", 1) } : member);
         Assert.Equal([3UL], Update(MemberSet.Create(moved)));
     }
 
@@ -69,7 +70,8 @@ public sealed class PeerTableTests
         Assert.Null(_peers.Find(3)!.LeavesAt);
     }
 
-    private List<ulong> Update(MemberSet members, bool areLatest = true) => [.. _peers.Update(members, areLatest, TimeSpan.Zero).Select(peer => peer.Id)];
+    private List<ulong> Update(MemberSet members, bool areLatest = true) =>
+        [.. _peers.Update(members, areLatest, TimeSpan.Zero).Select(peer => peer.Id)];
 
     private RejectionReason? GetRejection(ulong id) => _peers.CheckPeer(new PeerIdentity(id, Guid.Empty))?.Reason;
 }

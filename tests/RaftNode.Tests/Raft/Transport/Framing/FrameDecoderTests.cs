@@ -76,7 +76,8 @@ public sealed class FrameDecoderTests
     public void F10_an_oversized_message_is_rejected_when_its_length_is_announced()
     {
         _decoder.Feed(FrameStreams.Announcement(MaxMessageBytes));
-        Assert.Throws<PeerProtocolException>(() => new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(MaxMessageBytes + 1)));
+        Assert.Throws<PeerProtocolException>(() =>
+            new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(MaxMessageBytes + 1)));
         Assert.Throws<PeerProtocolException>(() => new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(uint.MaxValue)));
         Assert.Throws<PeerProtocolException>(() => new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(0)));
     }
@@ -119,7 +120,8 @@ public sealed class FrameDecoderTests
         AssertRejected([.. FrameStreams.Announcement(10), .. FrameStreams.Announcement(10)]);
         AssertRejected([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part, 1, 2, 3)]);
         AssertRejected([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part)]);
-        AssertRejected([.. FrameStreams.Announcement(1), .. FrameStreams.Frame(FrameKind.Part, 1), .. FrameStreams.Frame(FrameKind.Part, 1)]);
+        AssertRejected(
+            [.. FrameStreams.Announcement(1), .. FrameStreams.Frame(FrameKind.Part, 1), .. FrameStreams.Frame(FrameKind.Part, 1)]);
         AssertRejected(FrameStreams.Frame(FrameKind.Ping, new byte[FrameDecoder.MaxControlBytes + 1]));
     }
 

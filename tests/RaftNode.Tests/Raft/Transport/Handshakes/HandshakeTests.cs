@@ -29,11 +29,15 @@ public sealed class HandshakeTests
 
     [Fact]
     public void F10_a_dialer_with_the_wrong_secret_is_rejected_with_a_reason() =>
-        AssertRejected(new HandshakePair(dialer: HandshakePair.CreateSettings(1, secret: "another")), RejectionReason.Secret, byAcceptor: true);
+        AssertRejected(
+            new HandshakePair(dialer: HandshakePair.CreateSettings(1, secret: "another")), RejectionReason.Secret, byAcceptor: true);
 
     [Fact]
     public void F10_a_dialer_from_another_cluster_is_rejected_with_a_reason() =>
-        AssertRejected(new HandshakePair(dialer: HandshakePair.CreateSettings(1, cluster: "another cluster")), RejectionReason.Cluster, byAcceptor: true);
+        AssertRejected(
+            new HandshakePair(dialer: HandshakePair.CreateSettings(1, cluster: "another cluster")),
+            RejectionReason.Cluster,
+            byAcceptor: true);
 
     [Fact]
     public void J11_a_dialer_that_expects_a_different_node_is_rejected_with_a_reason() =>
@@ -45,7 +49,10 @@ public sealed class HandshakeTests
 
     [Fact]
     public void A_dialer_that_fails_the_admission_check_is_rejected_with_a_reason() =>
-        AssertRejected(new HandshakePair(admit: _ => new PeerRejection(RejectionReason.Removed, "it was removed")), RejectionReason.Removed, byAcceptor: true);
+        AssertRejected(
+            new HandshakePair(admit: _ => new PeerRejection(RejectionReason.Removed, "it was removed")),
+            RejectionReason.Removed,
+            byAcceptor: true);
 
     [Fact]
     public void The_admission_check_runs_only_after_authentication()
@@ -117,7 +124,8 @@ public sealed class HandshakeTests
     [Fact]
     public void An_unsupported_protocol_version_is_rejected()
     {
-        var hello = new Hello(ProtocolVersions.Newest + 1, 9, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
+        var hello = new Hello(
+            ProtocolVersions.Newest + 1, 9, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var pair = new HandshakePair();
 
         pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
@@ -152,7 +160,8 @@ public sealed class HandshakeTests
 
         var dialer = new HandshakePair().Dialer;
         dialer.Take(int.MaxValue);
-        dialer.Feed(FrameStreams.Frame(FrameKind.Challenge, new Challenge(1, HandshakePair.CreateSettings(2).Identity, new byte[Hello.NonceBytes]).Encode()));
+        dialer.Feed(FrameStreams.Frame(
+            FrameKind.Challenge, new Challenge(1, HandshakePair.CreateSettings(2).Identity, new byte[Hello.NonceBytes]).Encode()));
         Assert.Equal(1, dialer.Protocol.Version);
         Assert.Null(dialer.Protocol.Rejection);
     }

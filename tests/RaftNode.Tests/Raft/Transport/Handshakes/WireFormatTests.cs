@@ -99,7 +99,8 @@ public sealed class WireFormatTests
         Assert.Equal("The rejection frame is truncated.", GetError(FrameKind.Refusal, [1]));
     }
 
-    private static void AssertAndDeliver(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload) => to.Feed(AssertSends(from, kind, payload));
+    private static void AssertAndDeliver(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload) =>
+        to.Feed(AssertSends(from, kind, payload));
 
     private static byte[] AssertSends(ProtocolEnd from, FrameKind kind, string payload)
     {

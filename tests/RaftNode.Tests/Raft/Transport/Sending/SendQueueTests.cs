@@ -8,7 +8,8 @@ namespace RaftNode.Tests.Raft.Transport.Sending;
 
 public sealed class SendQueueTests
 {
-    private static readonly SendLimits Limits = new() { MaxBulkBytes = 10_000, MaxWaitingBytes = 5_000, MaxUrgent = 3, MaxWaitingUrgent = 2 };
+    private static readonly SendLimits Limits =
+        new() { MaxBulkBytes = 10_000, MaxWaitingBytes = 5_000, MaxUrgent = 3, MaxWaitingUrgent = 2 };
 
     private readonly SendQueue _queue = new(Limits);
 
@@ -118,7 +119,8 @@ public sealed class SendQueueTests
         }
     }
 
-    private static OutgoingMessage Vote(long term) => MessageCodec.Encode(new VoteRequest(1, 2, term, LogPosition.Origin, IsTransfer: false));
+    private static OutgoingMessage Vote(long term) =>
+        MessageCodec.Encode(new VoteRequest(1, 2, term, LogPosition.Origin, IsTransfer: false));
 
     private static OutgoingMessage Heartbeat(long round) => MessageCodec.Encode(new HeartbeatRequest(1, 2, 1, 0, round));
 

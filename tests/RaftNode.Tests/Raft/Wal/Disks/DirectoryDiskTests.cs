@@ -26,9 +26,12 @@ public sealed class DirectoryDiskTests : IDisposable
             for (var i = 0; i < 20; i++)
             {
                 // Include some large entries, which are written without being copied.
-                var entries = Enumerable.Range(1, random.Next(5)).Select(_ => random.Next(20) == 0 ? random.Next(300_000) : random.Next(300))
-                    .Select((length, at) => new LogEntry(new LogPosition(start + 1, model.Last.Index + at + 1), EntryKind.Data, Bytes(random, length)));
-                var write = new LogWrite { Number = i, Entries = [.. entries], HardState = new HardState(start + 1, (ulong)i, LogPosition.Origin) };
+                var entries = Enumerable.Range(1, random.Next(5)).Select(_ =>
+                    random.Next(20) == 0 ? random.Next(300_000) : random.Next(300))
+                    .Select((length, at) =>
+                        new LogEntry(new LogPosition(start + 1, model.Last.Index + at + 1), EntryKind.Data, Bytes(random, length)));
+                var write =
+                    new LogWrite { Number = i, Entries = [.. entries], HardState = new HardState(start + 1, (ulong)i, LogPosition.Origin) };
                 log.Write(write);
                 model = model.After(write);
             }

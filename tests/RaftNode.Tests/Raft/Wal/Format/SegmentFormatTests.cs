@@ -18,7 +18,8 @@ public sealed class SegmentFormatTests
         {
             log.Write(
                 LogWrites.Append(LogWrites.Entry(1, 1, "hello")),
-                new LogWrite { Number = 2, TruncateFrom = 1, Entries = [new LogEntry(new LogPosition(2, 1), EntryKind.TermStart, default)] });
+                new LogWrite { Number =
+                    2, TruncateFrom = 1, Entries = [new LogEntry(new LogPosition(2, 1), EntryKind.TermStart, default)] });
         }
 
         AssertBytes(
@@ -81,7 +82,9 @@ public sealed class SegmentFormatTests
     {
         var disk = CreateDisk();
         var text = $"raftnode-log 2\ncluster {LogWrites.Identity.ClusterId:x32}\nmember 7\n";
-        disk.Overwrite("identity", System.Text.Encoding.ASCII.GetBytes($"{text}checksum {Crc32C.Append(0, System.Text.Encoding.ASCII.GetBytes(text)):x8}\n"));
+        disk.Overwrite(
+            "identity",
+            System.Text.Encoding.ASCII.GetBytes($"{text}checksum {Crc32C.Append(0, System.Text.Encoding.ASCII.GetBytes(text)):x8}\n"));
 
         Assert.Contains("version 2", Assert.Throws<LogException>(() => LogWrites.Open(disk)).Message, StringComparison.Ordinal);
     }

@@ -50,7 +50,8 @@ public sealed class PreallocatedTailTests
     {
         var (disk, _, before, end) = CreateDisk();
         var whole = disk.Read(First);
-        foreach (var torn in Torn(whole, Tail(hasOldBytes, whole.Length), before, end).Where(torn => !torn.AsSpan(0, end).SequenceEqual(whole.AsSpan(0, end))))
+        foreach (var torn in Torn(whole, Tail(hasOldBytes, whole.Length), before, end)
+            .Where(torn => !torn.AsSpan(0, end).SequenceEqual(whole.AsSpan(0, end))))
         {
             var copy = disk.Copy();
             copy.Overwrite(First, torn);

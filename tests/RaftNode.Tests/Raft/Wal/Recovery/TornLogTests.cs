@@ -224,13 +224,16 @@ public sealed class TornLogTests
         return disk;
     }
 
-    private static string[] Segments(FaultyDisk disk) => [.. disk.List().Where(name => name.StartsWith("log-", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
+    private static string[] Segments(FaultyDisk disk) =>
+        [.. disk.List().Where(name => name.StartsWith("log-", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
 
-    private static void AssertReported(FaultyDisk disk, string description) => Assert.True(AssertReportedOrHarmless(disk, description), description);
+    private static void AssertReported(FaultyDisk disk, string description) =>
+        Assert.True(AssertReportedOrHarmless(disk, description), description);
 
     private static bool AssertReportedOrHarmless(FaultyDisk disk, string description)
     {
-        LogEntry[] all = [.. LogWrites.Entries(1, 1, 3), .. LogWrites.Entries(2, 4, 3), .. LogWrites.Entries(2, 7, 4), .. LogWrites.Entries(2, 11, 2)];
+        LogEntry[] all =
+            [.. LogWrites.Entries(1, 1, 3), .. LogWrites.Entries(2, 4, 3), .. LogWrites.Entries(2, 7, 4), .. LogWrites.Entries(2, 11, 2)];
         LogEntry[] cut = LogWrites.Entries(1, 1, 5);
         try
         {

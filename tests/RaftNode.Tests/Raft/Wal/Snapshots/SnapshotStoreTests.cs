@@ -153,7 +153,10 @@ public sealed class SnapshotStoreTests
                 log.Log.Compact(compacted);
             }
 
-            disk.Flip(disk.List().Where(name => name.StartsWith("snapshot", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Last(), 5, 5);
+            disk.Flip(
+                disk.List().Where(name => name.StartsWith("snapshot", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Last(),
+                5,
+                5);
             store = Open(disk);
             Assert.Equal(20, store.Content.Position.Index);
             using var found = LogWrites.Open(disk, store.Content.Position, SmallSegments);

@@ -111,7 +111,8 @@ public sealed class TermFileTests
         new TermPage(2, 1, 0, 0, 0, 0).Write(bytes, LogWrites.Identity.Seed(0));
         disk.Overwrite(TermFile.Name, bytes);
 
-        Assert.Contains("version 2", Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "version 2", Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity)).Message, StringComparison.Ordinal);
     }
 
     private static HardState AssertEither(FaultyDisk disk, HardState one, HardState other)

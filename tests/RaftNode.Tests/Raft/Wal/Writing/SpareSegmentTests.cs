@@ -49,7 +49,8 @@ public sealed class SpareSegmentTests
         log.Log.Compact(18);
         log.Write(LogWrites.Append(LogWrites.Entry(1, 25)));
 
-        Assert.True(log.Log.Statistics().Bytes < disk.List().Where(name => SegmentName.TryParse(name, out _)).Sum(name => disk.Read(name).Length));
+        Assert.True(
+            log.Log.Statistics().Bytes < disk.List().Where(name => SegmentName.TryParse(name, out _)).Sum(name => disk.Read(name).Length));
         Assert.Equal(
             disk.List().Count(name => SegmentName.TryParse(name, out _)), log.Log.Statistics().Segments);
     }

@@ -58,7 +58,8 @@ public sealed class SameVerdictsTests
     }
 
     private static string[] Execute(TestConnection connection, string[][] requests) =>
-        [.. connection.ExecuteAll([.. requests.Select(words => words.Select(Encoding.UTF8.GetBytes).ToArray())]).Select(reply => $"{reply}")];
+        [.. connection.ExecuteAll([.. requests.Select(words => words.Select(Encoding.UTF8.GetBytes).ToArray())])
+            .Select(reply => $"{reply}")];
 
     private static SortedDictionary<string, Command> CommonCommands(TestConnection theirs, TestConnection ours)
     {

@@ -14,7 +14,8 @@ public sealed class ClientListTests
         client.Do("CLIENT SETINFO LIB-NAME lib", "CLIENT SETINFO LIB-VER 1.2", "CLIENT CAPA redirect", "CLIENT NO-TOUCH ON");
         Assert.Contains("longer than", client.Text($"CLIENT SETINFO LIB-NAME {new string('x', 1025)}"));
 
-        Assert.Matches(@"^id=[^\n]* flags=T [^\n]* lib-name=lib lib-ver=1\.2 capa=r\n$", other.Execute("CLIENT LIST LIB-NAME lib").AsString());
+        Assert.Matches(
+            @"^id=[^\n]* flags=T [^\n]* lib-name=lib lib-ver=1\.2 capa=r\n$", other.Execute("CLIENT LIST LIB-NAME lib").AsString());
 
         client.Do("RESET");
         Assert.Matches(" flags=N .* lib-name=lib ", client.Text("CLIENT INFO"));

@@ -65,8 +65,13 @@ public sealed class InfoTests
             Assert.StartsWith("-EXECABORT", await client.ExecuteAsync("EXEC"), StringComparison.Ordinal);
             return
             [
-                .. Regex.Matches(await client.GetTextAsync("INFO commandstats"), @"cmdstat_(?<name>exec|lpush):calls=(?<calls>\d+),.*(?<failures>rejected_calls.*)\r", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(1))
-                    .Select(match => $"{match.Groups["name"]} calls={match.Groups["calls"]},{match.Groups["failures"]}").Order(StringComparer.Ordinal),
+                .. Regex.Matches(
+                    await client.GetTextAsync("INFO commandstats"),
+                    @"cmdstat_(?<name>exec|lpush):calls=(?<calls>\d+),.*(?<failures>rejected_calls.*)\r",
+                    RegexOptions.ExplicitCapture,
+                    TimeSpan.FromSeconds(1))
+                    .Select(match => $"{match.Groups["name"]} calls={match.Groups["calls"]},{match.Groups["failures"]}")
+                    .Order(StringComparer.Ordinal),
             ];
         }
     }
@@ -112,7 +117,11 @@ public sealed class InfoTests
         Assert.Equal(":1", await client.ReadLineAsync());
         Assert.Equal("+OK", await client.ReadLineAsync());
 
-        await Eventually.Is(async () => Regex.IsMatch(await client.GetTextAsync("INFO keyspace"), @"db0:keys=2,expires=2,avg_ttl=(?:19|20)\d{5}\r\n", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(1)));
+        await Eventually.Is(async () => Regex.IsMatch(
+            await client.GetTextAsync("INFO keyspace"),
+            @"db0:keys=2,expires=2,avg_ttl=(?:19|20)\d{5}\r\n",
+            RegexOptions.ExplicitCapture,
+            TimeSpan.FromSeconds(1)));
         Assert.Matches("keyspace_hits:0\r\nkeyspace_misses:0\r\n", await client.GetTextAsync("INFO Stats"));
     }
 

@@ -22,7 +22,8 @@ public sealed class LatencyTests
     [Fact]
     public async Task A_slow_AOF_fsync_is_reported()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--latency-monitor-threshold", "1", "--appendonly", "yes", "--appendfsync", "always");
+        await using var server = await RaftNodeProcess.StartAsync(
+            "--latency-monitor-threshold", "1", "--appendonly", "yes", "--appendfsync", "always");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         await Eventually.Is(async () =>

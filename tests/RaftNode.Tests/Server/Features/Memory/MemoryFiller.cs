@@ -49,5 +49,6 @@ internal static class MemoryFiller
     }
 
     /// <summary>Returns the number of keys in the selected database.</summary>
-    public static async Task<int> CountAsync(this TextClient client) => int.Parse((await client.ExecuteAsync("DBSIZE"))![1..], CultureInfo.InvariantCulture);
+    public static async Task<int> CountAsync(this TextClient client) =>
+        int.Parse((await client.ExecuteAsync("DBSIZE"))![1..], CultureInfo.InvariantCulture);
 }

@@ -24,8 +24,10 @@ public sealed class MemoryLimitTests
     /// </summary>
     private static readonly string[] Writes =
     [
-        "SET string:{0} {1}", "APPEND appended {1}", "MSET m1:{0} {1} m2:{0} {1}", "SETRANGE ranged:{0} 400 {1}", "INCR counter:{0}", "RPUSH list {1}",
-        "LPUSH list:{0} {1}", "HSET hash {0} {1}", "HSET hash:{0} f {1}", "SADD set {0}{1}", "SADD set:{0} {0}", "ZADD zset {0} {0}{1}", "ZADD zset:{0} 1 m",
+        "SET string:{0} {1}", "APPEND appended {1}", "MSET m1:{0} {1} m2:{0} {1}", "SETRANGE ranged:{0} 400 {1}", "INCR counter:{0}",
+        "RPUSH list {1}",
+        "LPUSH list:{0} {1}", "HSET hash {0} {1}", "HSET hash:{0} f {1}", "SADD set {0}{1}", "SADD set:{0} {0}", "ZADD zset {0} {0}{1}",
+        "ZADD zset:{0} 1 m",
     ];
 
     [Fact]
@@ -74,7 +76,10 @@ public sealed class MemoryLimitTests
         Assert.StartsWith("-OOM", await client.ExecuteAsync("SET other 1"), StringComparison.Ordinal);
         Assert.Equal("+OK", await client.ExecuteAsync("CONFIG SET maxmemory 64mb"));
         Assert.Equal("+OK", await client.ExecuteAsync("SET other 1"));
-        Assert.Contains("maxmemory:67108864\r\nmaxmemory_human:64.00M\r\nmaxmemory_policy:noeviction", await client.GetTextAsync("INFO memory"), StringComparison.Ordinal);
+        Assert.Contains(
+            "maxmemory:67108864\r\nmaxmemory_human:64.00M\r\nmaxmemory_policy:noeviction",
+            await client.GetTextAsync("INFO memory"),
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -10,7 +10,8 @@ public sealed class PersistenceModeChangeTests : IDisposable
 
     private readonly TemporaryDirectory _folder = new();
 
-    private IEnumerable<string> OldAofDirectories => Directory.GetDirectories(_folder.Path, "appendonlydir.old.*").Select(Path.GetFileName)!;
+    private IEnumerable<string> OldAofDirectories =>
+        Directory.GetDirectories(_folder.Path, "appendonlydir.old.*").Select(Path.GetFileName)!;
 
     public void Dispose() => _folder.Dispose();
 
@@ -71,7 +72,8 @@ public sealed class PersistenceModeChangeTests : IDisposable
                 connection.Execute($"SET a {i}");
                 connection.Execute("SAVE");
                 connection.Execute("CONFIG SET appendonly yes");
-                await Eventually.Is(() => connection.Execute("INFO persistence").AsString().Contains("aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0", StringComparison.Ordinal));
+                await Eventually.Is(() => connection.Execute("INFO persistence").AsString()
+                    .Contains("aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0", StringComparison.Ordinal));
             }
         }
 

@@ -29,7 +29,8 @@ public sealed class GroupTests
         Assert.Equal("100", await SendForTextAsync(second, "DBSIZE"));
         Assert.Equal("OK", await SendForTextAsync(second, "SET", "key:7", "later"));
         await group.RestartAsync(first);
-        await Eventually.Is(async () => await SendForTextAsync(first, "DEBUG", "DIGEST") == await SendForTextAsync(second, "DEBUG", "DIGEST"));
+        await Eventually.Is(async () =>
+            await SendForTextAsync(first, "DEBUG", "DIGEST") == await SendForTextAsync(second, "DEBUG", "DIGEST"));
     }
 
     [Fact]
@@ -46,7 +47,8 @@ public sealed class GroupTests
         await SendForTextAsync(leader, "SET", "a", "1");
         await SendForTextAsync(leader, "SET", "a", "2");
 
-        var line = (await SendForTextAsync(follower, "INFO", "commandstats")).Split('\n').Single(text => text.StartsWith("cmdstat_set:", StringComparison.Ordinal));
+        var line = (await SendForTextAsync(follower, "INFO", "commandstats")).Split('\n')
+            .Single(text => text.StartsWith("cmdstat_set:", StringComparison.Ordinal));
         Assert.InRange(int.Parse(line.Split("usec=")[1].Split(',')[0], CultureInfo.InvariantCulture), 0, 250_000);
     }
 
@@ -70,9 +72,17 @@ public sealed class GroupTests
         Assert.Equal($"MOVED 15495 {leader.Endpoint}", await SendForTextAsync(follower, "SET", "a", "1"));
         Assert.Equal($"MOVED 0 {leader.Endpoint}", await SendForTextAsync(follower, "FLUSHALL"));
         Assert.Equal("PONG", await SendForTextAsync(follower, "PING"));
-        Assert.Equal($"[{leader.Endpoint.Host}, {leader.Endpoint.Port}]", await SendForTextAsync(follower, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any"));
-        Assert.StartsWith($"[[0, 16383, [{leader.Endpoint.Host}, {leader.Endpoint.Port}, ", await SendForTextAsync(follower, "CLUSTER", "SLOTS"), StringComparison.Ordinal);
-        Assert.StartsWith($"[slave, {leader.Endpoint.Host}, {leader.Endpoint.Port}, connected, ", await SendForTextAsync(follower, "ROLE"), StringComparison.Ordinal);
+        Assert.Equal(
+            $"[{leader.Endpoint.Host}, {leader.Endpoint.Port}]",
+            await SendForTextAsync(follower, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any"));
+        Assert.StartsWith(
+            $"[[0, 16383, [{leader.Endpoint.Host}, {leader.Endpoint.Port}, ",
+            await SendForTextAsync(follower, "CLUSTER", "SLOTS"),
+            StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"[slave, {leader.Endpoint.Host}, {leader.Endpoint.Port}, connected, ",
+            await SendForTextAsync(follower, "ROLE"),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -94,8 +104,13 @@ public sealed class GroupTests
         await using var group = await InProcess.StartNodesAsync(1);
 
         Assert.Equal(NoGroup, await SendForTextAsync(group.Servers[0], "GET", "a"));
-        Assert.StartsWith("ERR cluster id must be 32 characters", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "short"), StringComparison.Ordinal);
-        Assert.Equal("OK 0123456789abcdef0123456789abcdef", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "0123456789abcdef0123456789abcdef"));
+        Assert.StartsWith(
+            "ERR cluster id must be 32 characters",
+            await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "short"),
+            StringComparison.Ordinal);
+        Assert.Equal(
+            "OK 0123456789abcdef0123456789abcdef",
+            await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "0123456789abcdef0123456789abcdef"));
         Assert.Equal("ERR Already cluster member", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT"));
         await group.LeaderAsync();
         Assert.Equal("OK", await SendForTextAsync(group.Servers[0], "SET", "a", "1"));
@@ -118,7 +133,9 @@ public sealed class GroupTests
         var firstNamed = await RaftGroupServers.SendAsync(leader, named);
         var againNamed = await RaftGroupServers.SendAsync(leader, named);
 
-        Assert.Equal(["2", "2", "3", "9", "9"], new[] { first, again, other, firstNamed, againNamed }.Select(reply => $"{(reply.IsError ? reply : reply.AsArray()[0])}"));
+        Assert.Equal(
+            ["2", "2", "3", "9", "9"],
+            new[] { first, again, other, firstNamed, againNamed }.Select(reply => $"{(reply.IsError ? reply : reply.AsArray()[0])}"));
         Assert.Equal("4", await RaftGroupServers.InfoAsync(leader, "raft_num_nodes"));
     }
 
@@ -129,7 +146,8 @@ public sealed class GroupTests
         for (var i = 0; i < 3; i++)
         {
             var leader = await group.LeaderAsync();
-            Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
+            Assert.Equal(
+                "OK", await SendForTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
             await leader.KillAsync();
         }
     }
@@ -217,7 +235,8 @@ public sealed class GroupTests
         Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.SNAPSHOT"));
         await group.RestartAsync(offline);
 
-        await Eventually.Is(async () => await SendForTextAsync(offline, "DEBUG", "DIGEST") == await SendForTextAsync(leader, "DEBUG", "DIGEST"));
+        await Eventually.Is(async () =>
+            await SendForTextAsync(offline, "DEBUG", "DIGEST") == await SendForTextAsync(leader, "DEBUG", "DIGEST"));
         Assert.Equal("1", await RaftGroupServers.InfoAsync(offline, "raft_snapshots_received"));
     }
 
@@ -231,8 +250,12 @@ public sealed class GroupTests
         var server = await group.LeaderAsync();
         await SendForTextAsync(server, "SETRANGE", "long", $"{70 << 20}", "x");
 
-        Assert.Equal((70 << 20) + 1, (await RaftGroupServers.SendAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long")).AsString().Length);
-        Assert.StartsWith("ERR the request was executed before", await SendForTextAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long"), StringComparison.Ordinal);
+        Assert.Equal(
+            (70 << 20) + 1, (await RaftGroupServers.SendAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long")).AsString().Length);
+        Assert.StartsWith(
+            "ERR the request was executed before",
+            await SendForTextAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long"),
+            StringComparison.Ordinal);
     }
 
     /// <summary>Verifies that every leader deduplicates a retried request, even after a snapshot and a restart (scenario B13).</summary>
@@ -243,9 +266,14 @@ public sealed class GroupTests
         var first = await group.LeaderAsync();
         Assert.Equal("1", await SendForTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
         Assert.Equal("1", await SendForTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
-        Assert.StartsWith("WRONGTYPE", await SendForTextAsync(first, "RAFT.ONCE", "77", "2", "0", "RPUSH", "counter", "x"), StringComparison.Ordinal);
-        Assert.StartsWith("ERR wrong number", await SendForTextAsync(first, "RAFT.ONCE", "77", "3", "1", "SET", "counter"), StringComparison.Ordinal);
-        Assert.StartsWith("ERR 'multi' cannot be executed", await SendForTextAsync(first, "RAFT.ONCE", "77", "3", "1", "MULTI"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "WRONGTYPE", await SendForTextAsync(first, "RAFT.ONCE", "77", "2", "0", "RPUSH", "counter", "x"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERR wrong number", await SendForTextAsync(first, "RAFT.ONCE", "77", "3", "1", "SET", "counter"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERR 'multi' cannot be executed",
+            await SendForTextAsync(first, "RAFT.ONCE", "77", "3", "1", "MULTI"),
+            StringComparison.Ordinal);
         Assert.StartsWith("ERR RAFT.DONE", await SendForTextAsync(first, "RAFT.DONE", "77", "3", "1", "0", "x"), StringComparison.Ordinal);
         await first.KillAsync();
 
@@ -260,7 +288,8 @@ public sealed class GroupTests
         var third = await group.LeaderAsync();
         Assert.Equal("2", await SendForTextAsync(third, "RAFT.ONCE", "77", "4", "0", "INCR", "counter"));
         Assert.Equal("3", await SendForTextAsync(third, "RAFT.ONCE", "77", "5", "4", "INCR", "counter"));
-        Assert.StartsWith("ERR sequence 4", await SendForTextAsync(third, "RAFT.ONCE", "77", "4", "3", "INCR", "counter"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERR sequence 4", await SendForTextAsync(third, "RAFT.ONCE", "77", "4", "3", "INCR", "counter"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -347,9 +376,14 @@ public sealed class GroupTests
         }
 
         await SendForTextAsync(leader, "SET", "a", "1");
-        await Eventually.Is(async () => (await SendForTextAsync(leader, "INFO", "replication")).Contains("connected_slaves:2", StringComparison.Ordinal));
-        Assert.StartsWith("# Replication\r\nrole:master\r\n", await SendForTextAsync(leader, "INFO", "replication"), StringComparison.Ordinal);
-        Assert.Contains($"role:slave\r\nmaster_host:{leader.Endpoint.Host}\r\nmaster_port:{leader.Endpoint.Port}\r\nmaster_link_status:up\r\n", await SendForTextAsync(group.Servers[0], "INFO", "replication"), StringComparison.Ordinal);
+        await Eventually.Is(async () =>
+            (await SendForTextAsync(leader, "INFO", "replication")).Contains("connected_slaves:2", StringComparison.Ordinal));
+        Assert.StartsWith(
+            "# Replication\r\nrole:master\r\n", await SendForTextAsync(leader, "INFO", "replication"), StringComparison.Ordinal);
+        Assert.Contains(
+            $"role:slave\r\nmaster_host:{leader.Endpoint.Host}\r\nmaster_port:{leader.Endpoint.Port}\r\nmaster_link_status:up\r\n",
+            await SendForTextAsync(group.Servers[0], "INFO", "replication"),
+            StringComparison.Ordinal);
         using var client = new HttpClient();
         var metrics = "";
         await Eventually.Is(async () =>
@@ -423,12 +457,16 @@ public sealed class GroupTests
         await using var group = await InProcess.StartNodesAsync(0);
         var server = await group.AddServerAsync("--raft.port", $"{port}");
 
-        Assert.StartsWith("ERR failed to start this server as a Raft node", await SendForTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERR failed to start this server as a Raft node",
+            await SendForTextAsync(server, "RAFT.CLUSTER", "INIT"),
+            StringComparison.Ordinal);
         Assert.Equal(NoGroup, await SendForTextAsync(server, "GET", "a"));
         taken.Stop();
 
         // Retry, because a child process that another test is starting may briefly hold a copy of the socket.
-        await Eventually.Is(async () => (await SendForTextAsync(server, "RAFT.CLUSTER", "INIT")).StartsWith("OK", StringComparison.Ordinal));
+        await Eventually.Is(async () =>
+            (await SendForTextAsync(server, "RAFT.CLUSTER", "INIT")).StartsWith("OK", StringComparison.Ordinal));
     }
 
     [Theory]

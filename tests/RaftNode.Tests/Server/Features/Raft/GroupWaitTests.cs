@@ -19,7 +19,9 @@ public sealed class GroupWaitTests
         }
 
         Assert.Equal(2, client.Execute("WAIT 2 0").AsInt64());
-        Assert.Equal(["OK", "2"], client.ExecuteAll([.. new[] { "SET a 2", "WAIT 2 0" }.Select(Commands.CommandRunner.Words)]).Select(reply => $"{reply}"));
+        Assert.Equal(
+            ["OK", "2"],
+            client.ExecuteAll([.. new[] { "SET a 2", "WAIT 2 0" }.Select(Commands.CommandRunner.Words)]).Select(reply => $"{reply}"));
     }
 
     [Fact]
@@ -51,7 +53,8 @@ public sealed class GroupWaitTests
         using var atFollower = new TestConnection(follower.Endpoint.Port);
         using var waiting = new TestConnection(leader.Endpoint.Port);
 
-        Assert.StartsWith("ERR WAIT cannot be used with replica instances", atFollower.Execute("WAIT 1 0").AsString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERR WAIT cannot be used with replica instances", atFollower.Execute("WAIT 1 0").AsString(), StringComparison.Ordinal);
         waiting.Send(Commands.CommandRunner.Words("WAIT 3 0"));
         Assert.Equal("OK", (await RaftGroupServers.SendAsync(leader, "RAFT.TRANSFER_LEADER")).AsString());
 

@@ -72,7 +72,8 @@ public sealed class JoinTests
 
         var reply = await SendForTextAsync(newNode, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}");
 
-        Assert.StartsWith("ERR joined the group as node 2, but cannot communicate with any other node: member ", reply, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERR joined the group as node 2, but cannot communicate with any other node: member ", reply, StringComparison.Ordinal);
         Assert.Contains("(raft.secret)", reply, StringComparison.Ordinal);
         Assert.Matches(@"^CLUSTERDOWN No raft leader: .*\(raft\.secret\)$", await SendForTextAsync(newNode, "SET", "a", "1"));
         await newNode.RestartAsync([.. arguments, RaftGroupServers.Secret]);
@@ -86,7 +87,8 @@ public sealed class JoinTests
         await using var newNode = await InProcess.StartAsync("--raft.enabled", "yes", "--raft.port", $"{FreePorts.Next()}");
 
         Assert.Matches(
-            $"^ERR failed to connect to cluster for join: {group.Servers[0].Endpoint}: .*NOAUTH", await SendForTextAsync(newNode, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
+            $"^ERR failed to connect to cluster for join: {group.Servers[0].Endpoint}: .*NOAUTH",
+            await SendForTextAsync(newNode, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
     }
 
     /// <summary>
@@ -99,7 +101,10 @@ public sealed class JoinTests
         await using var group = await InProcess.FormGroupAsync();
         var newNode = await group.AddServerAsync("--raft.id", "1");
 
-        Assert.EndsWith("ERR node id has already been used in this cluster", await SendForTextAsync(newNode, ["RAFT.CLUSTER", "JOIN", .. group.Servers.Take(3).Select(server => $"{server.Endpoint}")]), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "ERR node id has already been used in this cluster",
+            await SendForTextAsync(newNode, ["RAFT.CLUSTER", "JOIN", .. group.Servers.Take(3).Select(server => $"{server.Endpoint}")]),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -122,7 +127,9 @@ public sealed class JoinTests
         await using var group = await InProcess.StartNodesAsync(1, "--raft.join-timeout", "2000");
 
         var address = $"127.0.0.1:{FreePorts.Next()}";
-        Assert.Matches($"^ERR failed to connect to cluster for join: {address}: .*refused", await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "JOIN", address));
+        Assert.Matches(
+            $"^ERR failed to connect to cluster for join: {address}: .*refused",
+            await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "JOIN", address));
     }
 
     [Fact]
@@ -132,7 +139,10 @@ public sealed class JoinTests
         var (first, newNode) = (group.Servers[0], group.Servers[1]);
         await SendForTextAsync(first, "RAFT.CLUSTER", "INIT");
 
-        Assert.StartsWith("ERR a node cannot join itself", await SendForTextAsync(newNode, "RAFT.CLUSTER", "JOIN", $"localhost:{newNode.Endpoint.Port}"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERR a node cannot join itself",
+            await SendForTextAsync(newNode, "RAFT.CLUSTER", "JOIN", $"localhost:{newNode.Endpoint.Port}"),
+            StringComparison.Ordinal);
         Assert.Equal("OK", await SendForTextAsync(newNode, "RAFT.CLUSTER", "JOIN", $"{newNode.Endpoint}", $"{first.Endpoint}"));
     }
 
@@ -159,7 +169,8 @@ public sealed class JoinTests
         await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT");
         await SendForTextAsync(group.Servers[1], "RAFT.CLUSTER", "INIT");
 
-        Assert.Equal("ERR Already cluster member", await SendForTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
+        Assert.Equal(
+            "ERR Already cluster member", await SendForTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
     }
 
     [Fact]
@@ -185,7 +196,8 @@ public sealed class JoinTests
     {
         await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
-        Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
+        Assert.Equal(
+            "OK", await SendForTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
         var next = await group.LeaderAsync(except: leader);
 
         const string Reason = "NOCLUSTER This server was removed from its Raft Cluster: restart it before joining a Raft group again";
@@ -210,9 +222,13 @@ public sealed class JoinTests
         Assert.Equal("OK", await SendForTextAsync(leader, "RAFT.NODE", "REMOVE", id));
         await group.RestartAsync(offline);
 
-        await Eventually.Is(async () => (await SendForTextAsync(offline, "GET", "a")).StartsWith($"CLUSTERDOWN No raft leader: member {id} was removed", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await SendForTextAsync(offline, "GET", "a")).StartsWith(
+            $"CLUSTERDOWN No raft leader: member {id} was removed", StringComparison.Ordinal));
         Assert.StartsWith($"member {id} was removed", await RaftGroupServers.InfoAsync(offline, "raft_problem"), StringComparison.Ordinal);
-        Assert.Contains("removed from this cluster", await SendForTextAsync(offline, "RAFT.CLUSTER", "JOIN", $"{leader.Endpoint}"), StringComparison.Ordinal);
+        Assert.Contains(
+            "removed from this cluster",
+            await SendForTextAsync(offline, "RAFT.CLUSTER", "JOIN", $"{leader.Endpoint}"),
+            StringComparison.Ordinal);
 
         await offline.KillAsync();
         Directory.Delete(Path.Combine(offline.DataDirectory, "raft"), recursive: true);

@@ -20,7 +20,8 @@ public sealed class LaggingFollowerTests
     public async Task A_read_is_redirected_to_the_leader_if_the_follower_does_not_catch_up()
     {
         var round = 0L;
-        using var leader = new TransportNode(Leader, change: settings => settings with { Cluster = ClusterId, Secret = Encoding.UTF8.GetBytes(RaftGroupServers.Secret) })
+        using var leader = new TransportNode(
+            Leader, change: settings => settings with { Cluster = ClusterId, Secret = Encoding.UTF8.GetBytes(RaftGroupServers.Secret) })
         {
             OnTick = transport => transport.Send(new HeartbeatRequest(Leader, 1, Term, Commit: 0, ++round)),
             OnMessage = Confirm,
@@ -32,7 +33,8 @@ public sealed class LaggingFollowerTests
         var follower = await servers.AddServerAsync("--raft.port", $"{port}", "--raft.election-timeout", "600");
         leader.SetMembers(TransportNodes.Members([(1, port), (Leader, leader.Port)]));
         string[] members = ["1", $"127.0.0.1:{port}", $"{follower.Endpoint}", $"{Leader}", $"127.0.0.1:{leader.Port}", "127.0.0.1:1"];
-        Assert.Equal($"OK {ClusterId}", $"{await RaftGroupServers.SendAsync(follower, ["RAFT.CLUSTER", "CREATE", ClusterId, "1", .. members])}");
+        Assert.Equal(
+            $"OK {ClusterId}", $"{await RaftGroupServers.SendAsync(follower, ["RAFT.CLUSTER", "CREATE", ClusterId, "1", .. members])}");
         await Eventually.Is(async () => await RaftGroupServers.InfoAsync(follower, "raft_leader_id") == $"{Leader}");
         using var reader = new TestConnection(follower.Endpoint.Port);
 

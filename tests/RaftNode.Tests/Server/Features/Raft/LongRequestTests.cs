@@ -163,7 +163,8 @@ public sealed class LongRequestTests
         long.Parse((await RaftGroupServers.InfoAsync(server, "raft_current_index"))!, CultureInfo.InvariantCulture);
 
     /// <summary>Returns connection options with a long command timeout, because large requests are slow on a busy machine.</summary>
-    private static NodeConnectionOptions OptionsFor(RaftNodeProcess server) => new() { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) };
+    private static NodeConnectionOptions OptionsFor(RaftNodeProcess server) =>
+        new() { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) };
 
     private static Task WaitForSameDataAsync(RaftGroupServers group, RaftNodeProcess leader) => Eventually.Is(async () =>
     {

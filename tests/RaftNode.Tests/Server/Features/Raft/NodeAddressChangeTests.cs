@@ -17,7 +17,8 @@ public sealed class NodeAddressChangeTests
 
         foreach (var server in group.Servers.Where(server => server != moved))
         {
-            await Eventually.Is(async () => (await SendForTextAsync(server, "CLUSTER", "SLOTS")).Contains($"{moved.Endpoint.Port}", StringComparison.Ordinal));
+            await Eventually.Is(async () =>
+                (await SendForTextAsync(server, "CLUSTER", "SLOTS")).Contains($"{moved.Endpoint.Port}", StringComparison.Ordinal));
         }
 
         await MakeLeaderAsync(group, moved);
@@ -33,7 +34,8 @@ public sealed class NodeAddressChangeTests
         var server = group.Servers[0];
         await group.MoveAsync(server);
 
-        await Eventually.Is(async () => (await SendForTextAsync(server, "CLUSTER", "NODES")).Contains($"{server.Endpoint}@", StringComparison.Ordinal));
+        await Eventually.Is(async () =>
+            (await SendForTextAsync(server, "CLUSTER", "NODES")).Contains($"{server.Endpoint}@", StringComparison.Ordinal));
         Assert.Equal("OK", await SendForTextAsync(server, "SET", "a", "1"));
     }
 
@@ -80,11 +82,14 @@ public sealed class NodeAddressChangeTests
 
         // Restart the node and wait long enough for it to have announced a different address.
         await group.RestartAsync(server);
-        await Eventually.Is(async () => int.Parse((await SendForTextAsync(server, "INFO", "server")).Split("uptime_in_seconds:")[1].Split('\r')[0], CultureInfo.InvariantCulture) > 2);
+        await Eventually.Is(async () => int.Parse(
+            (await SendForTextAsync(server, "INFO", "server")).Split("uptime_in_seconds:")[1].Split('\r')[0],
+            CultureInfo.InvariantCulture) > 2);
         Assert.Contains("mapped:2@1 ", await SendForTextAsync(server, "CLUSTER", "NODES"), StringComparison.Ordinal);
 
         await group.MoveAsync(server);
-        await Eventually.Is(async () => (await SendForTextAsync(server, "CLUSTER", "NODES")).Contains($"{server.Endpoint}@", StringComparison.Ordinal));
+        await Eventually.Is(async () =>
+            (await SendForTextAsync(server, "CLUSTER", "NODES")).Contains($"{server.Endpoint}@", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -94,7 +99,8 @@ public sealed class NodeAddressChangeTests
 
         Assert.Equal(
             "ERR node id does not exist",
-            await SendForTextAsync(group.Servers[0], "RAFT.NODE", "MOVE", "1", "127.0.0.1:1", "127.0.0.1:2", "0123456789abcdef0123456789abcdef"));
+            await SendForTextAsync(
+                group.Servers[0], "RAFT.NODE", "MOVE", "1", "127.0.0.1:1", "127.0.0.1:2", "0123456789abcdef0123456789abcdef"));
     }
 
     private static Task MakeLeaderAsync(RaftGroupServers group, RaftNodeProcess server) => Eventually.Is(async () =>

@@ -73,7 +73,8 @@ public sealed class PublishedMessagesTests
         {
             // Make the heartbeat interval longer than the test waits for a message.
             await group.RestartAsync(server, "--raft.election-timeout", "240000", "--raft.request-timeout", "60000");
-            await Eventually.Is(async () => await RaftGroupServers.InfoAsync(server, "raft_leader_id") == await RaftGroupServers.InfoAsync(former, "raft_node_id"));
+            await Eventually.Is(async () =>
+                await RaftGroupServers.InfoAsync(server, "raft_leader_id") == await RaftGroupServers.InfoAsync(former, "raft_node_id"));
         }
 
         using var subscriber = Subscribe(others[1]);
@@ -98,7 +99,8 @@ public sealed class PublishedMessagesTests
     /// </summary>
     private static async Task<RaftNodeProcess> DeposeAsync(RaftGroupServers group, RaftNodeProcess leader)
     {
-        var others = await Task.WhenAll(group.Servers.Where(server => server != leader).Select(server => RaftGroupServers.InfoAsync(server, "raft_node_id")));
+        var others = await Task.WhenAll(
+            group.Servers.Where(server => server != leader).Select(server => RaftGroupServers.InfoAsync(server, "raft_node_id")));
         var committed = await PersistedAsync(leader);
 
         // Turn off replies, because the server doesn't propose further writes while an earlier reply is waiting for a commit.

@@ -29,13 +29,16 @@ public sealed class RoleTests
         await using var group = await InProcess.StartNodesAsync(1);
         using var connection = new TestConnection(group.Servers[0].Endpoint.Port);
 
-        Assert.Equal([(Replica, ""), (Replica, ""), (Replica, "")], GetReportedRoles(connection).Select(reported => (reported.Role, reported.Master.Trim(':', '0'))));
+        Assert.Equal(
+            [(Replica, ""), (Replica, ""), (Replica, "")],
+            GetReportedRoles(connection).Select(reported => (reported.Role, reported.Master.Trim(':', '0'))));
         Assert.Empty(connection.Execute("CLUSTER SLOTS").AsArray());
     }
 
     private static async Task AssertRolesAsync(RaftGroupServers group, RaftNodeProcess leader)
     {
-        var expected = group.Servers.Select(server => (Address: $"{server.Endpoint}", Role: server == leader ? Master : Replica)).Order().ToArray();
+        var expected = group.Servers.Select(server => (Address: $"{server.Endpoint}", Role: server == leader ? Master : Replica)).Order()
+            .ToArray();
         foreach (var server in group.Servers)
         {
             using var connection = new TestConnection(server.Endpoint.Port);
@@ -44,7 +47,9 @@ public sealed class RoleTests
             await Eventually.Is(() => connection.Execute("CLUSTER SLOTS").AsArray().Count == 1);
 
             var master = server == leader ? "" : $"{leader.Endpoint}";
-            Assert.All(GetReportedRoles(connection), reported => Assert.Equal((server == leader ? Master : Replica, master), (reported.Role, reported.Master)));
+            Assert.All(
+                GetReportedRoles(connection),
+                reported => Assert.Equal((server == leader ? Master : Replica, master), (reported.Role, reported.Master)));
             Assert.Equal(expected, Nodes(connection).Order());
             Assert.Equal(expected, Slots(connection).Order());
             Assert.Equal(expected, Shards(connection).Order());
@@ -74,7 +79,8 @@ public sealed class RoleTests
 
     /// <summary>Returns the address and role of each node in CLUSTER SLOTS. The first node of a slot range is the master.</summary>
     private static IEnumerable<(string Address, string Role)> Slots(TestConnection connection) =>
-        connection.Execute("CLUSTER SLOTS").AsArray()[0].AsArray().Skip(2).Select((node, index) => ($"{node.AsArray()[0]}:{node.AsArray()[1]}", index == 0 ? Master : Replica));
+        connection.Execute("CLUSTER SLOTS").AsArray()[0].AsArray().Skip(2)
+            .Select((node, index) => ($"{node.AsArray()[0]}:{node.AsArray()[1]}", index == 0 ? Master : Replica));
 
     private static IEnumerable<(string Address, string Role)> Shards(TestConnection connection) =>
         from node in Map(connection.Execute("CLUSTER SHARDS").AsArray()[0])["nodes"].AsArray()
@@ -83,5 +89,6 @@ public sealed class RoleTests
 
     private static string NormalizeRole(string role) => role == "slave" ? Replica : role;
 
-    private static Dictionary<string, RespValue> Map(RespValue reply) => reply.AsArray().Chunk(2).ToDictionary(pair => pair[0].AsString(), pair => pair[1]);
+    private static Dictionary<string, RespValue> Map(RespValue reply) =>
+        reply.AsArray().Chunk(2).ToDictionary(pair => pair[0].AsString(), pair => pair[1]);
 }

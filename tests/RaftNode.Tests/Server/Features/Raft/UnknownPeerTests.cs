@@ -50,27 +50,33 @@ public sealed class UnknownPeerTests
         foreach (var _ in Enumerable.Range(0, 2))
         {
             var server = await group.AddServerAsync();
-            Assert.Equal("OK", await SendForTextAsync(server, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}", $"{group.Servers[1].Endpoint}"));
+            Assert.Equal(
+                "OK",
+                await SendForTextAsync(server, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}", $"{group.Servers[1].Endpoint}"));
             await Eventually.Is(async () => await RaftGroupServers.InfoAsync(server, "raft_is_voting") == "yes");
         }
 
         var last = group.Servers[4];
         if (await group.LeaderAsync() != last)
         {
-            Assert.Equal("OK", await SendForTextAsync(await group.LeaderAsync(), "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(last, "raft_node_id"))!));
+            Assert.Equal("OK", await SendForTextAsync(
+                await group.LeaderAsync(), "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(last, "raft_node_id"))!));
         }
 
         foreach (var former in group.Servers.Take(2).ToArray())
         {
-            await Eventually.Is(async () => await SendForTextAsync(last, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(former, "raft_node_id"))!) == "OK");
+            await Eventually.Is(async () =>
+                await SendForTextAsync(last, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(former, "raft_node_id"))!) == "OK");
             await former.KillAsync();
         }
 
         Assert.Equal("OK", await SendForTextAsync(last, "SET", "a", "1"));
         await group.RestartAsync(offline);
 
-        await Eventually.Is(async () => await RaftGroupServers.InfoAsync(offline, "raft_leader_id") == await RaftGroupServers.InfoAsync(last, "raft_leader_id"));
-        await Eventually.Is(async () => await SendForTextAsync(offline, "DEBUG", "DIGEST") == await SendForTextAsync(last, "DEBUG", "DIGEST"));
+        await Eventually.Is(async () =>
+            await RaftGroupServers.InfoAsync(offline, "raft_leader_id") == await RaftGroupServers.InfoAsync(last, "raft_leader_id"));
+        await Eventually.Is(async () =>
+            await SendForTextAsync(offline, "DEBUG", "DIGEST") == await SendForTextAsync(last, "DEBUG", "DIGEST"));
     }
 
     /// <summary>
@@ -97,7 +103,8 @@ public sealed class UnknownPeerTests
 
         await Eventually.Is(async () => await RaftGroupServers.InfoAsync(former, "raft_leader_id") == nextId);
         Assert.Equal("OK", await SendForTextAsync(next, "SET", "a", "1"));
-        await Eventually.Is(async () => await SendForTextAsync(former, "DEBUG", "DIGEST") == await SendForTextAsync(next, "DEBUG", "DIGEST"));
+        await Eventually.Is(async () =>
+            await SendForTextAsync(former, "DEBUG", "DIGEST") == await SendForTextAsync(next, "DEBUG", "DIGEST"));
     }
 
     private static async Task CreateAsync(RaftNodeProcess server, string id, IEnumerable<string> members) =>
@@ -105,7 +112,8 @@ public sealed class UnknownPeerTests
 
     private static string ReadLog(RaftNodeProcess server)
     {
-        using var reader = new StreamReader(new FileStream(Path.Combine(server.DataDirectory, "server.log"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        using var reader = new StreamReader(
+            new FileStream(Path.Combine(server.DataDirectory, "server.log"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
         return reader.ReadToEnd();
     }
 }

@@ -6,7 +6,8 @@ namespace RaftNode.Tests.Server.Features.Scripts;
 /// <summary>Tests that function libraries are persisted and replicated in the same way as keys.</summary>
 public sealed class FunctionTests
 {
-    private const string Library = "#!lua name=counters\nredis.register_function('count', function(keys) return redis.call('incr', keys[1]) end)";
+    private const string Library =
+        "#!lua name=counters\nredis.register_function('count', function(keys) return redis.call('incr', keys[1]) end)";
 
     [Fact]
     public async Task A_function_runs_on_the_next_leader_and_after_a_restart_of_the_group()
@@ -46,7 +47,8 @@ public sealed class FunctionTests
             using var connection = server.Connect();
             Assert.Equal("1", connection.Execute("FCALL count 1 n").ToString());
             connection.Execute("BGREWRITEAOF");
-            await Eventually.Is(() => Task.FromResult(connection.Execute("INFO persistence").AsString().Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)));
+            await Eventually.Is(() => Task.FromResult(
+                connection.Execute("INFO persistence").AsString().Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)));
         }
 
         using var last = new InProcessServer(lines);
@@ -78,7 +80,8 @@ public sealed class FunctionTests
         using var connection = server.Connect();
         Load(connection);
 
-        var reply = connection.Execute(["FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), "#!lua name=counters\nwhile true do end"u8.ToArray()]);
+        var reply = connection.Execute(
+            ["FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), "#!lua name=counters\nwhile true do end"u8.ToArray()]);
 
         Assert.Contains("FUNCTION LOAD timeout", reply.ToString(), StringComparison.Ordinal);
         Assert.Equal("1", connection.Execute("FCALL count 1 n").ToString());
@@ -96,5 +99,7 @@ public sealed class FunctionTests
     }
 
     private static void Load(TestConnection connection) =>
-        Assert.Equal("counters", connection.Execute(["FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), System.Text.Encoding.ASCII.GetBytes(Library)]).ToString());
+        Assert.Equal(
+            "counters",
+            connection.Execute(["FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), System.Text.Encoding.ASCII.GetBytes(Library)]).ToString());
 }

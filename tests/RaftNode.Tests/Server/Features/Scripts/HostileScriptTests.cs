@@ -46,7 +46,8 @@ public sealed class HostileScriptTests
     {
         await using var server = await RaftNodeProcess.StartAsync();
         await using var connection = await ConnectAsync(server);
-        static string Library(string name) => $"#!lua name={name}\nredis.register_function('{name}', function() return 1 end)\n--{new string('x', 9_000_000)}";
+        static string Library(string name) =>
+            $"#!lua name={name}\nredis.register_function('{name}', function() return 1 end)\n--{new string('x', 9_000_000)}";
 
         Assert.Equal("first", (await SendAsync(connection, "FUNCTION", "LOAD", Library("first"))).AsString());
         Assert.Contains("16 MB", (await SendAsync(connection, "FUNCTION", "LOAD", Library("second"))).AsString(), StringComparison.Ordinal);
@@ -54,7 +55,8 @@ public sealed class HostileScriptTests
 
     private static async Task<NodeConnection> ConnectAsync(RaftNodeProcess server)
     {
-        var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromSeconds(60) });
+        var connection = new NodeConnection(
+            new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromSeconds(60) });
         await connection.WaitUntilConnectedAsync();
         return connection;
     }

@@ -62,7 +62,8 @@ public sealed class LoadedScriptTests
 
         await first.KillAsync();
 
-        await Eventually.Is(async () => (await SendForTextAsync(await group.LeaderAsync(), "EVALSHA", hash, "1", "n")).StartsWith("NOSCRIPT", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await SendForTextAsync(await group.LeaderAsync(), "EVALSHA", hash, "1", "n")).StartsWith(
+            "NOSCRIPT", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -99,7 +100,10 @@ public sealed class LoadedScriptTests
         using var connection = server.Connect();
         var hash = connection.Execute("SCRIPT LOAD \"return 7\"").AsString();
 
-        Assert.Contains("Use SCRIPT FLUSH to remove them", connection.Execute($"SCRIPT LOAD \"return 8 --{new string('x', 16 << 20)}\"").ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "Use SCRIPT FLUSH to remove them",
+            connection.Execute($"SCRIPT LOAD \"return 8 --{new string('x', 16 << 20)}\"").ToString(),
+            StringComparison.Ordinal);
         Assert.Equal("7", connection.Execute($"EVALSHA {hash} 0").ToString());
     }
 
@@ -119,5 +123,6 @@ public sealed class LoadedScriptTests
         Assert.Equal("1", connection.Execute($"EVALSHA {GetHash("return 1")} 0").ToString());
     }
 
-    private static string GetHash(string text) => RaftNode.Server.Features.Scripts.ScriptCache.ComputeHash(System.Text.Encoding.ASCII.GetBytes(text));
+    private static string GetHash(string text) =>
+        RaftNode.Server.Features.Scripts.ScriptCache.ComputeHash(System.Text.Encoding.ASCII.GetBytes(text));
 }

@@ -20,7 +20,8 @@ public sealed class ScriptEffectTests
         {
             await Eventually.Is(async () => (await RaftGroupServers.SendAsync(server, "GET", "now")).ToString() == now);
             Assert.Equal(digest, (await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString());
-            Assert.Equal(server != leader, (await RaftGroupServers.SendAsync(server, "EVAL", "return 1", "0")).ToString().StartsWith("MOVED", StringComparison.Ordinal));
+            Assert.Equal(server != leader, (await RaftGroupServers.SendAsync(server, "EVAL", "return 1", "0")).ToString()
+                .StartsWith("MOVED", StringComparison.Ordinal));
         }
     }
 

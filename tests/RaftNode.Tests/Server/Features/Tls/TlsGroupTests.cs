@@ -201,7 +201,8 @@ public sealed class TlsGroupTests : IAsyncLifetime
 
     private Task<string> ExecutePlaintextAsync(int node, string command) => ExecuteAsync(_group.Servers[node].Endpoint, tls: null, command);
 
-    private Task<string> ExecuteAsync(int node, string command) => ExecuteAsync(new RedisEndpoint("127.0.0.1", _ports[node]), _tls, command);
+    private Task<string> ExecuteAsync(int node, string command) =>
+        ExecuteAsync(new RedisEndpoint("127.0.0.1", _ports[node]), _tls, command);
 
     private static async Task<string> ExecuteAsync(RedisEndpoint endpoint, RedisTls? tls, string command)
     {

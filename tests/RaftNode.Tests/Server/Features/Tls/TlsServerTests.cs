@@ -190,5 +190,6 @@ public abstract class TlsServerTests(TlsServer server) : IAsyncLifetime
 
     private Task<string> SetAsync(params string[] words) => RaftGroupServers.SendForTextAsync(server.Process, ["CONFIG", "SET", .. words]);
 
-    private Task WaitForLogAsync(string text) => Eventually.Is(() => File.ReadAllText(Path.Combine(server.Process.DataDirectory, "log")).Contains(text));
+    private Task WaitForLogAsync(string text) =>
+        Eventually.Is(() => File.ReadAllText(Path.Combine(server.Process.DataDirectory, "log")).Contains(text));
 }

@@ -39,7 +39,8 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
 
         // Don't resume sessions that use client certificates. .NET validates the chain again, but the intermediate certificates are
         // missing.
-        AllowTlsResume = credentials.Settings.CachesSessions && role.GetCertificateMode(credentials.Settings) == ClientCertificates.NotRequested,
+        AllowTlsResume = credentials.Settings.CachesSessions
+            && role.GetCertificateMode(credentials.Settings) == ClientCertificates.NotRequested,
         CertificateChainPolicy = CreatePolicy(role),
         RemoteCertificateValidationCallback = CreateValidator(role, onRejected),
     };
@@ -88,7 +89,8 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
         return policy;
     }
 
-    private RemoteCertificateValidationCallback CreateValidator(TlsRole role, Action<string> onRejected) => (_, certificate, chain, errors) =>
+    private RemoteCertificateValidationCallback CreateValidator(
+        TlsRole role, Action<string> onRejected) => (_, certificate, chain, errors) =>
     {
         var error = certificate is not X509Certificate2 presented
             ? role.GetCertificateMode(credentials.Settings) == ClientCertificates.Required ? TlsErrors.NoCertificate : null

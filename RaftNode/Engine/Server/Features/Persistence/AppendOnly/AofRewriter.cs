@@ -12,7 +12,8 @@ namespace RaftNode.Server.Features.Persistence.AppendOnly;
 /// files plus that incremental file.
 /// </remarks>
 internal sealed class AofRewriter(
-    AofAppender appender, SnapshotRunner snapshots, AofBaseWriter bases, FileWorker worker, RewriteBackoff limit, TimeProvider time, ILogger log)
+    AofAppender appender, SnapshotRunner snapshots, AofBaseWriter bases, FileWorker worker, RewriteBackoff limit, TimeProvider time,
+    ILogger log)
 {
     private long _startedAt;
     private volatile IReadOnlyList<AofFile>? _removed;
@@ -53,7 +54,8 @@ internal sealed class AofRewriter(
         _startedAt = time.GetTimestamp();
         var file = bases.Next(directory.Manifest);
         log.AofRewriteBegun(file.Name);
-        snapshots.Begin(() => bases.Open(directory, file), bases.AuxiliaryFields, result => onCompleted(Complete(directory, file, increment, result)));
+        snapshots.Begin(
+            () => bases.Open(directory, file), bases.AuxiliaryFields, result => onCompleted(Complete(directory, file, increment, result)));
         return true;
     }
 

@@ -27,7 +27,8 @@ internal static class AofSettingDefinitions
             [("everysec", AofSync.EverySecond), ("always", AofSync.Always), ("no", AofSync.Never)],
             () => settings.Sync,
             value => settings.Sync = value),
-        Setting.Flag("appendonly", () => settings.IsEnabled, value => SetEnabled(settings, value)) with { Phase = SettingPhase.Irreversible },
+        Setting.Flag(
+            "appendonly", () => settings.IsEnabled, value => SetEnabled(settings, value)) with { Phase = SettingPhase.Irreversible },
         Setting.Flag("aof-load-truncated", () => settings.LoadsTruncated, value => settings.LoadsTruncated = value),
         Setting.Flag("aof-timestamp-enabled", () => settings.HasTimestamps, value => settings.HasTimestamps = value),
         Setting.Flag("aof-use-rdb-preamble", () => settings.HasRdbBase, value => settings.HasRdbBase = value),

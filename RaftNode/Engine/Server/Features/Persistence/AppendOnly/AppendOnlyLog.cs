@@ -286,7 +286,8 @@ internal sealed class AppendOnlyLog : IDisposable
             State.Initializing => NextIncrement.First,
             _ => NextIncrement.Additional,
         };
-        if ((_directory is null && !TryOpenDirectory()) || !_rewriter.TryStart(CurrentDirectory, increment, result => OnRewriteCompleted(increment, result)))
+        if ((_directory is null && !TryOpenDirectory())
+            || !_rewriter.TryStart(CurrentDirectory, increment, result => OnRewriteCompleted(increment, result)))
         {
             return false;
         }

@@ -8,8 +8,10 @@ internal static class SnapshotSettingDefinitions
 {
     public static IEnumerable<Setting> Create(SnapshotSettings settings, RdbSettings rdb) =>
     [
-        Setting.Create("dbfilename", () => settings.FileName, ParseFileName, value => settings.FileName = value) with { IsProtected = true },
-        Setting.Create("dir", () => settings.DirectoryPath, ParseDirectory, value => settings.DirectoryPath = value) with { IsProtected = true },
+        Setting.Create(
+            "dbfilename", () => settings.FileName, ParseFileName, value => settings.FileName = value) with { IsProtected = true },
+        Setting.Create(
+            "dir", () => settings.DirectoryPath, ParseDirectory, value => settings.DirectoryPath = value) with { IsProtected = true },
         Setting.Flag("rdbchecksum", () => rdb.HasChecksum, value => rdb.HasChecksum = value) with { IsImmutable = true },
         Setting.Flag("rdbcompression", () => rdb.Compresses, value => rdb.Compresses = value),
         Setting.CreateMultiWord("save", settings.Rules.ToString, ParseRules, value => settings.Rules.TryApply(value)),

@@ -55,7 +55,8 @@ internal sealed class MembershipCommand(RaftView group)
         // unreachable.
         var members = group.Members.Members;
         var joining = members.FirstOrDefault(
-            member => member.Role == MemberRole.Learner && member.Peer == peer && member.Client == client && group.GetMatchIndex(member.Id) == 0);
+            member =>
+                member.Role == MemberRole.Learner && member.Peer == peer && member.Client == client && group.GetMatchIndex(member.Id) == 0);
         var unused = members.Select(member => member.Id).Concat(group.Members.Retired).Max() + 1;
         var isRetry = joining is not null && (requestedId == 0 || requestedId == joining.Id);
         var id = isRetry ? joining!.Id : requestedId == 0 ? unused : requestedId;

@@ -11,7 +11,8 @@ namespace RaftNode.Server.Features.Raft.Caches;
 /// </summary>
 internal sealed class CacheCommand(LeasedCaches caches, RaftView group, RaftHostSettings settings, GracefulTransfer transfer)
 {
-    public Command Definition => RaftCommand.Define("raft.cache", -2, RaftCommand.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, Execute) with
+    public Command Definition => RaftCommand.Define(
+        "raft.cache", -2, RaftCommand.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, Execute) with
     {
         Summary = "Manage a consistent near cache. Writes wait until the cache acknowledges their invalidations or its lease expires",
         Arguments = "(OPEN | LEASE invalidations:integer | ACK invalidations:integer | CLOSE)",
@@ -22,7 +23,8 @@ internal sealed class CacheCommand(LeasedCaches caches, RaftView group, RaftHost
 
     private TimeSpan SlowDelay => MaxLease / 4;
 
-    private static ReadOnlySpan<byte> InvalidCountError => "ERR RAFT.CACHE expects the number of invalidations received on this connection"u8;
+    private static ReadOnlySpan<byte> InvalidCountError =>
+        "ERR RAFT.CACHE expects the number of invalidations received on this connection"u8;
 
     private void Acknowledge(CommandContext context)
     {

@@ -68,7 +68,8 @@ internal sealed class ClusterCommands(RaftView group, IReadOnlyList<Keyspace> da
                     Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)", Flags = Flags,
                     Difference = "Lists only the supported subcommands.",
                 },
-                Define("info", 2, Info) with { Summary = "Provides info about Redis Cluster node state", Tips = ["nondeterministic_output"] },
+                Define(
+                    "info", 2, Info) with { Summary = "Provides info about Redis Cluster node state", Tips = ["nondeterministic_output"] },
                 Define("keyslot", 3, KeySlot) with
                 {
                     Summary = "Returns the hash slot of the specified key", Arguments = "key:string",
@@ -90,7 +91,8 @@ internal sealed class ClusterCommands(RaftView group, IReadOnlyList<Keyspace> da
                     Summary = "List replica nodes of the specified master node", Arguments = "node-id",
                     Flags = CommandFlags.Admin | CommandFlags.Stale, Tips = ["nondeterministic_output"],
                 },
-                Define("slots", 2, Slots) with { Summary = "Get array of Cluster slot to node mappings", Tips = ["nondeterministic_output"] },
+                Define(
+                    "slots", 2, Slots) with { Summary = "Get array of Cluster slot to node mappings", Tips = ["nondeterministic_output"] },
             ],
         },
         new("readonly", 1, Flags | CommandFlags.Fast, KeySpecification.None, ReadOnly)
@@ -227,12 +229,15 @@ internal sealed class ClusterCommands(RaftView group, IReadOnlyList<Keyspace> da
         var masterId = !isMaster && group.Master is { } master ? group.FormatNodeId(master.Id) : "-";
         var flags = (member.Id == group.Id ? "myself," : "") + (isMaster ? "master" : "slave");
         var link = group.IsConnected(member.Id) ? "connected" : "disconnected";
-        return $"{group.FormatNodeId(member.Id)} {group.GetAddress(member).Unbracketed}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
+        return $"{group.FormatNodeId(member.Id)} {group.GetAddress(member).Unbracketed}@{member.Peer.Port} "
+            + $"{flags} {masterId} 0 0 {group.Term} "
             + (isMaster ? $"{link} 0-{LastSlot}" : link);
     }
 
     private void Slots(CommandContext context) => context.Reply.Write(
-        group.Master is { } master ? List(List([0, LastSlot, DescribeSlotsNode(master), .. group.Replicas.Select(DescribeSlotsNode)])) : List());
+        group.Master is { } master
+            ? List(List([0, LastSlot, DescribeSlotsNode(master), .. group.Replicas.Select(DescribeSlotsNode)]))
+            : List());
 
     private NestedReply DescribeSlotsNode(Member member) =>
         List(member.Client.Host, group.GetAddress(member).Port, group.FormatNodeId(member.Id), List());

@@ -11,7 +11,8 @@ internal sealed class RoleReport(RaftView group, ServerIdentity identity)
     public Command Definition => ReplicationDefinitions.Role(() => group.IsReplica
         ? ReplicationDefinitions.ReplicaRole(MasterAddress, group.Master is null ? "connect" : "connected", group.CommitIndex)
         : ReplicationDefinitions.MasterRole(
-            group.CommitIndex, group.Replicas.Select(one => (one.Client.Host, (long)group.GetAddress(one).Port, group.GetMatchIndex(one.Id)))));
+            group.CommitIndex,
+            group.Replicas.Select(one => (one.Client.Host, (long)group.GetAddress(one).Port, group.GetMatchIndex(one.Id)))));
 
     public InfoSection Section => new("Replication", () => [.. group.IsReplica ? Replica() : Master(), .. Common()]);
 

@@ -62,7 +62,8 @@ internal sealed class SentinelCommands(RaftView group, SentinelEvents events)
     private void Replicas(CommandContext context) => context.Reply.Write(List(group.Replicas.Select(DescribeReplica)));
 
     private void Sentinels(CommandContext context) => context.Reply.Write(
-        List(group.Members.Members.Where(one => one.Id != group.Id).Select(one => DescribeNode(one, group.FormatNodeId(one.Id), "sentinel"))));
+        List(group.Members.Members.Where(one => one.Id != group.Id)
+            .Select(one => DescribeNode(one, group.FormatNodeId(one.Id), "sentinel"))));
 
     private NestedReply DescribeMaster(Member master, string name) => DescribeNode(
         master, name, "master",

@@ -47,7 +47,8 @@ internal sealed class MaintenanceNotifications(OutputBuffers outputs, StoreState
 
     public void Forget(Session session) => _listeners.Remove(session);
 
-    public void SendFailingOver(long milliseconds) => Send(NestedReply.Push("FAILING_OVER", NextSequence(), ToSeconds(milliseconds), Shards));
+    public void SendFailingOver(long milliseconds) =>
+        Send(NestedReply.Push("FAILING_OVER", NextSequence(), ToSeconds(milliseconds), Shards));
 
     public void SendFailedOver() => Send(NestedReply.Push("FAILED_OVER", NextSequence(), Shards));
 

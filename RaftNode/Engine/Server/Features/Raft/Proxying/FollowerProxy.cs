@@ -114,7 +114,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, RaftView group
     /// </remarks>
     private static bool ForwardsWithoutProxy(Session session, Command command) =>
         RaftSession.Get(session) is { Proxy: null or { Error: null } } client
-            && (client.IsForwardedAfterTransfer || command.Flags.Has(CommandFlags.ChangesRole) || (Publishes(command) && session.Transaction is null));
+            && (client.IsForwardedAfterTransfer || command.Flags.Has(CommandFlags.ChangesRole)
+                || (Publishes(command) && session.Transaction is null));
 
     private static bool Publishes(Command command) => command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub);
 
@@ -127,7 +128,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, RaftView group
     /// Returns a function that counts this node's subscribers to a channel. The count is added to the leader's PUBLISH reply, because
     /// clients often publish and subscribe on the same node.
     /// </summary>
-    private Func<int> CreateSubscriberCounter(byte[] channel, bool isSharded) => () => server.Services.Publisher.CountSubscribers(channel, isSharded);
+    private Func<int> CreateSubscriberCounter(byte[] channel, bool isSharded) =>
+        () => server.Services.Publisher.CountSubscribers(channel, isSharded);
 
     private void Forward(Session session, ProxyConnection connection, Command command, in RespRequest request)
     {

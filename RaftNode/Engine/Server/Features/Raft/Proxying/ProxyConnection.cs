@@ -77,7 +77,8 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     /// <summary>
     /// Returns whether the connection can be reused, which requires the same leader, the same ACL user, and TLS if TLS is needed.
     /// </summary>
-    public bool CanReuse(Member member, bool needsTls) => IsConnectedTo(member) && (Tls is not null || !needsTls) && _user == session.User.Name;
+    public bool CanReuse(Member member, bool needsTls) =>
+        IsConnectedTo(member) && (Tls is not null || !needsTls) && _user == session.User.Name;
 
     /// <summary>Advances connection setup until the protocol version and database match the client's.</summary>
     /// <returns>

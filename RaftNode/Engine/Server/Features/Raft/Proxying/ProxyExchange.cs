@@ -236,7 +236,8 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     }
 
     private void ExpectReply(ReplyUse use, int skipCount, bool mayTakeLong, Func<int>? localCount = null, Action? onReplied = null) =>
-        _pending.Enqueue(new PendingReply(use, skipCount, mayTakeLong, _totalSent + Unsent.Length) { LocalCount = localCount, OnReplied = onReplied });
+        _pending.Enqueue(
+            new PendingReply(use, skipCount, mayTakeLong, _totalSent + Unsent.Length) { LocalCount = localCount, OnReplied = onReplied });
 
     private void Write(params ReadOnlySpan<string> words)
     {

@@ -70,7 +70,8 @@ internal sealed class RaftImport : IDisposable
     /// Gets whether the import state is unknown because this new leader doesn't yet know which entries are committed. A group that was made
     /// read-only must not be reported as writable during that time.
     /// </summary>
-    private bool IsMasterUnknown => Group.Node?.Leadership is not null && !_window.IsCurrent && _window.Committed.Master != _record.State.Master;
+    private bool IsMasterUnknown =>
+        Group.Node?.Leadership is not null && !_window.IsCurrent && _window.Committed.Master != _record.State.Master;
 
     public void Dispose()
     {

@@ -12,7 +12,8 @@ namespace RaftNode.Server.Features.Replication.Link;
 internal readonly record struct ReplicaCopy(ReplicationPosition Position, string Source, long Keys, long ExpiringKeys, bool IsInGroup)
 {
     /// <summary>Describes the server's current data, or returns null if the data isn't a copy of a known master.</summary>
-    public static ReplicaCopy? Create(ServerCore server, ReplicationPosition? position, string? source) => position is null || source is null
+    public static ReplicaCopy? Create(ServerCore server, ReplicationPosition? position, string? source) => position is null
+        || source is null
         ? null
         : new(
             position.Value,

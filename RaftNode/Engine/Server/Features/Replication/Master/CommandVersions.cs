@@ -21,7 +21,8 @@ internal static class CommandVersions
             'x' when Is(name, "XIDMPRECORD"u8) || Is(name, "XCFGSET"u8) => RdbFormat.VersionWithProducers,
             'x' when Is(name, "XTRIM"u8) && effects[index].EndsWith("\nACKED\r\n"u8) => RdbFormat.VersionWithProducers,
             'x' when Is(name, "XNACK"u8) => RdbFormat.VersionWithReleasedEntries,
-            'b' when Is(name, "BITOP"u8) && !IsOldBitOperation(Argument(GetFullRequest(effects, index), 1)) => RdbFormat.VersionWithProducers,
+            'b' when Is(name, "BITOP"u8) && !IsOldBitOperation(Argument(GetFullRequest(effects, index), 1)) =>
+                RdbFormat.VersionWithProducers,
 
             // A payload that was replicated in chunks wasn't converted, so it doesn't have a newer version.
             'r' when Is(name, "RESTORE"u8) => Math.Clamp(

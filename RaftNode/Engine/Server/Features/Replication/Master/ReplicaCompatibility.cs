@@ -69,7 +69,8 @@ internal sealed class ReplicaCompatibility(ServerCore server)
     public int LoadedVersion(string host, ReplicaOptions options) => _records.GetValueOrDefault((host, options.Port))?.LoadedVersion ?? 0;
 
     /// <summary>Records that a replica was disconnected because the next write requires the given RDB version.</summary>
-    public void RecordUnsupported(AttachedReplica replica, int version) => GetRecord(replica.Host, replica.Options).RequiredVersion = version;
+    public void RecordUnsupported(AttachedReplica replica, int version) =>
+        GetRecord(replica.Host, replica.Options).RequiredVersion = version;
 
     /// <summary>Records a replica's first acknowledgment, which confirms that it has loaded its data.</summary>
     public void RecordOnline(AttachedReplica replica)

@@ -12,7 +12,8 @@ internal sealed class ReplicaDrain(
 
     public bool IsComplete => !Lagging.Any() || time.GetElapsedTime(_startedAt).TotalSeconds >= settings.ShutdownSeconds;
 
-    private IEnumerable<AttachedReplica> Lagging => feed.Replicas.Where(one => feed.IsRecording && one.IsBehind(feed.Recorder.ChangedOffset));
+    private IEnumerable<AttachedReplica> Lagging =>
+        feed.Replicas.Where(one => feed.IsRecording && one.IsBehind(feed.Recorder.ChangedOffset));
 
     public bool TryBegin()
     {

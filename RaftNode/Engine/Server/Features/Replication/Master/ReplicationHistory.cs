@@ -21,8 +21,8 @@ internal sealed class ReplicationHistory
     public string PreviousId { get; private set; } = NoId;
 
     /// <summary>
-    /// Gets the first offset that isn't covered by <see cref="PreviousId"/>, or -1 if there is no previous ID. The offset is one-based, as in
-    /// PSYNC.
+    /// Gets the first offset that isn't covered by <see cref="PreviousId"/>, or -1 if there is no previous ID. The offset is one-based, as
+    /// in PSYNC.
     /// </summary>
     public long PreviousOffset { get; private set; } = -1;
 

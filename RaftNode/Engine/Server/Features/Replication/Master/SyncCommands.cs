@@ -71,7 +71,8 @@ internal sealed class SyncCommands(
     private void FullSync(CommandContext context, bool usesOffsets, string reason)
     {
         var session = (Session)context.Client;
-        if (!feed.Compatibility.TryChooseVersion(AttachedReplica.GetHost(session), session.GetState<ReplicaOptions>(), out _, out var error))
+        if (!feed.Compatibility.TryChooseVersion(
+            AttachedReplica.GetHost(session), session.GetState<ReplicaOptions>(), out _, out var error))
         {
             // With the NOMASTERLINK prefix, a replica logs the error, keeps its data and retries. Any other error would make it fall back
             // to SYNC.

@@ -18,7 +18,8 @@ internal static class SyncErrors
             RdbFormat.VersionWithProducers => ("idempotent IDs", "stop using XADD IDMP and wait for the IDs to expire"),
             _ => ("entries released by XNACK", "claim or acknowledge those entries"),
         };
-        return $"key '{Printable(key)}' in database {database} has {state}. This requires {GetRequiredServers(version)}, but the replica {replica}. "
+        return $"key '{Printable(key)}' in database {database} has {state}. "
+            + $"This requires {GetRequiredServers(version)}, but the replica {replica}. "
             + $"Upgrade the replica, or {remedy}";
     }
 

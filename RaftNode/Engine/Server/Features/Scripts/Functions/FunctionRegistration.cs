@@ -44,7 +44,8 @@ internal static class FunctionRegistration
             switch (option.ToLowerInvariant())
             {
                 case "function_name":
-                    name = AsString(argument) ?? throw CreateError("function_name argument given to redis.register_function must be a string");
+                    name = AsString(argument)
+                        ?? throw CreateError("function_name argument given to redis.register_function must be a string");
                     break;
                 case "description":
                     description = LuaThread.ToLuaString(argument)
@@ -76,7 +77,8 @@ internal static class FunctionRegistration
         var flags = ScriptFlags.Declared;
         for (var i = 1; !table[i].IsNil; i++)
         {
-            flags |= (AsString(table[i]) is { } name ? Shebang.FindFlag(name.ToLowerInvariant()) : null) ?? throw CreateError("unknown flag given");
+            flags |= (AsString(table[i]) is { } name ? Shebang.FindFlag(name.ToLowerInvariant()) : null)
+                ?? throw CreateError("unknown flag given");
         }
 
         return flags;

@@ -40,7 +40,8 @@ public sealed class AofExchangeTests : IDisposable
             Fill(connection, seed: 2);
             connection.Execute("BGREWRITEAOF");
             Fill(connection, seed: 3);
-            await Eventually.Is(() => connection.Execute("INFO persistence").AsString().Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal));
+            await Eventually.Is(() =>
+                connection.Execute("INFO persistence").AsString().Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal));
             Fill(connection, seed: 4);
             theirs = DataSet.Describe(connection.Execute, 0, 1, 2);
             await redis.StopAsync();

@@ -28,7 +28,8 @@ public sealed class AofRewriterTests : IDisposable
     public AofRewriterTests()
     {
         var log = NullLogger.Instance;
-        var data = new DatabaseFile(_data.All, _data.State, _data.Settings, _data.RdbSettings, _configuration.Snapshots, TimeProvider.System, log);
+        var data = new DatabaseFile(
+            _data.All, _data.State, _data.Settings, _data.RdbSettings, _configuration.Snapshots, TimeProvider.System, log);
         _bases = new AofBaseWriter(_configuration, data, TimeProvider.System);
         _folder = new AofDirectory(_directory.Path, _configuration.Aof, log, SyncDirectory);
         _appender = new AofAppender(_configuration.Aof, _worker, TimeProvider.System, log);

@@ -36,7 +36,8 @@ public sealed class AppendOnlyTests : IDisposable
         {
             Assert.Equal(
                 ["my log.1.base.aof", "my log.1.incr.aof", "my log.manifest"],
-                Directory.GetFiles(Path.Combine(_folder.Path, "logs")).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal));
+                Directory.GetFiles(Path.Combine(_folder.Path, "logs")).Select(path => Path.GetFileName(path))
+                    .Order(StringComparer.Ordinal));
         }
     }
 
@@ -119,7 +120,10 @@ public sealed class AppendOnlyTests : IDisposable
 
         var error = Assert.Throws<AofException>(() => _folder.Start("aof-load-truncated no"));
 
-        Assert.Contains($"appendonly.aof.1.incr.aof: the command at offset {TestAofDirectory.Bytes(SetA).Length} is incomplete", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"appendonly.aof.1.incr.aof: the command at offset {TestAofDirectory.Bytes(SetA).Length} is incomplete",
+            error.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -276,7 +280,9 @@ public sealed class AppendOnlyTests : IDisposable
     {
         using var server = _folder.Start("enable-debug-command yes");
         using var connection = server.Connect();
-        Assert.Equal("ERR Command not allowed inside a transaction", connection.ExecuteAll([.. new[] { "MULTI", "DEBUG LOADAOF", "EXEC" }.Select(CommandRunner.Words)])[2].AsArray()[0].ToString());
+        Assert.Equal(
+            "ERR Command not allowed inside a transaction",
+            connection.ExecuteAll([.. new[] { "MULTI", "DEBUG LOADAOF", "EXEC" }.Select(CommandRunner.Words)])[2].AsArray()[0].ToString());
 
         File.WriteAllText(_folder.Manifest, "no manifest");
         connection.Send(CommandRunner.Words("DEBUG LOADAOF"));
@@ -308,7 +314,8 @@ public sealed class AppendOnlyTests : IDisposable
         using var connection = server.Connect();
         connection.Execute("SET a 1");
         connection.Execute("BGREWRITEAOF");
-        await Eventually.Is(() => connection.Execute("INFO persistence").AsString().Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal));
+        await Eventually.Is(() =>
+            connection.Execute("INFO persistence").AsString().Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal));
         connection.Execute("SET a 2");
 
         Assert.Equal("OK", connection.Execute("DEBUG LOADAOF").AsString());
@@ -355,7 +362,8 @@ public sealed class AppendOnlyTests : IDisposable
         {
             using var writing = former.Connect();
             Assert.All(
-                ["XADD s 1 f v", "XADD s 5 f v", "XDEL s 5", "XSETID s 3", "SAVE"], request => Assert.False(writing.Execute(request).IsError));
+                ["XADD s 1 f v", "XADD s 5 f v", "XDEL s 5", "XSETID s 3", "SAVE"],
+                request => Assert.False(writing.Execute(request).IsError));
         }
 
         _folder.Start($"aof-use-rdb-preamble {hasRdbBase}").Dispose();
@@ -384,7 +392,8 @@ public sealed class AppendOnlyTests : IDisposable
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (formatter(state, exception).EndsWith("defect", StringComparison.Ordinal))
             {

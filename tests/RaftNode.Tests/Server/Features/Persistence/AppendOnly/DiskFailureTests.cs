@@ -71,7 +71,8 @@ public sealed class DiskFailureTests
         Assert.ThrowsAny<IOException>(() => connection.Execute(LargeRequest));
         await Eventually.Is(() => !server.IsRunning);
         Assert.Equal(1, server.ExitCode);
-        Assert.Contains("Can't recover from AOF write error when the AOF fsync policy is 'always'", server.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "Can't recover from AOF write error when the AOF fsync policy is 'always'", server.Errors, StringComparison.Ordinal);
         await server.RestartAsync("--appendonly", "yes");
         using var again = new TestConnection(server.Endpoint.Port);
         Assert.Equal("1", again.Execute("GET a").AsString());
@@ -81,11 +82,13 @@ public sealed class DiskFailureTests
     private static string GetAofBufferLength(TestConnection connection) =>
         connection.Execute("INFO persistence").AsString()!.Split("aof_buffer_length:")[1].Split('\r')[0];
 
-    private static string GetIncrementPath(RaftNodeProcess server) => Path.Combine(server.DataDirectory, "appendonlydir", "appendonly.aof.1.incr.aof");
+    private static string GetIncrementPath(RaftNodeProcess server) =>
+        Path.Combine(server.DataDirectory, "appendonlydir", "appendonly.aof.1.incr.aof");
 
     private static void LimitFileSize(RaftNodeProcess server, long length)
     {
-        using var limit = Process.Start("prlimit", ["--pid", $"{server.ProcessId}", $"--fsize={(length == long.MaxValue ? "unlimited" : $"{length}")}:unlimited"]);
+        using var limit = Process.Start(
+            "prlimit", ["--pid", $"{server.ProcessId}", $"--fsize={(length == long.MaxValue ? "unlimited" : $"{length}")}:unlimited"]);
         limit.WaitForExit();
         Assert.Equal(0, limit.ExitCode);
     }

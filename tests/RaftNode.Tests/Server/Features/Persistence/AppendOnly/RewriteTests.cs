@@ -113,13 +113,15 @@ public sealed class RewriteTests : IDisposable
             var blocker = Directory.CreateDirectory(_folder.GetPath("appendonly.aof.2.base.rdb"));
             Assert.Equal(Started, connection.Execute("BGREWRITEAOF").AsString());
             connection.Execute("SET b 2");
-            await Eventually.Is(() => !_folder.Names.Any(name => name.StartsWith("temp-", StringComparison.Ordinal)) && _folder.Names.Contains("appendonly.aof.2.incr.aof"));
+            await Eventually.Is(() => !_folder.Names.Any(name => name.StartsWith("temp-", StringComparison.Ordinal))
+                && _folder.Names.Contains("appendonly.aof.2.incr.aof"));
             connection.Execute("SET c 3");
             blocker.Delete();
         }
 
         Assert.Equal(
-            ["appendonly.aof.1.base.rdb", "appendonly.aof.1.incr.aof", "appendonly.aof.2.incr.aof", "appendonly.aof.manifest"], _folder.Names);
+            ["appendonly.aof.1.base.rdb", "appendonly.aof.1.incr.aof", "appendonly.aof.2.incr.aof", "appendonly.aof.manifest"],
+            _folder.Names);
         using (var server = _folder.Start())
         {
             using var connection = server.Connect();
@@ -190,7 +192,8 @@ public sealed class RewriteTests : IDisposable
             using var connection = server.Connect();
             connection.Execute("SET a 1");
 
-            var replies = connection.ExecuteAll([.. new[] { "CONFIG SET appendonly yes", "SHUTDOWN NOSAVE", "INCR a" }.Select(CommandRunner.Words)]);
+            var replies = connection.ExecuteAll(
+                [.. new[] { "CONFIG SET appendonly yes", "SHUTDOWN NOSAVE", "INCR a" }.Select(CommandRunner.Words)]);
 
             Assert.Equal(["OK", "ERR Errors trying to SHUTDOWN. Check logs.", "2"], replies.Select(reply => reply.ToString()));
             await Eventually.Is(() => File.Exists(_folder.Manifest));
@@ -226,7 +229,8 @@ public sealed class RewriteTests : IDisposable
             using var connection = server.Connect();
             connection.Execute("SET a 1");
             Assert.Equal("OK", connection.Execute("CONFIG SET appendonly yes").AsString());
-            await Eventually.Is(() => connection.Execute("INFO persistence").AsString()!.Contains("aof_last_bgrewrite_status:err", StringComparison.Ordinal));
+            await Eventually.Is(() =>
+                connection.Execute("INFO persistence").AsString()!.Contains("aof_last_bgrewrite_status:err", StringComparison.Ordinal));
             Assert.Equal("OK", connection.Execute("SET b 2").AsString());
 
             blocker.Delete();
@@ -292,7 +296,8 @@ public sealed class RewriteTests : IDisposable
         using (var server = new InProcessServer("dir " + _folder.Path, "save \"\""))
         {
             using var connection = server.Connect();
-            connection.ExecuteAll([.. new[] { "MULTI", "INCR a", "CONFIG SET appendonly yes", "INCR a", "EXEC" }.Select(CommandRunner.Words)]);
+            connection.ExecuteAll(
+                [.. new[] { "MULTI", "INCR a", "CONFIG SET appendonly yes", "INCR a", "EXEC" }.Select(CommandRunner.Words)]);
             await Eventually.Is(() => File.Exists(_folder.Manifest));
             connection.Execute("INCR a");
         }
@@ -334,7 +339,8 @@ public sealed class RewriteTests : IDisposable
             Assert.Contains(line + "\r\n", text, StringComparison.Ordinal);
         }
 
-        var length = _folder.Names.Where(name => !name.EndsWith("manifest", StringComparison.Ordinal)).Sum(name => new FileInfo(_folder.GetPath(name)).Length);
+        var length = _folder.Names.Where(name => !name.EndsWith("manifest", StringComparison.Ordinal))
+            .Sum(name => new FileInfo(_folder.GetPath(name)).Length);
         Assert.Contains($"aof_current_size:{length}\r\naof_base_size:{length}\r\n", text, StringComparison.Ordinal);
     }
 
@@ -353,6 +359,7 @@ public sealed class RewriteTests : IDisposable
     private Task WaitForRewriteAsync(int number) => Eventually.Is(() =>
     {
         var manifest = File.ReadAllText(_folder.Manifest);
-        return manifest.Contains($"appendonly.aof.{number}.base", StringComparison.Ordinal) && !manifest.Contains("type h", StringComparison.Ordinal);
+        return manifest.Contains($"appendonly.aof.{number}.base", StringComparison.Ordinal)
+            && !manifest.Contains("type h", StringComparison.Ordinal);
     });
 }

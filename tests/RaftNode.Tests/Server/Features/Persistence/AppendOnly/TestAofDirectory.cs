@@ -21,7 +21,8 @@ internal sealed class TestAofDirectory : IDisposable
     public string Increment => Directory.GetFiles(Files, "*.incr.aof").Order(StringComparer.Ordinal).Last();
 
     /// <summary>Gets the sorted names of all files in the AOF directory.</summary>
-    public IEnumerable<string> Names => Directory.GetFiles(Files).Select(path => System.IO.Path.GetFileName(path)).Order(StringComparer.Ordinal);
+    public IEnumerable<string> Names =>
+        Directory.GetFiles(Files).Select(path => System.IO.Path.GetFileName(path)).Order(StringComparer.Ordinal);
 
     public string GetPath(string name) => System.IO.Path.Combine(Files, name);
 
@@ -29,7 +30,8 @@ internal sealed class TestAofDirectory : IDisposable
     public InProcessServer Start(params string[] settings) => new(["dir " + Path, "save \"\"", "appendonly yes", .. settings]);
 
     /// <summary>Starts a server that uses this directory, has the AOF enabled, and writes to the specified logger.</summary>
-    public InProcessServer Start(ILogger log, params string[] settings) => new(log, ["dir " + Path, "save \"\"", "appendonly yes", .. settings]);
+    public InProcessServer Start(ILogger log, params string[] settings) =>
+        new(log, ["dir " + Path, "save \"\"", "appendonly yes", .. settings]);
 
     /// <summary>Writes an AOF that consists of one incremental file. Each <c>|</c> in the text is replaced with CRLF.</summary>
     public void Write(string log)
@@ -42,7 +44,8 @@ internal sealed class TestAofDirectory : IDisposable
     /// <summary>Runs redis-check-aof on the AOF and returns its output.</summary>
     public string Check()
     {
-        using var check = Process.Start(new ProcessStartInfo("redis-check-aof", Manifest) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        using var check = Process.Start(
+            new ProcessStartInfo("redis-check-aof", Manifest) { RedirectStandardOutput = true, UseShellExecute = false })!;
         var output = check.StandardOutput.ReadToEnd();
         check.WaitForExit();
         return output;

@@ -101,7 +101,8 @@ public sealed class SavingTests : IDisposable
     [InlineData("SHUTDOWN save NOW FORCE", "save \"\"", 1)]
     public async Task Shutdown_saves_according_to_its_options_and_executes_no_further_commands(string command, string rules, int expected)
     {
-        await using var server = await RaftNodeProcess.StartAsync(["--dir", _folder.Path, "--save", .. rules == "save 1000 1" ? new[] { "1000", "1" } : [""]]);
+        await using var server = await RaftNodeProcess.StartAsync(
+            ["--dir", _folder.Path, "--save", .. rules == "save 1000 1" ? new[] { "1000", "1" } : [""]]);
         using var connection = new TestConnection(server.Endpoint.Port);
         connection.Execute("SET a 1");
 
@@ -157,7 +158,8 @@ public sealed class SavingTests : IDisposable
         using var other = new TestConnection(server.Endpoint.Port);
         ExecuteAll(other, "MULTI", "SET c 3");
         Assert.Equal("Background saving started", Execute(connection, "BGSAVE"));
-        await Eventually.Is(() => Execute(connection, "SET b 2").StartsWith("MISCONF Redis is configured to save RDB snapshots, but", StringComparison.Ordinal));
+        await Eventually.Is(() =>
+            Execute(connection, "SET b 2").StartsWith("MISCONF Redis is configured to save RDB snapshots, but", StringComparison.Ordinal));
         Assert.StartsWith("EXECABORT Transaction discarded because of: MISCONF Redis", Execute(other, "EXEC"), StringComparison.Ordinal);
         Assert.Contains("rdb_last_bgsave_status:err", Execute(connection, "INFO persistence"), StringComparison.Ordinal);
         Execute(connection, "CONFIG SET stop-writes-on-bgsave-error no");
@@ -201,7 +203,8 @@ public sealed class SavingTests : IDisposable
     private static string Execute(TestConnection connection, string line) => ExecuteAll(connection, line)[0];
 
     private static string[] ExecuteAll(TestConnection connection, params string[] lines) =>
-        [.. connection.ExecuteAll([.. lines.Select(CommandRunner.Words)]).Select(reply => reply.IsAggregate ? string.Join('|', reply.AsArray()) : reply.ToString()!.TrimStart('-'))];
+        [.. connection.ExecuteAll([.. lines.Select(CommandRunner.Words)])
+            .Select(reply => reply.IsAggregate ? string.Join('|', reply.AsArray()) : reply.ToString()!.TrimStart('-'))];
 
     private static Task<string> LimitAsync(RaftNodeProcess server, string bytes) =>
         Tool.RunAsync("prlimit", ["--pid", server.ProcessId.ToString(CultureInfo.InvariantCulture), $"--fsize={bytes}:unlimited"]);

@@ -25,7 +25,8 @@ public sealed class TemporaryFilesTests : IDisposable
 
         TemporaryFiles.Remove(_folder.Path, data[..2], NullLogger.Instance);
 
-        Assert.Equal(data.Order(StringComparer.Ordinal), Directory.GetFiles(_folder.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            data.Order(StringComparer.Ordinal), Directory.GetFiles(_folder.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     [Fact]

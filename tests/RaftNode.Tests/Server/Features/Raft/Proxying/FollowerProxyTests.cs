@@ -26,7 +26,8 @@ public sealed class FollowerProxyTests
         direct.Execute("RPUSH l a b c", "HSET h f 1", "ZADD z 1.5 a inf b", "SET s \"\\r\\n\"");
         string[] requests =
         [
-            "LRANGE l 0 -1", "HGETALL h", "ZRANGE z 0 -1 WITHSCORES", "ZSCORE z a", "GET s", "GET missing", "LPOP missing 2", "INCR l", "OBJECT ENCODING l",
+            "LRANGE l 0 -1", "HGETALL h", "ZRANGE z 0 -1 WITHSCORES", "ZSCORE z a", "GET s", "GET missing", "LPOP missing 2", "INCR l",
+            "OBJECT ENCODING l",
             "SMISMEMBER missing a b", "DBSIZE", "GET", "NOSUCH command", "PING", "EVALSHA",
         ];
 
@@ -34,7 +35,8 @@ public sealed class FollowerProxyTests
 
         Assert.Equal(expected, proxied.Execute(requests));
         Assert.Equal(expected, string.Concat(requests.Select(request => proxied.Execute(request))));
-        Assert.Equal(direct.Execute("MULTI", "INCR n", "LRANGE l 0 -1", "ECHO hi", "GET h", "EXEC").Replace(":1\r\n", ":2\r\n", StringComparison.Ordinal), proxied.Execute("MULTI", "INCR n", "LRANGE l 0 -1", "ECHO hi", "GET h", "EXEC"));
+        Assert.Equal(direct.Execute("MULTI", "INCR n", "LRANGE l 0 -1", "ECHO hi", "GET h", "EXEC").Replace(
+            ":1\r\n", ":2\r\n", StringComparison.Ordinal), proxied.Execute("MULTI", "INCR n", "LRANGE l 0 -1", "ECHO hi", "GET h", "EXEC"));
     }
 
     [Fact]
@@ -46,7 +48,10 @@ public sealed class FollowerProxyTests
         using var atLeader = new TestConnection(leader.Endpoint.Port);
 
         Assert.Equal("OK", atLeader.Execute("CONFIG SET requirepass secret").AsString());
-        Assert.StartsWith("NOTLEADER Failed to proxy command: cannot reach the leader at ", proxied.Execute("SET a 1").AsString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "NOTLEADER Failed to proxy command: cannot reach the leader at ",
+            proxied.Execute("SET a 1").AsString(),
+            StringComparison.Ordinal);
         Assert.Equal("OK", proxied.Execute("CONFIG SET requirepass secret").AsString());
         Assert.Equal("OK", proxied.Execute("SET a 1").AsString());
     }
@@ -81,13 +86,17 @@ public sealed class FollowerProxyTests
         using var direct = new TestConnection(leader.Endpoint.Port);
         using var proxied = new ByteConnection(GetFollower(group, leader).Endpoint.Port);
 
-        Assert.Equal("+OK\r\n+OK\r\n$3\r\none\r\n+OK\r\n$-1\r\n+OK\r\n", proxied.Execute("SELECT 1", "SET a one", "GET a", "SELECT 2", "GET a", "SET a two"));
+        Assert.Equal(
+            "+OK\r\n+OK\r\n$3\r\none\r\n+OK\r\n$-1\r\n+OK\r\n",
+            proxied.Execute("SELECT 1", "SET a one", "GET a", "SELECT 2", "GET a", "SET a two"));
         Assert.EndsWith("_\r\n", proxied.Execute("HELLO 3", "GET missing"), StringComparison.Ordinal);
         Assert.Equal("+RESET\r\n$-1\r\n+OK\r\n$3\r\none\r\n", proxied.Execute("RESET", "GET a", "SELECT 1", "GET a"));
         direct.Execute("SELECT 2");
         Assert.Equal("two", direct.Execute("GET a").AsString());
         Assert.Equal("+OK\r\n+OK\r\n", proxied.Execute(["CLIENT REPLY SKIP", "SET a quiet", "SET a loud", "SELECT 1"], replies: 2));
-        Assert.Equal("+OK\r\n+OK\r\n$3\r\ntwo\r\n", proxied.Execute(["CLIENT REPLY OFF", "SET b quiet", "CLIENT REPLY ON", "SELECT 2", "GET a"], replies: 3));
+        Assert.Equal(
+            "+OK\r\n+OK\r\n$3\r\ntwo\r\n",
+            proxied.Execute(["CLIENT REPLY OFF", "SET b quiet", "CLIENT REPLY ON", "SELECT 2", "GET a"], replies: 3));
     }
 
     [Fact]
@@ -130,7 +139,8 @@ public sealed class FollowerProxyTests
 
             return replies;
         })).ToArray();
-        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "EXISTS", "n0", "n1", "n2", "n3", "n4", "n5")).AsInt64() == 6);
+        await Eventually.Is(async () =>
+            (await RaftGroupServers.SendAsync(leader, "EXISTS", "n0", "n1", "n2", "n3", "n4", "n5")).AsInt64() == 6);
 
         if (command is not null)
         {
@@ -245,8 +255,14 @@ public sealed class FollowerProxyTests
         await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         using var proxied = new TestConnection(GetFollower(group, await group.LeaderAsync()).Endpoint.Port);
 
-        Assert.StartsWith("EXECABORT Transaction discarded because of: 'select'", proxied.ExecuteAll([.. new[] { "MULTI", "SELECT 1", "SET a 1", "EXEC" }.Select(CommandRunner.Words)])[^1].AsString(), StringComparison.Ordinal);
-        Assert.StartsWith("EXECABORT", proxied.ExecuteAll([.. new[] { "MULTI", "SET a", "SET a 1", "EXEC" }.Select(CommandRunner.Words)])[^1].AsString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "EXECABORT Transaction discarded because of: 'select'",
+            proxied.ExecuteAll([.. new[] { "MULTI", "SELECT 1", "SET a 1", "EXEC" }.Select(CommandRunner.Words)])[^1].AsString(),
+            StringComparison.Ordinal);
+        Assert.StartsWith(
+            "EXECABORT",
+            proxied.ExecuteAll([.. new[] { "MULTI", "SET a", "SET a 1", "EXEC" }.Select(CommandRunner.Words)])[^1].AsString(),
+            StringComparison.Ordinal);
         Assert.Equal("[OK, QUEUED, [PONG]]", Execute(proxied, "MULTI", "PING", "EXEC"));
         Assert.True(proxied.Execute("GET a").IsNull);
     }
@@ -259,12 +275,14 @@ public sealed class FollowerProxyTests
         using var waiting = new TestConnection(GetFollower(group, leader).Endpoint.Port);
 
         waiting.Send(CommandRunner.Words("BLPOP l 0"));
-        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "INFO", "clients")).AsString().Contains("blocked_clients:1", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "INFO", "clients")).AsString()
+            .Contains("blocked_clients:1", StringComparison.Ordinal));
         await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "RPUSH", "l", "a")).AsInt64() == 1);
         Assert.Equal("[l, a]", $"{waiting.Receive()}");
 
         waiting.Send(CommandRunner.Words("BLPOP l 0"));
-        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "INFO", "clients")).AsString().Contains("blocked_clients:1", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "INFO", "clients")).AsString()
+            .Contains("blocked_clients:1", StringComparison.Ordinal));
         await RaftGroupServers.SendAsync(leader, "RAFT.TRANSFER_LEADER");
 
         Assert.StartsWith("UNBLOCKED", waiting.Receive().AsString(), StringComparison.Ordinal);
@@ -280,7 +298,8 @@ public sealed class FollowerProxyTests
         using var client = new TestConnection(GetFollower(group, leader).Endpoint.Port);
         Assert.Equal("[0, 0]", $"[{waiting.Execute("DEL l")}, {client.Execute("DEL l")}]");
         waiting.Send(CommandRunner.Words("BLPOP l 0"));
-        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "INFO", "clients")).AsString().Contains("blocked_clients:1", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "INFO", "clients")).AsString()
+            .Contains("blocked_clients:1", StringComparison.Ordinal));
 
         // Use the short timeout only while the leader is paused. At any other time, a busy machine could exceed it.
         leader.Pause();
@@ -417,7 +436,9 @@ public sealed class FollowerProxyTests
         Assert.Equal("0", $"{publisher.Execute("PUBLISH news today")}");
     }
 
-    private static RaftNodeProcess GetFollower(RaftGroupServers group, RaftNodeProcess leader) => group.Servers.First(server => server != leader);
+    private static RaftNodeProcess GetFollower(RaftGroupServers group, RaftNodeProcess leader) =>
+        group.Servers.First(server => server != leader);
 
-    private static string Execute(TestConnection client, params string[] lines) => $"[{string.Join(", ", client.ExecuteAll([.. lines.Select(CommandRunner.Words)]))}]";
+    private static string Execute(TestConnection client, params string[] lines) =>
+        $"[{string.Join(", ", client.ExecuteAll([.. lines.Select(CommandRunner.Words)]))}]";
 }

@@ -9,7 +9,8 @@ public sealed class ProxyExchangeTests
     private readonly RespWriter _client = new();
     private readonly ProxyExchange _exchange;
 
-    public ProxyExchangeTests() => _exchange = new ProxyExchange(() => _client, static (reply, error) => reply.WriteError(error), isLastHop: false);
+    public ProxyExchangeTests() =>
+        _exchange = new ProxyExchange(() => _client, static (reply, error) => reply.WriteError(error), isLastHop: false);
 
     private string ToClient => Encoding.UTF8.GetString(_client.Written.Span);
 
@@ -52,7 +53,8 @@ public sealed class ProxyExchangeTests
     {
         _exchange.Enqueue([Request("INCR", "a"), Request("GET", "a")], ReplyUse.Client, mayTakeLong: false, trace: null);
 
-        Assert.Equal("*1\r\n$5\r\nMULTI\r\n*2\r\n$4\r\nINCR\r\n$1\r\na\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n*1\r\n$4\r\nEXEC\r\n", TakeUnsent());
+        Assert.Equal(
+            "*1\r\n$5\r\nMULTI\r\n*2\r\n$4\r\nINCR\r\n$1\r\na\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n*1\r\n$4\r\nEXEC\r\n", TakeUnsent());
         _exchange.Feed("+OK\r\n+QUEUED\r\n+QUEUED\r\n"u8);
         Assert.Equal("", ToClient);
         Assert.Equal(1, _exchange.PendingCount);
@@ -146,7 +148,8 @@ public sealed class ProxyExchangeTests
         return request.Copy();
     }
 
-    private static string GetWords(string requests) => string.Join(' ', requests.Split("\r\n").Where(line => line is not ['*' or '$', ..] and not ""));
+    private static string GetWords(string requests) =>
+        string.Join(' ', requests.Split("\r\n").Where(line => line is not ['*' or '$', ..] and not ""));
 
     private void Forward(params string[] words) => _exchange.Enqueue(Request(words), ReplyUse.Client, mayTakeLong: false, trace: null);
 

@@ -123,7 +123,8 @@ internal sealed class ProxyStressClient(int number, IReadOnlyList<int> ports)
                     Add($"SETRANGE {tag}:text {i} x", reply => reply.AsString() == "QUEUED");
                 }
 
-                Add("EXEC", reply => reply.AsArray().Select(item => item.AsInt64()).SequenceEqual(Enumerable.Range(1, count).Select(length => (long)length)));
+                Add("EXEC", reply => reply.AsArray().Select(item => item.AsInt64())
+                    .SequenceEqual(Enumerable.Range(1, count).Select(length => (long)length)));
                 break;
         }
     }

@@ -13,8 +13,10 @@ public sealed class ProxyStressTests
     {
         await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes");
         using var end = new CancellationTokenSource();
-        var clients = Enumerable.Range(1, Clients).Select(number => new ProxyStressClient(number, [.. group.Servers.Select(server => server.Endpoint.Port)])).ToArray();
-        var running = clients.Select(client => Task.Factory.StartNew(() => client.Run(end.Token), TaskCreationOptions.LongRunning)).ToArray();
+        var clients = Enumerable.Range(1, Clients).Select(number =>
+            new ProxyStressClient(number, [.. group.Servers.Select(server => server.Endpoint.Port)])).ToArray();
+        var running = clients.Select(client => Task.Factory.StartNew(() => client.Run(end.Token), TaskCreationOptions.LongRunning))
+            .ToArray();
         try
         {
             for (var round = 0; round < Rounds; round++)
@@ -23,7 +25,8 @@ public sealed class ProxyStressTests
 
                 // Wait for every client to make progress before injecting the next fault.
                 var before = clients.Select(client => client.Succeeded).ToArray();
-                await Eventually.Is(() => running.Any(task => task.IsCompleted) || clients.Zip(before).All(pair => pair.First.Succeeded > pair.Second + 20));
+                await Eventually.Is(() =>
+                    running.Any(task => task.IsCompleted) || clients.Zip(before).All(pair => pair.First.Succeeded > pair.Second + 20));
             }
         }
         finally

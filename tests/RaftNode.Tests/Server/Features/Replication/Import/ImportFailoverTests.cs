@@ -46,7 +46,8 @@ public sealed class ImportFailoverTests : IAsyncLifetime
     private Task ExecuteOnFollowerAsync(string line) => Eventually.Is(async () =>
     {
         var leader = await _servers.Group.LeaderAsync();
-        return ImportServers.Execute(_servers.Group.Servers.First(server => server != leader), line).StartsWith("OK", StringComparison.Ordinal);
+        return ImportServers.Execute(_servers.Group.Servers.First(server => server != leader), line)
+            .StartsWith("OK", StringComparison.Ordinal);
     });
 
     private async Task KillLeaderAsync()

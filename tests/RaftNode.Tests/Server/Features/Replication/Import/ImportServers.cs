@@ -60,7 +60,8 @@ public sealed class ImportServers : IAsyncLifetime
 
     internal string? MasterInfo(string name) => Field(Master.Text("INFO"), name);
 
-    internal Task WaitForStateAsync(string state) => Eventually.Is(async () => await InfoAsync("import_state") == state, WaitTimeout, state);
+    internal Task WaitForStateAsync(string state) =>
+        Eventually.Is(async () => await InfoAsync("import_state") == state, WaitTimeout, state);
 
     internal Task WaitForCatchUpAsync() =>
         Eventually.Is(async () => await InfoAsync("import_offset") == MasterInfo("master_repl_offset"), WaitTimeout);

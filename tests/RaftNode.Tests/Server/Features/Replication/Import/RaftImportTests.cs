@@ -64,10 +64,12 @@ public sealed class RaftImportTests(ImportServers servers) : IClassFixture<Impor
 
         Assert.StartsWith("UNBLOCKED", blocked.Receive().ToString());
         Assert.All(
-            [paused.Receive().ToString(), queued.Text("EXEC"), Execute("RAFT.ONCE 1 2 0 INCR n"), Execute("EVAL \"redis.call('incr', 'n')\" 0")],
+            [paused.Receive()
+                .ToString(), queued.Text("EXEC"), Execute("RAFT.ONCE 1 2 0 INCR n"), Execute("EVAL \"redis.call('incr', 'n')\" 0")],
             reply => Assert.Contains("READONLY", reply, StringComparison.Ordinal));
         Assert.StartsWith("ERR RAFT.IMPORT is an internal command", Execute("RAFT.IMPORT \"1 none\""));
-        Assert.Equal(["1", "1", "OK", "2"], [Execute("RAFT.ONCE 1 1 0 INCR n"), Execute("GET n"), Execute("REPLICAOF NO ONE"), Execute("INCR n")]);
+        Assert.Equal(
+            ["1", "1", "OK", "2"], [Execute("RAFT.ONCE 1 1 0 INCR n"), Execute("GET n"), Execute("REPLICAOF NO ONE"), Execute("INCR n")]);
     }
 
     [Fact]

@@ -36,5 +36,6 @@ internal static class MasterConnections
     }
 
     public static void WriteMegabytes(this TestConnection master, int count) =>
-        master.ExecuteAll([.. Enumerable.Repeat<IReadOnlyList<byte[]>>(["SET"u8.ToArray(), "large"u8.ToArray(), new byte[1 << 20]], count)]);
+        master.ExecuteAll(
+            [.. Enumerable.Repeat<IReadOnlyList<byte[]>>(["SET"u8.ToArray(), "large"u8.ToArray(), new byte[1 << 20]], count)]);
 }

@@ -269,5 +269,6 @@ public sealed class MasterStreamTests : IDisposable
     [InlineData("FAILOVER FORCE", "requires both")]
     [InlineData("FAILOVER TIMEOUT 0", "greater than 0")]
     [InlineData("FAILOVER ABORT", "No failover in progress")]
-    public void An_invalid_replication_command_is_rejected_with_the_cause(string request, string cause) => Assert.Contains(cause, _master.Text(request));
+    public void An_invalid_replication_command_is_rejected_with_the_cause(string request, string cause) =>
+        Assert.Contains(cause, _master.Text(request));
 }

@@ -92,7 +92,8 @@ public sealed class ReplicaCompatibilityTests : IDisposable
     [InlineData(Valkey8, Expire, "key 'h' in database 0 has hash fields with a TTL", "HPERSIST h FIELDS 1 a")]
     [InlineData(Valkey9, Release, "key 's' in database 0 has entries released by XNACK", "XACK s g 1")]
     [InlineData(Valkey9, Produce, "key 's' in database 0 has idempotent IDs", "XCFGSET s IDMP-DURATION 1")]
-    public async Task Valkey_gets_a_sync_error_until_the_unsupported_data_is_removed(string handshake, string write, string reason, string remedy)
+    public async Task Valkey_gets_a_sync_error_until_the_unsupported_data_is_removed(
+        string handshake, string write, string reason, string remedy)
     {
         _master.Do(write);
         using var replica = Connect(handshake);

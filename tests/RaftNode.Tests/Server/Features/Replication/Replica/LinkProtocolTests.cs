@@ -44,7 +44,8 @@ public sealed class LinkProtocolTests
         var handshake = new MasterHandshake(new ReplicaSettings { Password = "secret" }, 1, position: null, isFailover: false);
         handshake.HandleReply("+PONG");
 
-        var error = Assert.Throws<IOException>(() => handshake.HandleReply("-ERR unknown command 'AUTH', with args beginning with: 'secret'"));
+        var error = Assert.Throws<IOException>(() =>
+            handshake.HandleReply("-ERR unknown command 'AUTH', with args beginning with: 'secret'"));
 
         Assert.DoesNotContain("secret", error.Message, StringComparison.Ordinal);
     }

@@ -88,7 +88,8 @@ public sealed class ScriptedMasterTests
 
         await master.ApplyAsync("INCR n", "PERSIST n", "HPERSIST h FIELDS 1 f", "PEXPIREAT old 1");
 
-        Assert.Equal(("6", "5", "3"), (master.Replica.GetText("GET n"), master.Replica.GetText("HGET h f"), master.Replica.GetText("DBSIZE")));
+        Assert.Equal(
+            ("6", "5", "3"), (master.Replica.GetText("GET n"), master.Replica.GetText("HGET h f"), master.Replica.GetText("DBSIZE")));
         master.Replica.Do("CONFIG SET maxmemory 0", "REPLICAOF NO ONE");
         await Eventually.Is(() => master.Replica.GetText("DBSIZE") == "2");
     }
