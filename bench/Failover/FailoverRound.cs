@@ -40,7 +40,10 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
             await Eventually.Is(async () => await target.WriteAsync(key, key) is not null);
         }
 
-        await Eventually.Is(async () => (await Task.WhenAll(Enumerable.Range(0, ReadKeys).Select(async i => await target.ReadAsync(ReadKey(i)) == ReadKey(i)))).All(isThere => isThere));
+        await Eventually.Is(async () =>
+            (await Task.WhenAll(Enumerable.Range(0, ReadKeys)
+                .Select(async i => await target.ReadAsync(ReadKey(i)) == ReadKey(i))))
+                .All(isThere => isThere));
         var victim = _connection.MasterEndpoint!.Value;
         await _servers.WaitForReplicasAsync(victim, $"{_tag}replicated");
         var loop = new LoadLoop(target, settings.RequestsPerSecond, $"{_tag}write", i => ReadKey(i % ReadKeys));

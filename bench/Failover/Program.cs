@@ -44,7 +44,9 @@ async Task RunAsync(RedisMode mode, Fault fault)
             summary.Add(mode, fault, client, result);
             var errors = string.Join(", ", result.Errors.Select(error => $"{error.Value} {error.Key}"));
             Console.WriteLine(
-                $"{number,5}  {client,-13}  {result.WriteGap.TotalSeconds,9:F2} s  {(result.Promotion is { } promotion ? $"{promotion.TotalSeconds:F2} s" : "-"),8}  {result.ReadGap.TotalSeconds,7:F2} s  {result.Slowest.TotalSeconds,10:F2} s  "
+                $"{number,5}  {client,-13}  {result.WriteGap.TotalSeconds,9:F2} s  "
+                + $"{(result.Promotion is { } promotion ? $"{promotion.TotalSeconds:F2} s" : "-"),8}  "
+                + $"{result.ReadGap.TotalSeconds,7:F2} s  {result.Slowest.TotalSeconds,10:F2} s  "
                 + $"{result.Acknowledged,12}  {result.Lost,4}  {result.Switches,8}  {errors}");
         }
     });

@@ -28,11 +28,13 @@ internal sealed class Summary
         {
             var target = GetTarget(mode, fault);
             Console.WriteLine(
-                $"| {mode}, {(fault == Fault.Kill ? "kill -9" : "SIGSTOP")} | {client} | {FormatMedianAndMax(rounds.Select(round => round.WriteGap))} "
+                $"| {mode}, {(fault == Fault.Kill ? "kill -9" : "SIGSTOP")} | {client} "
+                + $"| {FormatMedianAndMax(rounds.Select(round => round.WriteGap))} "
                 + $"| {rounds.Count(round => round.WriteGap <= target)} of {rounds.Count} within {target.TotalSeconds} s "
                 + $"| {FormatMedianAndMax(rounds.Select(round => round.Promotion).OfType<TimeSpan>())} "
                 + $"| {rounds.Max(round => round.ReadGap).TotalSeconds:F2} s | {rounds.Max(round => round.Slowest).TotalSeconds:F2} s "
-                + $"| {rounds.Sum(round => round.Errors.Values.Sum())} | {rounds.Sum(round => round.Lost)} of {rounds.Sum(round => round.Acknowledged)} |");
+                + $"| {rounds.Sum(round => round.Errors.Values.Sum())} "
+                + $"| {rounds.Sum(round => round.Lost)} of {rounds.Sum(round => round.Acknowledged)} |");
         }
     }
 

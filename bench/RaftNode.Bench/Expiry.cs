@@ -25,7 +25,8 @@ internal static class Expiry
         Console.WriteLine(
             $"1,000,000 random keys, -c 50 -P 16, {settings.Rounds} rounds, median requests/s; target: TTL cost under {MaxCostPercent}%");
         Console.WriteLine("server        load        without       with   cost %");
-        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartRedisAsync, ServerUnderTest.StartRaftNodeAsync])
+        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])
+            [ServerUnderTest.StartRedisAsync, ServerUnderTest.StartRaftNodeAsync])
         {
             await using var plain = await FillAsync(start, TestData.StringsAsync);
             await using var expiring = await FillAsync(start, TestData.ExpiringStringsAsync);

@@ -35,7 +35,8 @@ internal static class ServerPerTest
         var after = DescribeResources();
         Console.WriteLine(
             $"{name,-15} first {first.TotalMilliseconds:F0} ms, then {tests} tests in {all.TotalSeconds:F2} s, "
-            + $"{all.TotalMilliseconds / tests:F1} ms each; {await MemoryAsync(start, concurrency):F2} MB per server with {concurrency} running "
+            + $"{all.TotalMilliseconds / tests:F1} ms each; "
+            + $"{await MemoryAsync(start, concurrency):F2} MB per server with {concurrency} running "
             + $"({before} -> {after})");
     }
 

@@ -16,9 +16,12 @@ internal static class Snapshot
 
     public static async Task RunAsync(BenchSettings settings)
     {
-        Console.WriteLine($"GET and SET on 1,000,000 random keys during BGSAVE, {Callers} connections; latency in ms, p99.9 target: {TargetMilliseconds}");
+        Console.WriteLine(
+            $"GET and SET on 1,000,000 random keys during BGSAVE, {Callers} connections; "
+            + $"latency in ms, p99.9 target: {TargetMilliseconds}");
         Console.WriteLine("server        round  BGSAVE s   commands    p50    p99   p99.9     max");
-        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartRedisAsync, ServerUnderTest.StartRaftNodeAsync])
+        foreach (var start in (Func<string[], Task<ServerUnderTest>>[])
+            [ServerUnderTest.StartRedisAsync, ServerUnderTest.StartRaftNodeAsync])
         {
             await using var server = await start([]);
             await using var connection = await server.ConnectAsync();

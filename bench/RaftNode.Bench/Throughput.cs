@@ -50,7 +50,9 @@ internal static class Throughput
     {
         await using var peer = await ServerUnderTest.StartBaselineAsync(settings);
         await using var ours = await ServerUnderTest.StartRaftNodeAsync(settings.Lines);
-        Console.WriteLine($"-c {Connections}, {settings.Rounds} rounds, {Environment.ProcessorCount} processors, {(settings.Lines.Length == 0 ? "no persistence" : string.Join("; ", settings.Lines))}");
+        Console.WriteLine(
+            $"-c {Connections}, {settings.Rounds} rounds, {Environment.ProcessorCount} processors, "
+            + $"{(settings.Lines.Length == 0 ? "no persistence" : string.Join("; ", settings.Lines))}");
         if (settings.Against is not null)
         {
             Console.WriteLine($"Baseline instead of redis-server: {settings.Against}");
@@ -107,8 +109,10 @@ internal static class Throughput
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{testCase.Test,-10}{pipeline,4}{valueBytes,6}{Stats.Median(ofPeer.Select(result => result.RequestsPerSecond)),11:F0}"
-            + $"{Stats.Median(ofOurs.Select(result => result.RequestsPerSecond)),11:F0}{Stats.Median(ratios),7:F2}{ratios[0],7:F2}{ratios[^1],7:F2}"
-            + $"{(pipeline == 1 ? testCase.Plain : testCase.Pipelined),7:F2}{Stats.Median(costs),11:F2}{Stats.Median(ofPeer.Select(result => result.P99Milliseconds)),11:F2}"
+            + $"{Stats.Median(ofOurs.Select(result => result.RequestsPerSecond)),11:F0}"
+            + $"{Stats.Median(ratios),7:F2}{ratios[0],7:F2}{ratios[^1],7:F2}"
+            + $"{(pipeline == 1 ? testCase.Plain : testCase.Pipelined),7:F2}{Stats.Median(costs),11:F2}"
+            + $"{Stats.Median(ofPeer.Select(result => result.P99Milliseconds)),11:F2}"
             + $"{Stats.Median(ofOurs.Select(result => result.P99Milliseconds)),10:F2}{Stats.Median(latencies),11:F2}"
             + $"{FormatCost(ofPeer),14}{FormatCost(ofOurs),14}"));
 

@@ -31,7 +31,9 @@ foreach (var scenario in Scenario.All)
     await ClientLoad.RunAsync(connection, scenario, duration);
 }
 
-Console.WriteLine($"{ClientLoad.ValueBytes}-byte values, one connection, {rounds} rounds of {duration.TotalSeconds} s, {Environment.ProcessorCount} processors");
+Console.WriteLine(
+    $"{ClientLoad.ValueBytes}-byte values, one connection, {rounds} rounds of {duration.TotalSeconds} s, "
+    + $"{Environment.ProcessorCount} processors");
 Console.WriteLine($"{"command",-8}{"callers",8}{"ours/s",11}{"redis-benchmark",24}{"peer/s",11}{"ratio",8}{"min",7}{"max",7}{"target",7}");
 foreach (var scenario in Scenario.All)
 {

@@ -135,7 +135,8 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
         log($"{string.Join(' ', side.Select(server => server.Endpoint))} are partitioned");
         foreach (var server in ids.Keys)
         {
-            await SendAsync(server, ["RAFT.DEBUG", "CUTOFF", .. ids.Where(other => side.Contains(other.Key) != side.Contains(server)).Select(other => other.Value)]);
+            var otherSide = ids.Where(other => side.Contains(other.Key) != side.Contains(server)).Select(other => other.Value);
+            await SendAsync(server, ["RAFT.DEBUG", "CUTOFF", .. otherSide]);
         }
     }
 

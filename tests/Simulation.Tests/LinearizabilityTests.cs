@@ -10,7 +10,13 @@ public sealed class LinearizabilityTests
 
     [Fact]
     public void A_counter_with_many_unacknowledged_increments_is_checked_within_the_step_limit() =>
-        Assert.True(Linearizability.TryCheck("n0", [.. Enumerable.Range(0, 40).Select(_ => Pending("INCR", "n0")), Completed("$20", "GET", "n0"), Completed(":21", "INCR", "n0")]));
+        Assert.True(Linearizability.TryCheck(
+            "n0",
+            [
+                .. Enumerable.Range(0, 40).Select(_ => Pending("INCR", "n0")),
+                Completed("$20", "GET", "n0"),
+                Completed(":21", "INCR", "n0"),
+            ]));
 
     /// <summary>
     /// Every lock could have expired at any time, but none did before its release. Only the final read reveals that the first <c>DEL</c>

@@ -17,7 +17,9 @@ internal sealed class SimulationRun(SimulationSettings settings)
     public int Undecided { get; private set; }
 
     /// <summary>Gets a one-line summary of the run's statistics.</summary>
-    public string Summary => $"{_simulator.History.Succeeded} operations, {_simulator.History.Unknown} with unknown outcome, {_simulator.Leaders.Elections} terms with a leader, {_simulator.Logs.Committed} entries";
+    public string Summary =>
+        $"{_simulator.History.Succeeded} operations, {_simulator.History.Unknown} with unknown outcome, "
+        + $"{_simulator.Leaders.Elections} terms with a leader, {_simulator.Logs.Committed} entries";
 
     public History History => _simulator.History;
 

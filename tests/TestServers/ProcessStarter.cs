@@ -12,7 +12,8 @@ internal static class ProcessStarter
     // Processes are started rarely, so this limit only guards against unbounded queue growth.
     private const int MaxWaiting = 1024;
 
-    private static readonly BlockingCollection<(ProcessStartInfo Start, Action<string> TakeError, TaskCompletionSource<Process> Result)> Requests = new(MaxWaiting);
+    private static readonly BlockingCollection<(ProcessStartInfo Start, Action<string> TakeError, TaskCompletionSource<Process> Result)>
+        Requests = new(MaxWaiting);
 
     static ProcessStarter() => new Thread(Run) { IsBackground = true, Name = "process starter" }.UnsafeStart();
 

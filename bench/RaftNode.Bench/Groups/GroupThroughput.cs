@@ -82,9 +82,12 @@ internal static class GroupThroughput
         var microsecondsOfOther = (ProcessorTime(other) - beforeOther).TotalMicroseconds / requestsInAll;
         var ratios = ours.Zip(redis, (our, their) => our.RequestsPerSecond / their.RequestsPerSecond).Order().ToList();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{load.Test,-4}{load.Clients,4}{load.Pipeline,5}{Text(ours)} | {Text(redis)}{Stats.Median(ratios),7:F2}{ratios[0],6:F2}{ratios[^1],6:F2}{Target(load.Target),6}"
+            $"{load.Test,-4}{load.Clients,4}{load.Pipeline,5}{Text(ours)} | {Text(redis)}"
+            + $"{Stats.Median(ratios),7:F2}{ratios[0],6:F2}{ratios[^1],6:F2}{Target(load.Target),6}"
             + $"{Stats.Median(ours.Zip(redis, (our, their) => our.P50Milliseconds / their.P50Milliseconds)),11:F2} |"
-            + $"{(theirs.Count == 0 ? "" : Text(theirs) + $"{Stats.Median(ours.Zip(theirs, (our, other) => our.RequestsPerSecond / other.RequestsPerSecond)),7:F1}{Target(load.EtcdTarget),6}")}"
+            + $"{(theirs.Count == 0 ? "" : Text(theirs)
+                + $"{Stats.Median(ours.Zip(theirs, (our, other) => our.RequestsPerSecond / other.RequestsPerSecond)),7:F1}"
+                + $"{Target(load.EtcdTarget),6}")}"
             + $"   {microseconds:F1} µs CPU per request, all nodes"
             + $"{(other is null ? "" : $"; {microsecondsOfOther:F1} µs for the baseline")}"));
     }
@@ -118,7 +121,9 @@ internal static class GroupThroughput
     private static Measured Of(BenchmarkResult result) => new(result.RequestsPerSecond, result.P50Milliseconds, result.P99Milliseconds);
 
     private static string Text(IReadOnlyList<Measured> measured) => string.Create(CultureInfo.InvariantCulture,
-        $"{Stats.Median(measured.Select(one => one.RequestsPerSecond)),9:F0}{Stats.Median(measured.Select(one => one.P50Milliseconds)),7:F2}{Stats.Median(measured.Select(one => one.P99Milliseconds)),7:F2}");
+        $"{Stats.Median(measured.Select(one => one.RequestsPerSecond)),9:F0}"
+        + $"{Stats.Median(measured.Select(one => one.P50Milliseconds)),7:F2}"
+        + $"{Stats.Median(measured.Select(one => one.P99Milliseconds)),7:F2}");
 
     private static string Target(double? target) => target?.ToString("F1", CultureInfo.InvariantCulture) ?? "";
 

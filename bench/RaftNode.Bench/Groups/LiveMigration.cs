@@ -48,7 +48,8 @@ internal static class LiveMigration
     {
         var writes = result.Writes;
         Console.WriteLine(
-            $"{fault,-5}  {direction,-4}  {result.Rate,8:F0}  {result.CaughtUp.TotalSeconds,7:F1} s  {result.WrongKeys,10}  {writes.Lost,4}  "
+            $"{fault,-5}  {direction,-4}  {result.Rate,8:F0}  {result.CaughtUp.TotalSeconds,7:F1} s  "
+            + $"{result.WrongKeys,10}  {writes.Lost,4}  "
             + $"{writes.Duplicated,5}  {writes.OutOfOrder,12}  {writes.Failed,6}  {result.ServersPause.TotalMilliseconds,11:F0} ms  "
             + $"{result.WritersPause.TotalMilliseconds,4:F0} ms  {result.Slowest.TotalMilliseconds,4:F0} ms");
         if (result.WrongKeys + writes.Lost + writes.Duplicated > 0)

@@ -34,7 +34,9 @@ internal static class LongValue
                 var leader = await group.LeaderAsync();
                 var term = await TermAsync(leader);
                 var results = await MeasureAsync(leader.Endpoint, run);
-                Console.WriteLine($"group         {round,5}{request,9}{results}{await TermAsync(leader) - term,11}{string.Concat(group.Servers.Select(server => Memory(server.ProcessId)))}");
+                Console.WriteLine(
+                    $"group         {round,5}{request,9}{results}{await TermAsync(leader) - term,11}"
+                    + $"{string.Concat(group.Servers.Select(server => Memory(server.ProcessId)))}");
             }
         }
     }

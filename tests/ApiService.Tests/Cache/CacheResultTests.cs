@@ -12,7 +12,8 @@ public sealed class CacheResultTests
 
     [Fact]
     public async Task A_response_is_one_JSON_object_with_endpoints_as_strings() => Assert.Equal(
-        """{"mode":"sentinel","key":"k\"é","value":"v\né","servedBy":"[::1]:6380","master":"127.0.0.1:6379","replica":null,"client":"RedisLib"}""",
+        """{"mode":"sentinel","key":"k\"é","value":"v\né","servedBy":"[::1]:6380","master":"127.0.0.1:6379","replica":null"""
+        + ""","client":"RedisLib"}""",
         await WriteAsync(
             new CacheAnswer("sentinel", "k\"é", "v\né"u8.ToArray(), new RedisEndpoint("::1", 6380), Master, null, "RedisLib")));
 

@@ -149,7 +149,11 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     [Fact]
     public async Task The_error_for_an_unconfigured_mode_names_the_required_setting()
     {
-        foreach (var path in new[] { "/sentinel/cache?key=k", "/cluster/cache?key=k", "/raft/cache?key=k", "/fillcluster", "/cluster/info", "/cluster/nodes" })
+        string[] paths =
+        [
+            "/sentinel/cache?key=k", "/cluster/cache?key=k", "/raft/cache?key=k", "/fillcluster", "/cluster/info", "/cluster/nodes",
+        ];
+        foreach (var path in paths)
         {
             var problem = await Api.GetAsync(path, HttpStatusCode.BadRequest);
             Assert.Contains(

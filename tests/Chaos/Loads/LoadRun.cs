@@ -14,12 +14,13 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
     private static readonly string[] SmallLog = ["--raft.log-max-file-size", "32mb", "--raft.log-max-cache-size", "16mb"];
 
     /// <summary>Gets the available load scenarios, keyed by name.</summary>
-    public static IReadOnlyDictionary<string, Func<LoadRun, Task<string>>> All { get; } = new Dictionary<string, Func<LoadRun, Task<string>>>(StringComparer.Ordinal)
-    {
-        ["steady"] = run => run.SteadyAsync(),
-        ["follower"] = run => run.WithoutFollowerAsync(),
-        ["restarts"] = run => run.WithRestartsAsync(),
-    };
+    public static IReadOnlyDictionary<string, Func<LoadRun, Task<string>>> All { get; } =
+        new Dictionary<string, Func<LoadRun, Task<string>>>(StringComparer.Ordinal)
+        {
+            ["steady"] = run => run.SteadyAsync(),
+            ["follower"] = run => run.WithoutFollowerAsync(),
+            ["restarts"] = run => run.WithRestartsAsync(),
+        };
 
     /// <summary>Verifies that heavy load alone doesn't cause an election or failed writes (scenarios J6 and J20).</summary>
     private async Task<string> SteadyAsync()
@@ -97,7 +98,9 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
 
     /// <summary>Waits until all nodes have the same data (invariant I5).</summary>
     private static Task WaitForEqualDataAsync(RaftGroupServers group) => Eventually.Is(
-        async () => (await Task.WhenAll(group.Servers.Select(async server => (await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString()))).Distinct().Count() == 1,
+        async () => (await Task.WhenAll(group.Servers
+            .Select(async server => (await RaftGroupServers.SendAsync(server, "DEBUG", "DIGEST")).AsString())))
+            .Distinct().Count() == 1,
         CatchUpTimeout);
 
     private static async Task<string> GetTermAsync(RaftGroupServers group) =>

@@ -42,20 +42,30 @@ internal static class RandomTemplates
 
     /// <summary>Gets the templates for commands that corrupt or overwrite a HyperLogLog.</summary>
     public static string[] Corruptions { get; } =
-        ["SETRANGE {k} {offset} {v}", "APPEND {k} {v}", "SET {k} {v}", "SETRANGE {k} {c} {v}", "SETBIT {k} {offset} {bit}", "DEL {k}", "PFDEBUG TODENSE {k}"];
+    [
+        "SETRANGE {k} {offset} {v}", "APPEND {k} {v}", "SET {k} {v}", "SETRANGE {k} {c} {v}", "SETBIT {k} {offset} {bit}", "DEL {k}",
+        "PFDEBUG TODENSE {k}",
+    ];
 
     /// <summary>Gets the templates for geospatial commands, using both scattered and clustered locations.</summary>
     public static string[] Geo { get; } =
     [
-        "GEOADD {k} {longitude} {latitude} {m}", "GEOADD {k} {longitude} {latitude} {m} {longitude} {latitude} {m} {longitude} {latitude} {m}", "GEOADD {k} {longitude} {latitude} {m} {longitude} {latitude} {m} {longitude} {latitude} {m}", "GEOADD {k} NX CH {longitude} {latitude} {m}",
+        "GEOADD {k} {longitude} {latitude} {m}",
+        "GEOADD {k} {longitude} {latitude} {m} {longitude} {latitude} {m} {longitude} {latitude} {m}",
+        "GEOADD {k} {longitude} {latitude} {m} {longitude} {latitude} {m} {longitude} {latitude} {m}",
+        "GEOADD {k} NX CH {longitude} {latitude} {m}",
         "GEOADD {k} XX CH {longitude} {latitude} {m}", "GEOPOS {k} {m} {m}", "GEOHASH {k} {m} {m}", "GEODIST {k} {m} {m} {unit}",
         "ZREM {k} {m}", "ZADD {k} {element} {m}", "ZRANGE {k} 0 -1 WITHSCORES",
         "GEOSEARCH {k} FROMLONLAT {longitude} {latitude} BYRADIUS {distance} {unit} WITHDIST WITHHASH WITHCOORD",
         "GEOSEARCH {k} FROMLONLAT {longitude} {latitude} BYBOX {distance} {distance} {unit} ASC WITHDIST",
-        "GEOSEARCH {k} FROMMEMBER {m} BYRADIUS {distance} {unit} DESC", "GEOSEARCH {k} FROMMEMBER {m} BYBOX {distance} {distance} {unit} COUNT 3 ANY", "GEOSEARCH {k} FROMLONLAT {longitude} {latitude} BYRADIUS {distance} {unit} COUNT 3",
+        "GEOSEARCH {k} FROMMEMBER {m} BYRADIUS {distance} {unit} DESC",
+        "GEOSEARCH {k} FROMMEMBER {m} BYBOX {distance} {distance} {unit} COUNT 3 ANY",
+        "GEOSEARCH {k} FROMLONLAT {longitude} {latitude} BYRADIUS {distance} {unit} COUNT 3",
         "GEORADIUS {k} {longitude} {latitude} {distance} {unit} WITHDIST", "GEORADIUSBYMEMBER {k} {m} {distance} {unit} ASC WITHCOORD",
         "GEORADIUS_RO {k} {longitude} {latitude} {distance} {unit} COUNT 2 DESC",
-        "GEOSEARCHSTORE {k} {k} FROMLONLAT {longitude} {latitude} BYRADIUS {distance} {unit}", "GEOSEARCHSTORE {l} {k} FROMLONLAT {longitude} {latitude} BYBOX {distance} {distance} {unit} STOREDIST", "GEORADIUS {k} {longitude} {latitude} {distance} {unit} STORE {l}",
+        "GEOSEARCHSTORE {k} {k} FROMLONLAT {longitude} {latitude} BYRADIUS {distance} {unit}",
+        "GEOSEARCHSTORE {l} {k} FROMLONLAT {longitude} {latitude} BYBOX {distance} {distance} {unit} STOREDIST",
+        "GEORADIUS {k} {longitude} {latitude} {distance} {unit} STORE {l}",
         "GEORADIUSBYMEMBER {k} {m} {distance} {unit} STOREDIST {l} COUNT 4",
     ];
 }

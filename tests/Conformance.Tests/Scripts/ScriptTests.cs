@@ -11,9 +11,12 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
     private const int RandomScriptCount = 300;
 
     /// <summary>Lua helper functions that format values as text. Tables are formatted in iteration order.</summary>
-    private const string Prelude = """
-        local function show(v) if type(v) == 'table' then local r = {} for k, x in pairs(v) do r[#r + 1] = tostring(k) .. '=' .. (type(x) == 'table' and '{}' or tostring(x)) end return '{' .. table.concat(r, ',') .. '}' elseif type(v) == 'string' then return string.format('%q', v) elseif type(v) == 'function' then return 'function' else return tostring(v) end end local function P(...) local r = {} for i = 1, select('#', ...) do r[i] = show((select(i, ...))) end return table.concat(r, ' ') end 
-        """;
+    private const string Prelude =
+        "local function show(v) if type(v) == 'table' then local r = {} for k, x in pairs(v) do r[#r + 1] = tostring(k) .. '=' .."
+        + " (type(x) == 'table' and '{}' or tostring(x)) end return '{' .. table.concat(r, ',') .. '}' elseif type(v) == 'string' "
+        + "then return string.format('%q', v) elseif type(v) == 'function' then return 'function' else return tostring(v) end end "
+        + "local function P(...) local r = {} for i = 1, select('#', ...) do r[i] = show((select(i, ...))) end return "
+        + "table.concat(r, ' ') end ";
 
     [Theory]
     [InlineData("language.txt")]

@@ -119,7 +119,8 @@ internal sealed partial class AzdProject : IDisposable
     private string BuildModule(string name, JsonObject parameters, bool isService)
     {
         var lines = parameters.Select(pair => $"    {pair.Key}: '{Resolve((string)pair.Value!, isService ? name : null)}'\n");
-        return $"module {BicepText.ToIdentifier(name)} '{name}.bicep' = {{\n  name: '{name}'\n  params: {{\n{string.Concat(lines)}  }}\n}}\n";
+        return $"module {BicepText.ToIdentifier(name)} '{name}.bicep' = {{\n  name: '{name}'\n"
+            + $"  params: {{\n{string.Concat(lines)}  }}\n}}\n";
     }
 
     /// <summary>Converts a manifest value to the contents of a Bicep string literal.</summary>

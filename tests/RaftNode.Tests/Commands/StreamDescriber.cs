@@ -35,7 +35,8 @@ internal static class StreamDescriber
     {
         var pending = group["pending"].AsArray().Where(entry => ids.Contains(entry.AsArray()[0].AsString())).Select(Text);
         var consumers = group["consumers"].AsArray().Select(consumer => Text(ToFields(consumer)["name"]));
-        return $" group {Text(group["name"])} {Text(group["last-delivered-id"])} [{string.Join(' ', pending)}] {string.Join(' ', consumers)}";
+        return $" group {Text(group["name"])} {Text(group["last-delivered-id"])} "
+            + $"[{string.Join(' ', pending)}] {string.Join(' ', consumers)}";
     }
 
     private static IEnumerable<byte[]> Words(string text) => text.Split(' ').Select(Encoding.UTF8.GetBytes);

@@ -166,7 +166,8 @@ public sealed class ClientLimitsTests
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         Assert.Equal(
-            "-ERR CONFIG SET failed (possibly related to argument 'proto-max-bulk-len') - argument must be between 1048576 and 1048576000 inclusive",
+            "-ERR CONFIG SET failed (possibly related to argument 'proto-max-bulk-len') - "
+            + "argument must be between 1048576 and 1048576000 inclusive",
             await client.ExecuteAsync("CONFIG SET proto-max-bulk-len 4gb"));
         Assert.Equal("+OK", await client.ExecuteAsync("CONFIG SET proto-max-bulk-len 1000mb"));
         Assert.Equal("-ERR string exceeds maximum allowed size (proto-max-bulk-len)", await client.ExecuteAsync("SETRANGE k 3000000000 x"));

@@ -151,7 +151,12 @@ public sealed class EncryptionTests : IDisposable
         RedisProcess.StartAsync(new RedisProcessOptions { Certificates = _certificates, ConfigLines = lines });
 
     private NodeConnection Connect(RedisProcess server, RedisTls? tls = null) =>
-        new(new NodeConnectionOptions { Endpoint = server.Endpoint, Tls = tls ?? _certificates.Tls, ConnectTimeout = Eventually.DefaultDeadline });
+        new(new NodeConnectionOptions
+        {
+            Endpoint = server.Endpoint,
+            Tls = tls ?? _certificates.Tls,
+            ConnectTimeout = Eventually.DefaultDeadline,
+        });
 
     private static async Task<string> GetConnectErrorAsync(NodeConnection connection)
     {

@@ -37,7 +37,8 @@ public sealed class ScriptErrorTests
     public async Task A_function_that_returns_a_server_error_code_is_not_retried()
     {
         await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica, TestTimeouts.WithLongTimeouts);
-        const string Library = "#!lua name=counting\nredis.register_function('count', function(keys) redis.call('INCR', keys[1]) return redis.error_reply('BUSY counting') end)";
+        const string Library = "#!lua name=counting\n"
+            + "redis.register_function('count', function(keys) redis.call('INCR', keys[1]) return redis.error_reply('BUSY counting') end)";
         await topology.Connection.ExecuteAsync(RedisCommand.Create("FUNCTION", "LOAD", Library));
 
         await Assert.ThrowsAsync<RedisServerException>(async () =>

@@ -86,7 +86,9 @@ public sealed class ReplyTests
         var master = RoleReply.ParseInfo(
             "# Replication\r\nrole:master\r\nconnected_slaves:2\r\nslave0:ip=r,port=1,state=online,offset=40,lag=0\r\n"
             + "slave1:ip=r,port=2,state=wait_bgsave,offset=0,lag=0\r\nmaster_repl_offset:42\r\n")!;
-        var replica = RoleReply.ParseInfo("role:slave\r\nmaster_host:m\r\nmaster_port:1\r\nmaster_link_status:down\r\nmaster_sync_in_progress:1\r\nslave_repl_offset:7\r\n")!;
+        var replica = RoleReply.ParseInfo(
+            "role:slave\r\nmaster_host:m\r\nmaster_port:1\r\nmaster_link_status:down\r\n"
+            + "master_sync_in_progress:1\r\nslave_repl_offset:7\r\n")!;
 
         Assert.Equal((NodeRole.Master, 42), (master.Role, master.Offset));
         Assert.Equal([new RedisEndpoint("r", 1)], master.Replicas);

@@ -270,7 +270,8 @@ public sealed class NodeConnectionTests
             await session.AcceptHelloAsync();
             await session.ReadAsync("k\r\n");
             await session.ReadAsync("k\r\n");
-            foreach (var next in ">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\nk\r\n$3\r\none\r\n>2\r\n+a\r\n+b\r\n|1\r\n+ttl\r\n:1\r\n$3\r\ntwo\r\n")
+            foreach (var next in
+                ">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\nk\r\n$3\r\none\r\n>2\r\n+a\r\n+b\r\n|1\r\n+ttl\r\n:1\r\n$3\r\ntwo\r\n")
             {
                 await session.WriteAsync($"{next}");
             }

@@ -19,7 +19,8 @@ public sealed class TraceTests : IDisposable
         _listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName,
-            Sample = (ref ActivityCreationOptions<ActivityContext> options) => options.Parent.TraceId != _request.TraceId ? ActivitySamplingResult.None
+            Sample = (ref ActivityCreationOptions<ActivityContext> options) =>
+                options.Parent.TraceId != _request.TraceId ? ActivitySamplingResult.None
                 : _request.Recorded ? ActivitySamplingResult.AllDataAndRecorded
                 : ActivitySamplingResult.PropagationData,
             ActivityStarted = command => _command = command,

@@ -88,7 +88,8 @@ internal sealed class Linearizability
             duplicates[i] = -1;
             if (operations[i].Result is null)
             {
-                var what = $"{operations[i].Expected} {string.Join('\n', operations[i].Commands.Select(command => string.Join(' ', command.TakeWhile(word => word != "PX"))))}";
+                var commands = operations[i].Commands.Select(command => string.Join(' ', command.TakeWhile(word => word != "PX")));
+                var what = $"{operations[i].Expected} {string.Join('\n', commands)}";
                 duplicates[i] = last.GetValueOrDefault(what, -1);
                 last[what] = i;
             }

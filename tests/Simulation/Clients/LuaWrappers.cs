@@ -43,7 +43,9 @@ internal static class LuaWrappers
         (Runner.Script, [var name, var key, .. var rest]) => [isRead ? "EVALSHA_RO" : "EVALSHA", Hash, "1", key, name, .. rest],
         (Runner.Function, [var name, var key, .. var rest]) =>
             [.. isRead ? (string[])["FCALL_RO", "read"] : ["FCALL", "run"], "1", key, name, .. rest],
-        (_, ["FUNCTION", var name, var text]) => BuildLoadRequest($"#!lua name={name}\nredis.register_function{{function_name='{name}', callback=function() return '{text}' end, flags={{'no-writes'}}}}"),
+        (_, ["FUNCTION", var name, var text]) => BuildLoadRequest(
+            $"#!lua name={name}\nredis.register_function{{function_name='{name}', "
+            + $"callback=function() return '{text}' end, flags={{'no-writes'}}}}"),
         _ => command,
     };
 

@@ -96,5 +96,8 @@ internal sealed record Operation(int Client, string Keys, string[][] Commands)
     };
 
     public override string ToString() =>
-        $"{InvokedAt}-{(CompletedAt == long.MaxValue ? "?" : CompletedAt)} client {Client}: {string.Join("; ", Commands.Select(command => string.Join(' ', command)))}{(Expected is null ? "" : $" if {Expected}")}{(Runner == Runner.Client ? "" : $" by a {Runner}")} -> {(HasFailed ? "failed" : Result ?? "unknown")}";
+        $"{InvokedAt}-{(CompletedAt == long.MaxValue ? "?" : CompletedAt)} client {Client}: "
+        + $"{string.Join("; ", Commands.Select(command => string.Join(' ', command)))}"
+        + $"{(Expected is null ? "" : $" if {Expected}")}{(Runner == Runner.Client ? "" : $" by a {Runner}")} "
+        + $"-> {(HasFailed ? "failed" : Result ?? "unknown")}";
 }

@@ -15,7 +15,9 @@ internal static class StreamModel
         return command switch
         {
             ["XADD", _, "1-*", "f", var text] => (Format(last + 1, [.. entries, $"{last + 1} {text}"]), $"$1-{last + 1}"),
-            ["XRANGE", ..] => (before, $"[{string.Join(' ', entries.Select(entry => entry.Split(' ')).Select(entry => $"[$1-{entry[0]} [$f ${entry[1]}]]"))}]"),
+            ["XRANGE", ..] => (
+                before,
+                $"[{string.Join(' ', entries.Select(entry => entry.Split(' ')).Select(entry => $"[$1-{entry[0]} [$f ${entry[1]}]]"))}]"),
             ["XTRIM", _, "MAXLEN", var maxLength] => Trim(before, last, entries, int.Parse(maxLength, CultureInfo.InvariantCulture)),
             _ => throw new ArgumentException($"{command[0]} has no model.", nameof(command)),
         };

@@ -295,7 +295,10 @@ internal sealed class SimulatedNode
     public override string ToString() => Core is { } core
         ? $"{Name}: ID {Id}, {core.Role} of {core.Leader} in {core.Term}, last {core.Last}, start {core.LogStart}, "
             + $"commit {core.Commit}, executed {Group!.Node!.Execution.Position}, "
-            + $"on disk {core.PersistedIndex}, members {core.Members}{(IsPaused ? ", paused" : "")}{(core.IsRepairing ? ", repairing" : "")}{(IsDamaged ? ", damaged" : "")}{(Group.Node.Execution.IsLoading ? ", loading" : "")}{(core.IsLoading ? ", installing" : "")}{(IsLeader ? ", serving" : "")}"
+            + $"on disk {core.PersistedIndex}, members {core.Members}{(IsPaused ? ", paused" : "")}"
+            + $"{(core.IsRepairing ? ", repairing" : "")}{(IsDamaged ? ", damaged" : "")}"
+            + $"{(Group.Node.Execution.IsLoading ? ", loading" : "")}"
+            + $"{(core.IsLoading ? ", installing" : "")}{(IsLeader ? ", serving" : "")}"
         : $"{Name}: ID {Id}, {(IsUp ? $"{Group!.Phase}" : "down")}{(IsDamaged ? ", damaged" : "")}";
 
     private void Admit(SimulatedSocket socket)

@@ -40,7 +40,9 @@ internal sealed class SimulatedPoller(Action wake) : IPoller
     }
 
     private static Readiness GetReadiness((SimulatedSocket Socket, Readiness Wanted) watched) =>
-        watched.Wanted & ((watched.Socket.HasInput ? Readiness.Read : Readiness.None) | (watched.Socket.IsConnecting ? Readiness.None : Readiness.Write));
+        watched.Wanted
+        & ((watched.Socket.HasInput ? Readiness.Read : Readiness.None)
+            | (watched.Socket.IsConnecting ? Readiness.None : Readiness.Write));
 }
 
 /// <summary>A simulated socket layer without listeners. The simulation passes client connections to the server directly.</summary>

@@ -57,7 +57,8 @@ public sealed class NewerRdbTests : IDisposable
         Load($"REDIS0011\x15\x01s\0\0\x05\0\0\0\0\0\x07\x01\x01g\x02\0\x03\0\x01\x01\x63{Time}{Time}\0");
 
         Assert.Equal(
-            "Stream Stream until 0: XADD s MAXLEN 0 0-1 x y|XSETID s 5-0 ENTRIESADDED 7 MAXDELETEDID 0-0|XGROUP CREATE s g 2-0 ENTRIESREAD 3|XGROUP CREATECONSUMER s g c",
+            "Stream Stream until 0: XADD s MAXLEN 0 0-1 x y|XSETID s 5-0 ENTRIESADDED 7 MAXDELETEDID 0-0|"
+            + "XGROUP CREATE s g 2-0 ENTRIESREAD 3|XGROUP CREATECONSUMER s g c",
             _target.Read(0)["s"]);
     }
 

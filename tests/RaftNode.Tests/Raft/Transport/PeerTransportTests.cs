@@ -248,7 +248,9 @@ public sealed class PeerTransportTests
     [Theory]
     [InlineData("no-such-host.invalid")]
     [InlineData("no name at all")]
-    [InlineData("a.name.with.a.label.that.is.longer.than.sixty.three.characters.0123456789012345678901234567890123456789012345678901234567890123456789")]
+    [InlineData(
+        "a.name.with.a.label.that.is.longer.than.sixty.three.characters."
+        + "0123456789012345678901234567890123456789012345678901234567890123456789")]
     public async Task An_unresolvable_host_name_is_logged_and_retried(string host)
     {
         using var one = new TransportNode(1);

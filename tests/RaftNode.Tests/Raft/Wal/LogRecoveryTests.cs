@@ -223,7 +223,13 @@ public sealed class LogRecoveryTests
         using (var log = LogWrites.Open(disk))
         {
             log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 10)));
-            log.Write(new LogWrite { Number = 2, TruncateFrom = 6, Entries = LogWrites.Entries(2, 6, 2), HardState = new HardState(2, 0, LogPosition.Origin) });
+            log.Write(new LogWrite
+            {
+                Number = 2,
+                TruncateFrom = 6,
+                Entries = LogWrites.Entries(2, 6, 2),
+                HardState = new HardState(2, 0, LogPosition.Origin),
+            });
         }
 
         disk.CutPower(new Random(1), 0);
@@ -358,7 +364,12 @@ public sealed class LogRecoveryTests
                 copy.ChangesLeft = step;
                 try
                 {
-                    log.Write(new LogWrite { Number = 2, Entries = LogWrites.Entries(2, 1, 2), HardState = new HardState(4, 0, LogPosition.Origin) });
+                    log.Write(new LogWrite
+                    {
+                        Number = 2,
+                        Entries = LogWrites.Entries(2, 1, 2),
+                        HardState = new HardState(4, 0, LogPosition.Origin),
+                    });
                     isWritten = true;
                 }
                 catch (DiskException)

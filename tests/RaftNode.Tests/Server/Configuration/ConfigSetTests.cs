@@ -50,7 +50,8 @@ public sealed class ConfigSetTests
         var reply = connection.Execute($"CONFIG SET timeout 7 dir {newDirectory.Path} bind 192.0.2.1").ToString();
 
         Assert.Contains(
-            "CONFIG SET failed (possibly related to argument 'bind') - Failed to bind to specified addresses. The change to 'dir' could not be rolled back: No such file or directory",
+            "CONFIG SET failed (possibly related to argument 'bind') - Failed to bind to specified addresses. "
+            + "The change to 'dir' could not be rolled back: No such file or directory",
             reply,
             StringComparison.Ordinal);
         Assert.Equal("0", connection.Execute("CONFIG GET timeout").AsArray()[1].AsString());

@@ -148,7 +148,11 @@ public sealed class ConfigurationFileTests
     {
         using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "redis.conf");
-        File.WriteAllLines(path, ["bind 127.0.0.1 -::1", "daemonize no", "supervised auto", "appendonly no", "loglevel notice", "logfile \"\"", "hash-max-ziplist-entries 100", "latency-monitor-threshold 0", "hz 10", "timeout 100", $"dir {folder.Path}"]);
+        File.WriteAllLines(path,
+        [
+            "bind 127.0.0.1 -::1", "daemonize no", "supervised auto", "appendonly no", "loglevel notice", "logfile \"\"",
+            "hash-max-ziplist-entries 100", "latency-monitor-threshold 0", "hz 10", "timeout 100", $"dir {folder.Path}",
+        ]);
         await using var server = await RaftNodeProcess.StartAsync(path);
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 

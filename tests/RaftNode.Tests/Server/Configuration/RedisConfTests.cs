@@ -155,7 +155,9 @@ public sealed class RedisConfTests : IDisposable
 
     [Theory]
     [InlineData("user default on >secret ~* &* +@all")]
-    [InlineData("requirepass secret\nuser default on sanitize-payload #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b ~* &* +@all")]
+    [InlineData(
+        "requirepass secret\n"
+        + "user default on sanitize-payload #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b ~* &* +@all")]
     [InlineData(
         "user default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b allkeys allcommands\nrequirepass secret")]
     public void The_default_user_password_sets_requirepass(string text) => Assert.Equal("secret", Read(text).Configuration.Server.Password);
@@ -203,7 +205,11 @@ public sealed class RedisConfTests : IDisposable
     public void A_file_is_read_regardless_of_encoding_and_line_endings(string encodingName, bool hasBom, string lineEnd)
     {
         var encoding = Encoding.GetEncoding(encodingName);
-        System.IO.File.WriteAllBytes(File, [.. hasBom ? encoding.GetPreamble() : [], .. encoding.GetBytes("timeout 7\nrequirepass grün\n# 内存\n".ReplaceLineEndings(lineEnd))]);
+        System.IO.File.WriteAllBytes(File,
+        [
+            .. hasBom ? encoding.GetPreamble() : [],
+            .. encoding.GetBytes("timeout 7\nrequirepass grün\n# 内存\n".ReplaceLineEndings(lineEnd)),
+        ]);
 
         var configuration = ServerSetup.Read(CommandLine.Read([File])).Configuration;
 

@@ -40,10 +40,9 @@ internal static class SampleFunctions
             redis.register_function('first{number}', function(keys) return twice(keys[1]) end)
             redis.register_function('second{number}', function(keys, args) return twice(args[1]) end)
             """,
-        2 => $$"""
-            redis.register_function{function_name='flagged{{number}}', description='all that it gets', flags={'no-writes', 'allow-stale', 'allow-oom'},
-              callback=function(keys) return redis.call('exists', keys[1]) end}
-            """,
+        2 => $"redis.register_function{{function_name='flagged{number}', description='all that it gets', "
+            + "flags={'no-writes', 'allow-stale', 'allow-oom'},\n"
+            + "  callback=function(keys) return redis.call('exists', keys[1]) end}",
         3 => $"redis.register_function('bytes{number}', function() return '\u00ff\u0080\u00e9\t' end)",
         _ => $"--{new string('-', 5000)}\nredis.register_function('long{number}', function() return {number} end)",
     };

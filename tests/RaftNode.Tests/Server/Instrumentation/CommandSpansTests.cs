@@ -55,7 +55,10 @@ public sealed class CommandSpansTests : IDisposable
         using var server = new InProcessServer("slowlog-log-slower-than -1");
         using var connection = server.Connect();
 
-        await Eventually.Is(() => Task.FromResult(Spans("INCR", () => connection.ExecuteAll([["PING"u8.ToArray()], ["INCR"u8.ToArray(), "a"u8.ToArray()]])).Count > 0), WaitTimeout);
+        await Eventually.Is(
+            () => Task.FromResult(
+                Spans("INCR", () => connection.ExecuteAll([["PING"u8.ToArray()], ["INCR"u8.ToArray(), "a"u8.ToArray()]])).Count > 0),
+            WaitTimeout);
 
         Assert.Empty(Spans("PING"));
     }
@@ -67,7 +70,10 @@ public sealed class CommandSpansTests : IDisposable
         using var connection = server.Connect();
         var start = Stopwatch.GetTimestamp();
 
-        await Eventually.Is(() => Task.FromResult(Spans("DECR", () => connection.ExecuteAll([.. Enumerable.Repeat<IReadOnlyList<byte[]>>(["DECR"u8.ToArray(), "many"u8.ToArray()], 1000)])).Count >= 10), WaitTimeout);
+        await Eventually.Is(
+            () => Task.FromResult(Spans("DECR", () => connection.ExecuteAll(
+                [.. Enumerable.Repeat<IReadOnlyList<byte[]>>(["DECR"u8.ToArray(), "many"u8.ToArray()], 1000)])).Count >= 10),
+            WaitTimeout);
 
         var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
         Assert.InRange(Spans("DECR").Count, 10, 5 * (seconds + 2));

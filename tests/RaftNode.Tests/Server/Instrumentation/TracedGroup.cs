@@ -44,7 +44,12 @@ public sealed class TracedGroup : IAsyncLifetime
     /// <summary>Creates another client and waits until it has discovered the leader and a follower.</summary>
     public async Task<IRedisConnection> ConnectAsync(ReadPreference readFrom)
     {
-        var client = RedisConnection.Create(new RedisOptions { Mode = RedisMode.Raft, ReadFrom = readFrom, Endpoints = [.. _servers.Servers.Select(server => server.Endpoint)] });
+        var client = RedisConnection.Create(new RedisOptions
+        {
+            Mode = RedisMode.Raft,
+            ReadFrom = readFrom,
+            Endpoints = [.. _servers.Servers.Select(server => server.Endpoint)],
+        });
         await Eventually.Is(() => client.MasterEndpoint is not null && client.ReplicaEndpoint is not null);
         return client;
     }

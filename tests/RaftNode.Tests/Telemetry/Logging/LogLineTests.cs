@@ -20,7 +20,8 @@ public sealed class LogLineTests
             exception: null));
 
         Assert.Equal(
-            """{"time":"2026-01-02T02:04:05.067Z","level":"notice","event":"Loaded","message":"10 keys were loaded","data":{"keys":10,"seconds":0.25,"isWhole":true,"fileName":"dump.rdb"}}""" + "\n",
+            """{"time":"2026-01-02T02:04:05.067Z","level":"notice","event":"Loaded","message":"10 keys were loaded","data":"""
+            + """{"keys":10,"seconds":0.25,"isWhole":true,"fileName":"dump.rdb"}}""" + "\n",
             text);
     }
 

@@ -252,7 +252,12 @@ public sealed class MasterReplicaAdministratorTests
         await copyOfEmptied.ExecuteAsync(RedisCommand.Create("REPLICAOF", emptied.Endpoint.Host, emptied.Endpoint.Port));
         await full.ExecuteAsync(RedisCommand.Create("SET", "key", "dear"));
         await full.ExecuteAsync(RedisCommand.Create("WAIT", 1, 10000));
-        await emptied.SendBatchAsync([RedisCommand.Create("SET", "key", new string('x', 1000)), RedisCommand.Create("DEL", "key"), RedisCommand.Create("WAIT", 1, 10000)]);
+        await emptied.SendBatchAsync(
+        [
+            RedisCommand.Create("SET", "key", new string('x', 1000)),
+            RedisCommand.Create("DEL", "key"),
+            RedisCommand.Create("WAIT", 1, 10000),
+        ]);
         await servers.DataNodes[0].KillAsync();
         await servers.DataNodes[3].KillAsync();
         await using var administrator = TopologyAdministrator.Create(

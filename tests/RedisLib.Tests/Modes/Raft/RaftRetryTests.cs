@@ -9,7 +9,8 @@ public sealed class RaftRetryTests
     private const string UnknownCommand = "-ERR unknown command 'RAFT.ONCE', with args beginning with: '1' '2'\r\n";
 
     private const string Info =
-        "raft_dbid:abc\r\nraft_node_id:1\r\nraft_state:up\r\nraft_role:leader\r\nraft_is_voting:yes\r\nraft_leader_id:1\r\nraft_current_term:1\r\nraft_commit_index:1\r\nraft_last_applied_index:1\r\n";
+        "raft_dbid:abc\r\nraft_node_id:1\r\nraft_state:up\r\nraft_role:leader\r\nraft_is_voting:yes\r\nraft_leader_id:1\r\n"
+        + "raft_current_term:1\r\nraft_commit_index:1\r\nraft_last_applied_index:1\r\n";
 
     /// <summary>The raw write requests that the server received, in order.</summary>
     private readonly ConcurrentQueue<string> _writes = new();

@@ -217,7 +217,13 @@ public sealed class TornLogTests
         using var log = LogWrites.Open(disk, limits: SmallSegments);
         log.Write(LogWrites.Vote(1, 3));
         log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 5)));
-        log.Write(new LogWrite { Number = 0, TruncateFrom = 4, HardState = new HardState(2, 9, LogPosition.Origin), Entries = LogWrites.Entries(2, 4, 3) });
+        log.Write(new LogWrite
+        {
+            Number = 0,
+            TruncateFrom = 4,
+            HardState = new HardState(2, 9, LogPosition.Origin),
+            Entries = LogWrites.Entries(2, 4, 3),
+        });
         log.Write(LogWrites.Append(LogWrites.Entries(2, 7, 4)));
         log.Write(LogWrites.Append(LogWrites.Entries(2, 11, 2)));
         disk.FlushAll();

@@ -14,7 +14,10 @@ public sealed class InfoTests
 
         Assert.Equal(["# Server", "# Clients"], Titles(await client.GetTextAsync("INFO clients SERVER nosuch")));
         Assert.Equal(
-            ["# Server", "# Clients", "# Memory", "# Persistence", "# Stats", "# Replication", "# CPU", "# Modules", "# Errorstats", "# Cluster", "# Keyspace"],
+            [
+                "# Server", "# Clients", "# Memory", "# Persistence", "# Stats", "# Replication", "# CPU", "# Modules", "# Errorstats",
+                "# Cluster", "# Keyspace",
+            ],
             Titles(await client.GetTextAsync("INFO")));
         Assert.Contains("# Commandstats", Titles(await client.GetTextAsync("INFO all")));
         Assert.Contains("# Latencystats", Titles(await client.GetTextAsync("INFO everything")));
@@ -99,7 +102,10 @@ public sealed class InfoTests
 
             var text = await client.GetTextAsync("INFO everything");
             Assert.Matches("cmdstat_blpop:calls=1,.*failed_calls=1\r", text);
-            return [.. text.Split("\r\n").Where(line => line.StartsWith("errorstat_", StringComparison.Ordinal) || line.StartsWith("total_error_replies", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
+            return [.. text.Split("\r\n")
+                .Where(line => line.StartsWith("errorstat_", StringComparison.Ordinal)
+                    || line.StartsWith("total_error_replies", StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal)];
         }
     }
 

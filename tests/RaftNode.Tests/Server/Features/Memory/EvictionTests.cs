@@ -136,7 +136,8 @@ public sealed class EvictionTests
     [Fact]
     public async Task Keys_written_by_a_script_are_not_evicted_while_it_runs()
     {
-        const string Script = "for i = 1, 2000 do redis.call('SET', ARGV[1] .. i, string.rep('x', 400)) end return redis.call('EXISTS', ARGV[1] .. 1, ARGV[1] .. 2000)";
+        const string Script = "for i = 1, 2000 do redis.call('SET', ARGV[1] .. i, string.rep('x', 400)) end "
+            + "return redis.call('EXISTS', ARGV[1] .. 1, ARGV[1] .. 2000)";
         await using var server = await StartAsync("allkeys-random");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 

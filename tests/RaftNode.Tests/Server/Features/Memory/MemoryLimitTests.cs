@@ -88,7 +88,8 @@ public sealed class MemoryLimitTests
         await using var server = await RaftNodeProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         var empty = await DataBytesAsync(client);
-        foreach (var write in (string[])["RPUSH list {1}", "HSET hash {0} {1}", "SADD set {0}{1}", "ZADD zset {0} {0}{1}", "APPEND string {1}"])
+        foreach (var write in (string[])
+            ["RPUSH list {1}", "HSET hash {0} {1}", "SADD set {0}{1}", "ZADD zset {0} {0}{1}", "APPEND string {1}"])
         {
             await client.ExecuteAsync("FLUSHALL SYNC");
             await Eventually.Is(async () => await DataBytesAsync(client) <= empty);

@@ -22,7 +22,8 @@ public sealed class ClusterCommandTests
 
             Assert.Equal(
                 others, connection.Execute($"CLUSTER REPLICAS {id}").AsArray().Select(line => line.AsString().Split(' ', '@')[1]).Order());
-            Assert.Equal("[{a}1, {a}2]", $"[{string.Join(", ", connection.Execute("CLUSTER GETKEYSINSLOT 15495 10").AsArray().Select(key => key.AsString()).Order())}]");
+            var keysInSlot = connection.Execute("CLUSTER GETKEYSINSLOT 15495 10").AsArray().Select(key => key.AsString()).Order();
+            Assert.Equal("[{a}1, {a}2]", $"[{string.Join(", ", keysInSlot)}]");
             Assert.Single(connection.Execute("CLUSTER GETKEYSINSLOT 15495 1").AsArray());
             Assert.StartsWith("CLUSTER <subcommand>", $"{connection.Execute("CLUSTER HELP").AsArray()[0]}", StringComparison.Ordinal);
         }

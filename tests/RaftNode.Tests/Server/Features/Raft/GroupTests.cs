@@ -472,7 +472,10 @@ public sealed class GroupTests
     [Theory]
     [InlineData("SAVE", "ERR not supported in Raft mode: data is persisted in the Raft log. Use RAFT.SNAPSHOT to compact the log")]
     [InlineData("BGREWRITEAOF", "ERR not supported in Raft mode: data is persisted in the Raft log. Use RAFT.SNAPSHOT to compact the log")]
-    [InlineData("CONFIG SET maxclients 100 AppendOnly YES", "ERR CONFIG SET failed (possibly related to argument 'appendonly') - the AOF can't be enabled because the Raft log already persists the data")]
+    [InlineData(
+        "CONFIG SET maxclients 100 AppendOnly YES",
+        "ERR CONFIG SET failed (possibly related to argument 'appendonly') - "
+        + "the AOF can't be enabled because the Raft log already persists the data")]
     public async Task A_Raft_node_rejects_RDB_and_AOF_persistence(string command, string error)
     {
         await using var group = await InProcess.StartNodesAsync(1);

@@ -79,7 +79,8 @@ public sealed class PublishedMessagesTests
 
         using var subscriber = Subscribe(others[1]);
         await Eventually.Is(async () =>
-            $"{await RaftGroupServers.SendAsync(former, "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(others[0], "raft_node_id"))!)}" == "OK");
+            $"{await RaftGroupServers.SendAsync(
+                former, "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(others[0], "raft_node_id"))!)}" == "OK");
         await former.KillAsync();
 
         await RaftGroupServers.SendAsync(others[0], "PUBLISH", "news", "today");

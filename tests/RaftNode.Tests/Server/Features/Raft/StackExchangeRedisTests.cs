@@ -7,7 +7,10 @@ namespace RaftNode.Tests.Server.Features.Raft;
 public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<GroupClient>
 {
     private static readonly CommandFlags[] Preferences =
-        [CommandFlags.PreferMaster, CommandFlags.DemandMaster, CommandFlags.PreferReplica, CommandFlags.DemandReplica, CommandFlags.DemandReplica | CommandFlags.NoRedirect];
+    [
+        CommandFlags.PreferMaster, CommandFlags.DemandMaster, CommandFlags.PreferReplica, CommandFlags.DemandReplica,
+        CommandFlags.DemandReplica | CommandFlags.NoRedirect,
+    ];
 
     private readonly IDatabase _database = client.Database;
 

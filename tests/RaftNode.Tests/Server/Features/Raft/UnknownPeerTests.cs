@@ -89,7 +89,9 @@ public sealed class UnknownPeerTests
         var former = await group.LeaderAsync();
         var next = group.Servers.First(server => server != former);
         var nextId = (await RaftGroupServers.InfoAsync(next, "raft_node_id"))!;
-        string[] others = [.. await Task.WhenAll(group.Servers.Where(server => server != former).Select(async server => (await RaftGroupServers.InfoAsync(server, "raft_node_id"))!))];
+        string[] others = [.. await Task.WhenAll(group.Servers
+            .Where(server => server != former)
+            .Select(async server => (await RaftGroupServers.InfoAsync(server, "raft_node_id"))!))];
         Assert.Equal("OK", await SendForTextAsync(former, ["RAFT.DEBUG", "CUTOFF", .. others]));
 
         var removal = SendForTextAsync(former, "RAFT.NODE", "REMOVE", nextId);

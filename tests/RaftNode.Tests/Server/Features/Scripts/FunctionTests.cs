@@ -92,7 +92,11 @@ public sealed class FunctionTests
     {
         using var server = new InProcessServer("busy-reply-threshold 200");
         using var connection = server.Connect();
-        connection.Execute(["FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "#!lua name=x\nredis.register_function('endless', function() while true do end end)"u8.ToArray()]);
+        connection.Execute(
+        [
+            "FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(),
+            "#!lua name=x\nredis.register_function('endless', function() while true do end end)"u8.ToArray(),
+        ]);
 
         Assert.Contains("busy-reply-threshold", connection.Execute("FCALL endless 0").ToString(), StringComparison.Ordinal);
         Assert.Equal("PONG", connection.Execute("PING").ToString());

@@ -12,10 +12,17 @@ public sealed class ScriptEffectTests
         var leader = await group.LeaderAsync();
 
         var reply = await RaftGroupServers.SendAsync(
-            leader, "EVAL", "redis.call('set',KEYS[1],redis.call('time')[1]) redis.call('select',3) redis.call('rpush','l',math.random(),2) return redis.call('llen','l')", "1", "now");
+            leader,
+            "EVAL",
+            "redis.call('set',KEYS[1],redis.call('time')[1]) redis.call('select',3) "
+            + "redis.call('rpush','l',math.random(),2) return redis.call('llen','l')",
+            "1",
+            "now");
         Assert.Equal(2, reply.AsInt64());
 
-        var (now, digest) = ((await RaftGroupServers.SendAsync(leader, "GET", "now")).AsString(), (await RaftGroupServers.SendAsync(leader, "DEBUG", "DIGEST")).AsString());
+        var (now, digest) = (
+            (await RaftGroupServers.SendAsync(leader, "GET", "now")).AsString(),
+            (await RaftGroupServers.SendAsync(leader, "DEBUG", "DIGEST")).AsString());
         foreach (var server in group.Servers)
         {
             await Eventually.Is(async () => (await RaftGroupServers.SendAsync(server, "GET", "now")).ToString() == now);

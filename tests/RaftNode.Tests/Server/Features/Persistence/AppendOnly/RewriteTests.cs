@@ -334,7 +334,11 @@ public sealed class RewriteTests : IDisposable
         await WaitForRewriteAsync(2);
 
         var text = connection.Execute("INFO persistence").AsString();
-        foreach (var line in new[] { "aof_enabled:1", "aof_rewrite_in_progress:0", "aof_rewrites:1", "aof_last_bgrewrite_status:ok", "aof_last_write_status:ok" })
+        string[] expected =
+        [
+            "aof_enabled:1", "aof_rewrite_in_progress:0", "aof_rewrites:1", "aof_last_bgrewrite_status:ok", "aof_last_write_status:ok",
+        ];
+        foreach (var line in expected)
         {
             Assert.Contains(line + "\r\n", text, StringComparison.Ordinal);
         }

@@ -212,7 +212,8 @@ public sealed class FollowerProxyTests
         Assert.Equal("OK", atFollower.Execute("WATCH a").AsString());
         Assert.Equal("OK", atLeader.Execute("WATCH a").AsString());
 
-        Assert.Equal("OK", $"{await RaftGroupServers.SendAsync(leader, "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(follower, "raft_node_id"))!)}");
+        var followerId = (await RaftGroupServers.InfoAsync(follower, "raft_node_id"))!;
+        Assert.Equal("OK", $"{await RaftGroupServers.SendAsync(leader, "RAFT.TRANSFER_LEADER", followerId)}");
         Assert.Equal(follower, await group.LeaderAsync(except: leader));
         await Eventually.Is(async () => (await RaftGroupServers.SendAsync(leader, "GET", "a")).IsNull);
 
