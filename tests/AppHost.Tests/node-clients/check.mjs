@@ -22,7 +22,7 @@ async function leader() {
     }
     client.disconnect();
   }
-  throw new Error("nobody leads");
+  throw new Error("no Raft leader was found");
 }
 
 async function handOver() {
@@ -84,7 +84,7 @@ async function writeAndReadBack(client, prefix, between) {
   for (let i = 0; i < 100; i++) {
     const value = await client.get(`${prefix}:${i}`);
     if (value !== String(i)) {
-      throw new Error(`${prefix}:${i} reads back as ${value}`);
+      throw new Error(`expected ${prefix}:${i} to be ${i}, but got ${value}`);
     }
   }
 }

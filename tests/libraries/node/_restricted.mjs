@@ -9,11 +9,12 @@ export const authority = process.env.REDIS_AUTHORITY
 export async function checkRights(send, disturb) {
   const refusal = (...words) => send(...words).then(() => '', error => error.message)
   const check = async key => {
-    await eventually('the user writes its own key', async () => await send('SET', key, 'kept') === 'OK')
-    expect(await send('GET', 'app:before') === 'kept', 'a write is lost')
-    expect((await refusal('SET', 'other', '1')).includes('NOPERM'), 'a foreign key was written')
-    expect((await refusal('FLUSHALL')).includes('NOPERM'), 'a denied command was run')
-    expect((await refusal('EVAL', 'return redis.call("SET", "other", 1)', '0')).includes("can't access"), 'a script wrote a foreign key')
+    await eventually('the user can write an allowed key', async () => await send('SET', key, 'kept') === 'OK')
+    expect(await send('GET', 'app:before') === 'kept', 'a write was lost')
+    expect((await refusal('SET', 'other', '1')).includes('NOPERM'), 'the user wrote a key without permission')
+    expect((await refusal('FLUSHALL')).includes('NOPERM'), 'the user ran a denied command')
+    expect((await refusal('EVAL', 'return redis.call("SET", "other", 1)', '0')).includes("can't access"),
+      'a script wrote a key without permission')
   }
   await check('app:before')
   await disturb()

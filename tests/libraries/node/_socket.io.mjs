@@ -20,11 +20,11 @@ export async function talk(adapter, disturb) {
   const second = await start(await adapter())
   const heard = new Set()
   second.client.on('said', text => heard.add(text))
-  const say = text => eventually(`'${text}' is heard at the other server`, () => (first.client.emit('say', text), heard.has(text)))
+  const say = text => eventually(`'${text}' is received through the other server`, () => (first.client.emit('say', text), heard.has(text)))
 
   await say('hello')
   await disturb()
   await say('again')
-  await eventually('each knows the clients of both', async () => (await first.server.fetchSockets()).length === 2)
-  expect(heard.size === 2, 'something else was heard')
+  await eventually('the first server lists the clients of both servers', async () => (await first.server.fetchSockets()).length === 2)
+  expect(heard.size === 2, 'an unexpected message was received')
 }

@@ -26,7 +26,9 @@ export async function eventually(what, condition, seconds = 30) {
     } catch (error) {
       last = error
     }
-    if (Date.now() > deadline) throw new Error(`Error: after ${seconds} s it is not so: ${what}${last ? ` (${last.message})` : ''}`)
+    if (Date.now() > deadline) {
+      throw new Error(`Error: timed out after ${seconds} s waiting until ${what}${last ? ` (${last.message})` : ''}`)
+    }
     await new Promise(resolve => setTimeout(resolve, 20))
   }
 }

@@ -9,7 +9,7 @@ await use('bee-queue', async disturb => {
 
   for (let number = 0; number < 20; number++) {
     if (number === 10) await disturb()
-    await eventually('a job is taken', () => queue.createJob({ number }).retries(3).save())
+    await eventually('the job is enqueued', () => queue.createJob({ number }).retries(3).save())
   }
   await eventually('all jobs are done', () => done.size === 20)
 })

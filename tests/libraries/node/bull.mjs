@@ -9,7 +9,7 @@ await use('bull', async disturb => {
 
   for (let number = 0; number < 20; number++) {
     if (number === 10) await disturb()
-    await eventually('a job is taken', () => queue.add({ number }, { delay: number % 2 ? 200 : 0 }))
+    await eventually('the job is enqueued', () => queue.add({ number }, { delay: number % 2 ? 200 : 0 }))
   }
   await eventually('all jobs are done', () => done.size === 20)
 })

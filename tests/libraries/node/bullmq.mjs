@@ -13,8 +13,8 @@ await use('bullmq', async disturb => {
 
   for (let number = 0; number < 20; number++) {
     if (number === 10) await disturb()
-    await eventually('a job is taken', () => queue.add('send', { number }, { delay: number % 2 ? 200 : 0, attempts: 3 }))
+    await eventually('the job is enqueued', () => queue.add('send', { number }, { delay: number % 2 ? 200 : 0, attempts: 3 }))
   }
   await eventually('all jobs are done', () => done.size === 20)
-  await eventually('their events have come', () => told.size >= 10)
+  await eventually('the job events are received', () => told.size >= 10)
 })

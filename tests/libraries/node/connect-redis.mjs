@@ -18,5 +18,5 @@ await use('connect-redis', async disturb => {
   // express-session sends the headers immediately but ends the response only after saving the session, so read the whole body.
   await first.text()
   await disturb()
-  await eventually('the session goes on', async () => Number(await (await fetch(address, { headers: { cookie } })).text()) > 1)
+  await eventually('the session is resumed', async () => Number(await (await fetch(address, { headers: { cookie } })).text()) > 1)
 })

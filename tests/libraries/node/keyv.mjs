@@ -7,6 +7,6 @@ await use('@keyv/redis', async disturb => {
   keyv.on('error', () => {})
   await keyv.set('greeting', { text: 'hello' }, 300_000)
   await disturb()
-  await eventually('the value is there', async () => (await keyv.get('greeting'))?.text === 'hello')
-  await eventually('it is removed', async () => (await keyv.delete('greeting'), (await keyv.get('greeting')) === undefined))
+  await eventually('the value can be read', async () => (await keyv.get('greeting'))?.text === 'hello')
+  await eventually('the value is deleted', async () => (await keyv.delete('greeting'), (await keyv.get('greeting')) === undefined))
 })

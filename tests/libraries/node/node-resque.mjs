@@ -17,7 +17,8 @@ await use('node-resque', async disturb => {
 
   for (let number = 0; number < 20; number++) {
     if (number === 10) await disturb()
-    await eventually('a job is taken', () => (number % 2 ? queue.enqueueIn(100, 'sums', 'add', [number]) : queue.enqueue('sums', 'add', [number])).then(() => true))
+    await eventually('the job is enqueued', () =>
+      (number % 2 ? queue.enqueueIn(100, 'sums', 'add', [number]) : queue.enqueue('sums', 'add', [number])).then(() => true))
   }
   await eventually('all jobs are done', () => done.size === 20, 60)
 })

@@ -12,7 +12,7 @@ await use('rate-limit-redis', async disturb => {
   const server = await new Promise(resolve => { const one = application.listen(0, '127.0.0.1', () => resolve(one)) })
   const ask = async () => (await fetch(`http://127.0.0.1:${server.address().port}/`)).status
 
-  for (let request = 0; request < 5; request++) expect((await ask()) === 200, 'a request within the limit was refused')
+  for (let request = 0; request < 5; request++) expect((await ask()) === 200, 'a request within the limit was rejected')
   await disturb()
-  await eventually('the next request is refused', async () => (await ask()) === 429)
+  await eventually('the next request is rejected', async () => (await ask()) === 429)
 })

@@ -8,8 +8,8 @@ await use('redis', async disturb => {
 
   async function change(price) {
     await eventually('the price is set', () => writer.set('price', price))
-    await eventually(`the reader has the price ${price}`, async () => (await reader.get('price')) === price)
-    await eventually('it comes from the cache', async () => {
+    await eventually(`the reader sees the price ${price}`, async () => (await reader.get('price')) === price)
+    await eventually('the price is read from the cache', async () => {
       const hits = cache.stats().hitCount
       return (await reader.get('price')) === price && cache.stats().hitCount > hits
     })
@@ -20,5 +20,5 @@ await use('redis', async disturb => {
   await disturb()
   await change('3')
   await reader.set('price', '4')
-  expect((await reader.get('price')) === '4', 'the reader has an older price than its own')
+  expect((await reader.get('price')) === '4', 'the reader got a stale price after its own write')
 })

@@ -9,10 +9,10 @@ await use('redlock', async disturb => {
 
   let lock = await redlock.lock('report', 30_000)
   const isFree = () => redlock.lock('report', 1000).then(other => other.unlock().then(() => true), () => false)
-  expect(!(await isFree()), 'a lock that is held was given to another one')
+  expect(!(await isFree()), 'a second client acquired a lock that is already held')
   await disturb()
   await eventually('the lock is extended', async () => (lock = await lock.extend(30_000)))
-  expect(!(await isFree()), 'a lock that is held was given to another one')
+  expect(!(await isFree()), 'a second client acquired a lock that is already held')
   await lock.unlock()
   await eventually('the lock is free', isFree)
 })

@@ -28,7 +28,7 @@ def main():
         sys.stdin.readline()
         results += [task.apply_async((number, 1)) for number in range(10, 20)]
         sums = [result.get(timeout=60) for result in results]
-        assert sums == list(range(1, 21)), f"Error: the sums are {sums}"
+        assert sums == list(range(1, 21)), f"Error: unexpected sums: {sums}"
     finally:
         worker.terminate()
         worker.wait()
