@@ -89,7 +89,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 user => new NodeUser(user.Name, NodeScript.Escape(user.Rules), $"$(secret {GetPasswordVariable(user)})"))],
             TlsDirectory = topology.Settings.Tls == true ? PublishedCertificates.Directory : null,
             PeerSecret = topology.PeerSecret is null ? null : "$peer_secret",
-            Master = node.IsSentinel ? null : new NodeAddress("$(believed_master)", idlePort),
+            Master = node.IsSentinel ? null : new NodeAddress("$(last_known_master)", idlePort),
             Snapshots = topology.Settings.Snapshots,
             Extra = [.. topology.Settings.GetExtraLines().Select(
                 line => KeyValuePair.Create(NodeScript.Escape(line.Key), NodeScript.Escape(line.Value)))],

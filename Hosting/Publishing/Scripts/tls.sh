@@ -9,13 +9,13 @@ pem() {
 write_files() {
   for variable in TLS_CERTIFICATE TLS_KEY TLS_AUTHORITY; do
     pem $variable | grep -q '^-----END' || {
-      say "cannot start: $variable does not contain a PEM file. Set it to the output of 'base64 -w0 FILE'." \
+      log "cannot start: $variable does not contain a PEM file. Set it to the output of 'base64 -w0 FILE'." \
         "Convert a PFX or DER file to PEM with openssl first."
       exit 1
     }
   done
   if pem TLS_KEY | grep -qE 'BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED' && ! settings | grep -q '^tls-key-file-pass'; then
-    say "cannot start: TLS_KEY is encrypted. Remove its password with 'openssl pkey -in FILE'."
+    log "cannot start: TLS_KEY is encrypted. Remove its password with 'openssl pkey -in FILE'."
     exit 1
   fi
   (umask 077 && mkdir -p $tls && cd $tls &&
@@ -24,4 +24,4 @@ write_files() {
 
 # Connect with redis-cli in the Redis image and with openssl in the RaftNode image.
 cli() { timeout 2 redis-cli --tls --cacert $tls/authority.pem "$@"; }
-talk() { timeout "$answer_seconds" openssl s_client -quiet -verify_return_error -CAfile $tls/authority.pem -connect "$1:$port"; }
+send_raw() { timeout "$reply_timeout" openssl s_client -quiet -verify_return_error -CAfile $tls/authority.pem -connect "$1:$port"; }

@@ -50,7 +50,7 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
             {
                 ["service"] = ServiceName,
                 ["quorum"] = $"{Quorum}",
-                ["watch_settings"] =
+                ["monitor_settings"] =
                     $"down-after-milliseconds {(long)Settings.DownAfter.TotalMilliseconds} failover-timeout "
                     + $"{(long)Settings.FailoverTimeout.TotalMilliseconds}",
             },

@@ -10,37 +10,39 @@ write_settings() {
 # Lists every server except the master as a known replica. The sentinel's saved list isn't reused, because a sentinel that started before
 # the host names resolved may have recorded the master as a replica, and would then fail to start.
 known_replicas() {
-  watched=$(echo "$known" | awk '$2 == "monitor" { print $4 }')
-  [ -z "$watched" ] || for one in $servers; do [ "$one" = "$watched" ] || echo "sentinel known-replica $service $one $server_port"; done
+  monitored=$(echo "$known" | awk '$2 == "monitor" { print $4 }')
+  [ -z "$monitored" ] ||
+    for host in $servers; do [ "$host" = "$monitored" ] || echo "sentinel known-replica $service $host $server_port"; done
 }
 
-is_told=
-settle() {
-  if [ -z "$(me sentinel get-master-addr-by-name "$service")" ]; then
+is_configured=
+reconcile() {
+  if [ -z "$(query_self sentinel get-master-addr-by-name "$service")" ]; then
     master=$(find_master)
-    [ -n "$master" ] && say "monitoring $master" && me sentinel monitor "$service" "$master" "$server_port" "$quorum" >/dev/null || return 1
+    [ -n "$master" ] && log "monitoring $master" &&
+      query_self sentinel monitor "$service" "$master" "$server_port" "$quorum" >/dev/null || return 1
   fi
-  [ -n "$is_told" ] || [ "$(tell_settings)" = OK ] && is_told=yes
+  [ -n "$is_configured" ] || [ "$(apply_settings)" = OK ] && is_configured=yes
 }
 
 # shellcheck disable=SC2086 # Each word is an argument.
-tell_settings() {
+apply_settings() {
   if [ -z "$password" ]; then
-    me sentinel set "$service" $watch_settings
+    query_self sentinel set "$service" $monitor_settings
   else
-    printf %s "$REDIS_PASSWORD" | me -x sentinel set "$service" $watch_settings auth-pass
+    printf %s "$REDIS_PASSWORD" | query_self -x sentinel set "$service" $monitor_settings auth-pass
   fi
 }
 
 # Prints the master that the other sentinels report or, failing that, the server that has all replicas connected. Waiting for all replicas
 # matters because a sentinel discovers replicas from the master only periodically.
 find_master() {
-  for other in $(others); do ask "$other" sentinel get-master-addr-by-name "$service" | head -n 1; done |
+  for peer in $(peers); do query "$peer" sentinel get-master-addr-by-name "$service" | head -n 1; done |
     grep . | head -n 1 | grep . && return
-  for one in $servers; do
-    (port=$server_port && ask "$one" info replication) |
-      grep -qx "connected_slaves:$(($(echo "$servers" | wc -w) - 1))" && echo "$one" && return
+  for host in $servers; do
+    (port=$server_port && query "$host" info replication) |
+      grep -qx "connected_slaves:$(($(echo "$servers" | wc -w) - 1))" && echo "$host" && return
   done
 }
 
-is_ready() { me sentinel ckquorum "$service" | grep -q '^OK'; }
+is_ready() { query_self sentinel ckquorum "$service" | grep -q '^OK'; }

@@ -1,10 +1,10 @@
 # Functions for a server that is monitored by sentinels. The sentinels determine which node is the master.
-ask_sentinel() { (port=$sentinel_port && ask "$@"); }
+query_sentinel() { (port=$sentinel_port && query "$@"); }
 
 # Prints the master that the sentinels report, or "changing" during a failover. If they disagree, the highest config epoch wins.
-named_master() {
-  for one in $sentinels; do
-    ask_sentinel "$one" sentinel master "$service" | awk '
+reported_master() {
+  for host in $sentinels; do
+    query_sentinel "$host" sentinel master "$service" | awk '
       NR % 2 { key = $0; next } { value[key] = $0 }
       END { if (value["ip"]) print value["config-epoch"], value["flags"] ~ /failover_in_progress/ ? "changing" : value["ip"] }'
   done | sort -rn | awk 'NR == 1 { name = $2 } $2 == "changing" { name = $2 } END { print name }'
@@ -13,42 +13,42 @@ named_master() {
 # Asks one sentinel to promote a replica, at most once every 10 seconds. Repeating the request before all sentinels know about the failover
 # could promote a second replica that lacks the latest writes. A failover that is already in progress counts as success.
 fail_over() {
-  [ $(($(date +%s) - $(cat "$asked_at" 2>/dev/null || echo 0))) -ge 10 ] || return 0
-  for one in $sentinels; do
-    case $(ask_sentinel "$one" sentinel failover "$service") in
-      OK | INPROG*) date +%s >"$asked_at" && return ;;
+  [ $(($(date +%s) - $(cat "$failover_time_file" 2>/dev/null || echo 0))) -ge 10 ] || return 0
+  for host in $sentinels; do
+    case $(query_sentinel "$host" sentinel failover "$service") in
+      OK | INPROG*) date +%s >"$failover_time_file" && return ;;
     esac
   done
   return 1
 }
-asked_at=/tmp/failover
+failover_time_file=/tmp/failover
 
 # Succeeds if a majority of the sentinels respond. The rest can't have promoted a replica on their own. A master that restarts before the
 # sentinels must wait for them before resuming its role.
-are_sentinels_heard() {
-  for one in $sentinels; do ask_sentinel "$one" ping; done |
-    awk -v all="$(echo "$sentinels" | wc -w)" '/PONG/ { heard++ } END { exit heard * 2 <= all }'
+has_sentinel_majority() {
+  for host in $sentinels; do query_sentinel "$host" ping; done |
+    awk -v all="$(echo "$sentinels" | wc -w)" '/PONG/ { replies++ } END { exit replies * 2 <= all }'
 }
 
 # Prints the master that the sentinels report. If that is this node and it has lost its data, asks the sentinels to promote a replica. If
 # the sentinels know no master or no replica is left, the master is chosen as it is without Sentinel.
 choose_master() {
-  are_sentinels_heard || return 0
-  master=$(named_master)
+  has_sentinel_majority || return 0
+  master=$(reported_master)
   [ -n "$master" ] || master=$(find_master)
   if [ "$master" = "$node" ] && [ "$1" != "$node" ]; then
     fail_over && return
     master=
   fi
-  echo "${master:-$(heir)}"
+  echo "${master:-$(best_candidate)}"
 }
 
 # Fails over through the sentinels, because FAILOVER would bypass them. First blocks writes and waits for all replicas to catch up. Writes
 # stay blocked until the server exits, because it remains a master for a few more seconds.
-hand_over() {
-  is_master 127.0.0.1 && me info replication | grep -q state=online || return 0
-  until [ "$(me config set min-replicas-to-write 1000)" = OK ] && replicas_have_all; do sleep 0.1; done
-  while new=$(named_master); do
+transfer_role() {
+  is_master 127.0.0.1 && query_self info replication | grep -q state=online || return 0
+  until [ "$(query_self config set min-replicas-to-write 1000)" = OK ] && replicas_caught_up; do sleep 0.1; done
+  while new=$(reported_master); do
     case $new in
       "$node") fail_over ;;
       '' | changing) ;;
@@ -56,11 +56,11 @@ hand_over() {
     esac
     sleep 0.2
   done
-  believe "$new"
+  record_master "$new"
 }
-replicas_have_all() {
-  me info replication | awk -F '[:,=]' '
+replicas_caught_up() {
+  query_self info replication | awk -F '[:,=]' '
     /^master_repl_offset/ { all = $2 }
     /state=online/ { for (i = 2; i < NF; i++) if ($i == "offset") offset[$1] = $(i + 1) }
-    END { if (all == "") exit 1; for (one in offset) if (offset[one] != all) exit 1 }'
+    END { if (all == "") exit 1; for (replica in offset) if (offset[replica] != all) exit 1 }'
 }

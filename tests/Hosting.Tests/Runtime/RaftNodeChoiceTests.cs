@@ -76,7 +76,7 @@ public sealed class RaftNodeChoiceTests
 
         var text = string.Concat(files.Values);
         Assert.All(
-            ["raftnode:latest", "server='/app/RaftNode'", "/dev/tcp/", "me failover"],
+            ["raftnode:latest", "server='/app/RaftNode'", "/dev/tcp/", "query_self failover"],
             part => Assert.Contains(part, text, StringComparison.Ordinal));
         Assert.DoesNotMatch("is ignored|exclude|isn't published|No nodes are published|without TLS", app.Log);
     }
