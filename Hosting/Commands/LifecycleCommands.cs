@@ -64,8 +64,8 @@ internal static class LifecycleCommands
     }
 
     /// <summary>
-    /// Starts all nodes of a topology and waits for it to become healthy. Sentinels are started last because they mark a master as down if
-    /// it doesn't respond within about a second.
+    /// Starts all nodes of a topology and waits for it to become healthy. Sentinels are started last so that they don't mark the master as
+    /// down while it is still starting.
     /// </summary>
     public static async Task<ExecuteCommandResult> StartAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {

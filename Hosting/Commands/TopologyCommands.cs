@@ -10,8 +10,8 @@ namespace RedisTopologies.Hosting.Commands;
 /// Adds the commands of a topology to the dashboard and the Aspire CLI. Each command returns only after its change is complete.
 /// </summary>
 /// <remarks>
-/// A command that is disabled in the dashboard can still be invoked through the API, so each handler checks its own preconditions and
-/// returns an error if they aren't met.
+/// A command that is disabled in the dashboard can still be invoked through the API, so handlers must not assume that the topology is
+/// running or healthy.
 /// </remarks>
 internal static class TopologyCommands
 {

@@ -64,7 +64,9 @@ internal sealed record NodeConfiguration
 
     public string AnnouncedHost => Name ?? Address.Host;
 
-    /// <summary>Gets a value indicating whether the node is reachable only from the local machine.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the node announces a loopback address. A host that isn't an IP address is treated as loopback.
+    /// </summary>
     public bool IsOnLoopback => !IPAddress.TryParse(Address.Host, out var address) || IPAddress.IsLoopback(address);
 
     /// <summary>Generates the configuration file for a data node.</summary>

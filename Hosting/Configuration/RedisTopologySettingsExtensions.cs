@@ -32,8 +32,9 @@ public static class RedisTopologySettingsExtensions
     /// <remarks>
     /// <para>The nodes use the trusted developer certificate if there is one, or a generated certificate otherwise. Published nodes receive
     /// their certificates as parameters.</para>
-    /// <para>If you don't call this method and the developer certificate is trusted, TLS is enabled on additional ports alongside the
-    /// non-TLS ports, except for Sentinel topologies.</para>
+    /// <para>If you don't call this method, TLS is enabled on additional ports alongside the non-TLS ports, provided that the developer
+    /// certificate is trusted and the server is known to support TLS. This doesn't apply to Sentinel topologies or to nodes with their own
+    /// <c>tls-*</c> settings.</para>
     /// </remarks>
     /// <param name="builder">The topology resource builder.</param>
     /// <param name="enabled"><see langword="true"/> to require TLS, or <see langword="false"/> to disable TLS entirely.</param>

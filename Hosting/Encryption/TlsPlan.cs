@@ -24,10 +24,8 @@ internal sealed record TlsPlan(KeyPair Server, KeyPair Peer, bool HasPlaintextPo
     public RedisTls Client =>
         new() { Host = KeyPair.Host, Authority = Convert.ToBase64String(Encoding.ASCII.GetBytes(Server.Certificate)) };
 
-    /// <summary>
-    /// Returns the contents of a node's PEM files, keyed by file name. The CA file also includes the server certificate of
-    /// <paramref name="other"/>.
-    /// </summary>
+    /// <summary>Returns the contents of a node's PEM files, keyed by file name.</summary>
+    /// <param name="other">The TLS configuration of another topology whose server certificate is added to the CA file, or null.</param>
     public Dictionary<string, string> GetFiles(TlsPlan? other) => new(StringComparer.Ordinal)
     {
         [TlsFiles.Server] = $"{Server.Certificate}\n{Server.Key}\n",

@@ -26,7 +26,8 @@ internal static class HandleEvents
         void Forward<T>(Func<T, T> forHandle)
             where T : IDistributedApplicationResourceEvent
         {
-            // The orchestrator's handlers throw for a resource that isn't in the model. Throwing first is the only way to skip them.
+            // Throw from a handler that runs before the orchestrator's handlers, which is the only way to skip them.
+            // They fail for a resource that isn't in the model.
             eventing.Subscribe<T>(handle, (_, _) => Task.FromException(new EventHandledException()));
             eventing.Subscribe<T>(topology, async (raised, cancellationToken) =>
             {

@@ -81,7 +81,7 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// </summary>
     public static RedisHandle Create(IResourceBuilder<RedisTopologyResource> topology)
     {
-        // Persistence and module settings can be read only from a resource that AddRedis created.
+        // Call AddRedis, because persistence and module settings can't be read from a resource that it didn't create.
         // Temporarily remove the topology from the model so that AddRedis can use its name.
         var resources = topology.ApplicationBuilder.Resources;
         var index = resources.IndexOf(topology.Resource);
@@ -173,8 +173,8 @@ internal sealed class RedisHandle : IResourceAnnotation
 
     /// <summary>Returns the annotations that <c>AddRedis</c> itself added to a resource.</summary>
     /// <remarks>
-    /// These are the first annotation of each type. The icon and certificate trust annotations are matched by content because later calls
-    /// replace them.
+    /// For each type that <c>AddRedis</c> adds, the first annotation is returned. The icon and certificate trust annotations are matched by
+    /// content because later calls replace them.
     /// </remarks>
     private static IEnumerable<IResourceAnnotation> BuiltInAnnotations(RedisResource redis) => redis.Annotations
         .Where(annotation => AnnotationRules.GetName(annotation) is "Endpoint" or "HealthCheck" or "EnvironmentCallback"

@@ -9,7 +9,8 @@ public static class RedisTopologyHandleExtensions
     /// Gets a <see cref="RedisResource"/> that represents the topology, for use with APIs that accept only the result of <c>AddRedis</c>.
     /// </summary>
     /// <remarks>
-    /// Configuration calls on the returned builder apply to the topology. Its host, port and URI connect to the current primary.
+    /// Configuration calls on the returned builder apply to the topology. In run mode, its host, port and URI connect to the current
+    /// primary, or to the first node of a cluster.
     /// </remarks>
     /// <param name="builder">The topology resource builder.</param>
     /// <returns>A resource builder for the <see cref="RedisResource"/>.</returns>

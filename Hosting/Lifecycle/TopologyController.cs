@@ -26,7 +26,7 @@ internal sealed class TopologyController : IAsyncDisposable
     /// <summary>The interval at which the latest observation is checked while waiting for a topology state.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The timeout for a statistics query. It is shorter than the polling interval.</summary>
+    /// <summary>The connect and command timeout for statistics queries and for the relay's checks of the primary.</summary>
     private static readonly TimeSpan StatisticsTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>

@@ -42,8 +42,8 @@ internal sealed class TopologyWatcher(
 
     /// <summary>Monitors the topology until the token is canceled.</summary>
     /// <remarks>
-    /// Polling continues during a failover or repair so that a new master is saved immediately. If the AppHost exited at that point, the
-    /// next run would start from the saved master and discard the writes of the other nodes.
+    /// Polling continues during a failover or repair so that a new master is saved immediately. If the AppHost exited before saving the new
+    /// master, the next run would start from the former master and discard the newer writes.
     /// </remarks>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

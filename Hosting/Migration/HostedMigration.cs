@@ -156,8 +156,10 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     }
 
     /// <summary>
-    /// Cancels a failed migration, unless the user must choose which data to keep. In that case, returns advice for the error message.
+    /// Handles a failed migration by canceling it, or by completing it if writes have already switched. Returns text to append to the error
+    /// message, or null if the migration was canceled.
     /// </summary>
+    /// <remarks>If the source restarted or the target lost data, the user must decide how to continue, so nothing is changed.</remarks>
     private async Task<string?> HandleFailureAsync(MigrationContext run)
     {
         switch (await run.Migration.ReadPhaseAsync(CancellationToken.None).ConfigureAwait(false))

@@ -65,7 +65,7 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
         AspireTools.Connect(model, eventing, [.. topologies.Where(topology => topology.Handle is not null)]);
     }
 
-    /// <summary>Throws if two nodes or relays are assigned the same port. Otherwise, each would wait for the other to release it.</summary>
+    /// <summary>Throws if two nodes or relays are assigned the same port, because only one of them could start.</summary>
     private static void RejectSharedPorts(IEnumerable<RedisTopologyResource> topologies)
     {
         var ports = topologies.Where(topology => topology.StartProblem is null).SelectMany(topology => topology.Members

@@ -19,8 +19,8 @@ public static class RedisTopologyPublishingExtensions
 
     /// <summary>Publishes the topology's nodes as containers on targets where that isn't the default.</summary>
     /// <remarks>
-    /// In Azure, each node becomes a container app with its own file share; Redis Cluster isn't supported there. With a compute
-    /// environment, the <c>AddRedisX</c> methods require a connection string unless you call this method.
+    /// In Azure, each node becomes a container app with its own file share. Redis Cluster isn't supported there. If the application has a
+    /// compute environment, a topology that was added directly, such as with <c>AddRedisSentinel</c>, uses existing servers by default.
     /// </remarks>
     /// <param name="builder">The topology resource builder.</param>
     [AspireExport]
@@ -28,8 +28,8 @@ public static class RedisTopologyPublishingExtensions
         where T : RedisTopologyResource => ChooseOnAzure(builder, hasOwnServers: true);
 
     /// <summary>
-    /// Publishes the topology as an Azure Managed Redis instance when the application is deployed to Azure. This is the default for all
-    /// topologies except Raft groups.
+    /// Publishes the topology as an Azure Managed Redis instance when the application is deployed to Azure. This is the default, unless the
+    /// topology is a Raft group, a connection string for existing servers is configured, or the application has a compute environment.
     /// </summary>
     /// <param name="builder">The topology resource builder.</param>
     /// <exception cref="DistributedApplicationException">Azure Managed Redis has no equivalent of the topology.</exception>

@@ -33,8 +33,9 @@ internal static class AnnounceAddresses
     /// Selects the address that container nodes announce from the given network adapters. Falls back to the loopback address.
     /// </summary>
     /// <remarks>
-    /// Physical adapters with a gateway are preferred, because VPNs often drop container traffic and virtual switches have no gateway.
-    /// Link-local addresses (169.254.x.x) are skipped because they indicate a disconnected adapter.
+    /// The Docker bridge is preferred if containers use it. Physical adapters with a gateway come next, because VPNs often drop container
+    /// traffic and virtual switches have no gateway. Link-local addresses (169.254.x.x) are skipped because they indicate a disconnected
+    /// adapter.
     /// </remarks>
     internal static IPAddress ForContainers(IReadOnlyList<Adapter> adapters, bool usesBridge)
     {

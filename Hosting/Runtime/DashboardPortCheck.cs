@@ -7,8 +7,8 @@ using Microsoft.Extensions.Configuration;
 namespace RedisTopologies.Hosting.Runtime;
 
 /// <summary>
-/// Fails AppHost startup if the dashboard's port is already in use. Otherwise, Aspire would report a successful start and its login link
-/// would open the other AppHost's dashboard.
+/// Fails AppHost startup if the dashboard's port is already in use. Without this check, Aspire would report a successful start and its
+/// login link would open another AppHost's dashboard.
 /// </summary>
 internal sealed class DashboardPortCheck(DistributedApplicationOptions options, IConfiguration configuration)
     : IDistributedApplicationEventingSubscriber

@@ -14,7 +14,7 @@ internal static class FreePorts
     private static readonly Queue<int> Available = [];
     private static readonly HashSet<int> Reserved = [];
 
-    /// <summary>Allocates free ports. A port is never allocated twice in this process, or to two running AppHosts.</summary>
+    /// <summary>Allocates free ports. A port isn't allocated twice in this process, or to two running AppHosts of the same user.</summary>
     /// <exception cref="DistributedApplicationException">Not enough ports are available.</exception>
     public static IReadOnlyList<int> Take(int count)
     {
@@ -55,7 +55,7 @@ internal static class FreePorts
     }
 
     /// <summary>
-    /// Reserves the given ports for the lifetime of this process so that neither this nor another AppHost allocates them.
+    /// Excludes the given ports from allocation in this process, and tries to lock their blocks so that other AppHosts don't allocate them.
     /// </summary>
     public static void Reserve(IEnumerable<int> ports)
     {

@@ -117,5 +117,5 @@ internal sealed record ContainerRuntime(string Command, string? Error)
 /// <summary>Describes a Redis server executable on this machine.</summary>
 /// <param name="Command">The command name, such as <c>redis-server</c>.</param>
 /// <param name="Error">The reason the executable can't be used, or null if it is usable.</param>
-/// <param name="Release">The server version, or null if the executable is neither Redis nor Valkey.</param>
+/// <param name="Release">The server version, or null if the executable isn't a supported version of Redis or Valkey.</param>
 internal sealed record ServerProgram(string Command, string? Error, ServerRelease? Release);

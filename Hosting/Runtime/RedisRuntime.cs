@@ -4,12 +4,12 @@ namespace Aspire.Hosting.ApplicationModel;
 public enum RedisRuntime
 {
     /// <summary>
-    /// Runs the nodes as containers if a container runtime and the image are available, or as local processes otherwise. The choice and the
-    /// reason for it are written to the AppHost log.
+    /// Runs the nodes as containers if a container runtime and the image are available, or as local processes otherwise. A topology with
+    /// persisted data keeps the runtime that wrote the data. The choice and the reason for it are written to the AppHost log.
     /// </summary>
     Auto,
 
-    /// <summary>Runs the nodes as local processes of <c>redis-server</c> or <c>valkey-server</c>, found on the PATH.</summary>
+    /// <summary>Runs the nodes as local processes of the topology's server executable, such as <c>redis-server</c> on the PATH.</summary>
     Process,
 
     /// <summary>Runs the nodes as containers, using the topology's image.</summary>

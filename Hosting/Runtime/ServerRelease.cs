@@ -28,7 +28,10 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
 
     private (Version Since, int Format)[] Formats => IsValkey ? ValkeyFormats : RedisFormats;
 
-    /// <summary>Parses the output of <c>--version</c>. Returns null for servers other than Redis and Valkey, such as RaftNode.</summary>
+    /// <summary>
+    /// Parses the output of <c>--version</c>. Returns null for versions earlier than 7, and for servers other than Redis and Valkey, such
+    /// as RaftNode.
+    /// </summary>
     public static ServerRelease? FromVersionOutput(string output) => output.Split(' ') switch
     {
         [.., var last] when last.StartsWith("RaftNode=", StringComparison.Ordinal) => null,

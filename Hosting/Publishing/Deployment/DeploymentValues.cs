@@ -8,8 +8,7 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>Fills in parameter values in a deployment target's .env files.</summary>
 /// <remarks>
-/// Values that the user entered and generated passwords are never overwritten. All other values are updated from the AppHost's
-/// configuration.
+/// Generated passwords and values entered by the user are never overwritten. All other values are updated from the AppHost's configuration.
 /// </remarks>
 /// <param name="context">The deployment context.</param>
 /// <param name="target">The deployment target whose directory contains the files.</param>

@@ -33,8 +33,8 @@ internal static class RaftConfiguration
         text.AddText("raft.secret", node.PeerSecret);
         if (node.Name is null)
         {
-            // Enable debug commands for the dashboard's partition command. Allow them from remote clients only if the AppHost doesn't
-            // connect over loopback and a password is set.
+            // Enable debug commands for the dashboard's partition command. Allow remote clients to run them only if a password is set
+            // and the node announces a non-loopback address.
             text.Add("enable-debug-command", node.IsOnLoopback || node.Password is null ? "local" : "yes");
         }
     }

@@ -11,8 +11,8 @@ namespace Aspire.Hosting.ApplicationModel;
 
 /// <summary>Represents a Raft group of RaftNode servers that commit each write on a majority of nodes.</summary>
 /// <remarks>
-/// If the leader fails, the remaining nodes elect a new leader within a second. No acknowledged write is lost as long as a majority of the
-/// nodes retain their data.
+/// If the leader fails and a majority of the nodes are still running, they elect a new leader, typically in about a second. No acknowledged
+/// write is lost as long as a majority of the nodes retain their data.
 /// </remarks>
 /// <param name="name">The name of the resource.</param>
 /// <param name="nodes">The initial number of nodes. At least three are needed to tolerate the loss of one.</param>
