@@ -5,7 +5,7 @@ using RaftNode.Raft.Core.Log;
 namespace RaftNode.Backups;
 
 /// <summary>
-/// Reads and writes the backups at a storage location. Every operation has a timeout, and every failure is thrown as a
+/// Reads and writes the backups at a storage location. Requests to a cloud store have a timeout, and failures are thrown as
 /// <see cref="BackupException"/>.
 /// </summary>
 internal sealed class BackupArchive(StoreLocation location, StoreVariables variables, CloudStoreFactory? cloudStores) : IDisposable

@@ -20,8 +20,8 @@ internal sealed class BackupSettings
     public long Retention { get; set; } = 7 * TimeSpan.MillisecondsPerDay;
 
     /// <summary>
-    /// Gets or sets the number of bytes of log that nodes retain while the backup store is unavailable. The default is no more than nodes
-    /// retain anyway under load.
+    /// Gets or sets the number of log bytes that nodes retain so that the backup can catch up after a store outage. The default doesn't
+    /// exceed the amount that a busy node normally retains.
     /// </summary>
     public long BacklogBytes { get; set; } = 128L << 20;
 }

@@ -10,7 +10,7 @@ namespace RaftNode.Backups.Copying;
 internal sealed class BackupVerifier(BackupContext context, LogCopier log, IntegrityTracker integrity, RetentionPolicy retention)
 {
     /// <summary>
-    /// The maximum number of bytes sampled per verification. Sampling detects corruption that a listing doesn't show, and successive
+    /// The approximate number of bytes sampled per verification. Sampling detects corruption that a listing doesn't show, and successive
     /// samples rotate through the objects.
     /// </summary>
     private const long SampleBytes = 32 << 20;

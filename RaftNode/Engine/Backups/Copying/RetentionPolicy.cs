@@ -17,8 +17,8 @@ internal sealed record RetentionPlan(IReadOnlyList<BackupObject> Expired, IReadO
 internal sealed class RetentionPolicy(BackupContext context, LogCopier log, IntegrityTracker integrity)
 {
     /// <summary>
-    /// The maximum delay between log objects that counts toward the retention period. A longer delay means that the group was stopped or
-    /// the clock jumped, and neither should cause the entire backup to expire.
+    /// The maximum time by which a late log upload can extend the interval that counts toward the retention period, in milliseconds. A
+    /// longer delay means that the group was stopped or the clock jumped, and neither should cause the entire backup to expire.
     /// </summary>
     private const long MaxDelay = TimeSpan.MillisecondsPerHour;
 

@@ -7,8 +7,8 @@ using RaftNode.Raft.Core.Roles;
 namespace RaftNode.Raft.Core;
 
 /// <summary>
-/// Implements the Raft algorithm for one node as a pure state machine that uses no clock, threads or I/O. The host passes in events and the
-/// current time, and then performs the resulting effects. This class isn't thread-safe.
+/// Implements the Raft algorithm for one node as a state machine that has no clock, threads or sockets of its own. The host passes in
+/// events and the current time, and then performs the resulting effects. This class isn't thread-safe.
 /// </summary>
 /// <remarks>
 /// Leases depend on the clock that the host uses. The clock must be monotonic and must keep running while the process is paused. Ideally,

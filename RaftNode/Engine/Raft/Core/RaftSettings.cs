@@ -83,7 +83,10 @@ internal sealed record RaftSettings
     /// </summary>
     public int SnapshotChunkBytes { get; init; } = 256 * 1024;
 
-    /// <summary>Gets the maximum number of reads that can wait for confirmation. Additional reads are rejected.</summary>
+    /// <summary>
+    /// Gets the maximum number of reads that can wait for confirmation. Additional follower reads are rejected, but the leader's own reads
+    /// aren't.
+    /// </summary>
     /// <remarks>A server requests one read per event loop iteration, so the limit is reached only when the quorum is lost.</remarks>
     public int MaxWaitingReads { get; init; } = 16 * 1024;
 

@@ -31,7 +31,7 @@ internal interface IStateMachine
     bool Prepare(ReadOnlyMemory<byte> payload);
 
     /// <summary>
-    /// Applies a log entry. The entry's messages are published to subscribers only if <paramref name="publish"/> is true.
+    /// Applies a log entry. Pub/sub messages from the entry are sent to subscribers only if <paramref name="publish"/> is true.
     /// </summary>
     /// <exception cref="EntryException">The entry can't be applied, so the data has diverged from the rest of the Raft group.</exception>
     void Execute(ReadOnlyMemory<byte> payload, bool publish);

@@ -132,8 +132,8 @@ internal sealed class LeaderTerm(RaftCore core, LogApplier execution, IRaftLogWr
         var index = Math.Min(core.Commit, execution.Position.Index);
         _committedAtEnd = core.Has(new LogPosition(_term, index)) ? index : 0;
 
-        // The messages of these entries are published now. Mark the entries as applied so that reloading the data doesn't publish them
-        // again.
+        // The pub/sub messages of the committed entries are about to be sent. Mark those entries as applied so that reloading the data
+        // doesn't publish the messages again.
         core.ReportApplied(Math.Max(core.Applied, _committedAtEnd));
     }
 }

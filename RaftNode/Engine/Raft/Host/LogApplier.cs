@@ -28,7 +28,7 @@ internal sealed class LogApplier(RaftCore core, IStateMachine data, SnapshotStor
     private bool _mayTakeSnapshot;
 
     /// <summary>
-    /// The position of the last entry whose messages were published to subscribers. The initial value is the end of the log at startup.
+    /// The position of the last entry whose pub/sub messages were published. The initial value is the end of the log at startup.
     /// </summary>
     private LogPosition _published = core.Last;
 
@@ -227,8 +227,8 @@ internal sealed class LogApplier(RaftCore core, IStateMachine data, SnapshotStor
         HasPartialRequest = EntryChunk.IsChunk(payload) ? EntryChunk.GetTotal(payload) > 0 : HasPartialRequest;
 
     /// <summary>
-    /// Determines whether an entry's messages still need to be published to subscribers. Messages are never published for uncommitted
-    /// entries.
+    /// Determines whether an entry's pub/sub messages still need to be published. This includes entries that a deposed leader executed
+    /// before they were committed, because subscribers haven't seen those messages.
     /// </summary>
     private bool ShouldPublish(LogEntry entry) => entry.Index > core.Applied && entry.Position > _published;
 }

@@ -76,7 +76,8 @@ internal sealed class RaftHostSettings
     public int LeaderlessMilliseconds => 4 * ElectionMilliseconds;
 
     /// <summary>
-    /// Gets or sets the heartbeat interval, in milliseconds. The setting is named <c>raft.request-timeout</c>, as in RedisRaft.
+    /// Gets or sets the heartbeat interval, in milliseconds (<c>raft.request-timeout</c>, as in RedisRaft). The effective interval is at
+    /// most a quarter of the election timeout.
     /// </summary>
     public int HeartbeatMilliseconds { get; set; } = 60;
 
@@ -101,7 +102,8 @@ internal sealed class RaftHostSettings
     public int JoinMilliseconds { get; set; } = 120_000;
 
     /// <summary>
-    /// Gets or sets the number of bytes by which the log can grow before a snapshot is taken (<c>raft.log-max-file-size</c>).
+    /// Gets or sets the number of bytes by which the log can grow before a snapshot is taken (<c>raft.log-max-file-size</c>). If the last
+    /// snapshot that this node took is larger, its size is used instead.
     /// </summary>
     public long SnapshotLogBytes { get; set; } = 128L << 20;
 
@@ -142,8 +144,8 @@ internal sealed class RaftHostSettings
     public long RetainedLogBytes { get; set; }
 
     /// <summary>
-    /// Gets or sets the request size, in bytes, from which a request is replicated in chunks before it runs. For smaller requests, the
-    /// extra message would cost more time than chunking saves.
+    /// Gets or sets the minimum size of a request that is replicated in chunks before it runs, in bytes. For smaller requests, the extra
+    /// message would cost more time than chunking saves.
     /// </summary>
     public int LargeRequestBytes { get; set; } = 1 << 20;
 

@@ -68,7 +68,7 @@ internal sealed class ConsensusLogWriter : IDisposable
     /// a write to a fast disk.
     /// </summary>
     /// <returns>
-    /// True if the writes are durable. False if nothing was written or the disk failed, in which case <see cref="Error"/> is set.
+    /// True if the writes are durable, or false if the writer is busy, closing or has failed. A disk failure also sets <see cref="Error"/>.
     /// </returns>
     public bool TryWrite(IReadOnlyList<LogWrite> writes) => TryUse(() => _log.Write(writes));
 

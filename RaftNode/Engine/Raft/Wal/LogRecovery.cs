@@ -41,8 +41,8 @@ internal static class LogRecovery
         }
         else
         {
-            // A crash may have left the identity and term files' directory entries unsynced. They must be durable before any new segment
-            // is.
+            // Sync the directory before creating any segment, because a crash may have left the directory entries of the identity and term
+            // files unsynced.
             disk.SyncDirectory();
         }
 

@@ -56,8 +56,8 @@ internal sealed class Heartbeats(RaftState state, List<Progress> others, Majorit
     }
 
     /// <summary>
-    /// Gets the time at which a heartbeat round that was sent only to the fastest voters times out, or null if no such round is the oldest
-    /// in flight.
+    /// Gets the time at which to fall back to a heartbeat to all nodes, because a round sent only to the fastest voters is still
+    /// unconfirmed. The value is null if there is no such round, or if a round sent to all nodes is also unconfirmed.
     /// </summary>
     private TimeSpan? FallbackDeadline =>
         _rounds.Confirmed >= _lastToAll && _rounds.Confirmed < _rounds.Last

@@ -59,7 +59,7 @@ internal sealed class Replicator(RaftState state)
         state.Replicated = long.MaxValue;
         foreach (var progress in Followers)
         {
-            // Ignore followers that are too far behind to be served from the cache.
+            // Keep cached entries for this follower, unless it is already too far behind to be served from the cache.
             state.Replicated = progress.Next < state.Log.FirstCached ? state.Replicated : Math.Min(state.Replicated, progress.Next - 1);
             if (progress is { IsPreferred: false, IsAwaited: false, Mode: ProgressMode.Replicate } && progress.Next <= state.Log.Last.Index)
             {

@@ -29,7 +29,8 @@ internal sealed class EntryWriter
     public const int ReferenceRunHeaderBytes = 6 * sizeof(int);
 
     /// <summary>
-    /// The size at which a new entry is started, in bytes. This keeps payloads below 85 KB, the threshold of the large object heap.
+    /// The payload size at which a new entry is started, in bytes. This keeps typical payloads below 85 KB, the threshold of the large
+    /// object heap.
     /// </summary>
     private const int TargetBytes = 48 * 1024;
 

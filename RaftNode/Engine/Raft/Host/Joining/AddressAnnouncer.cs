@@ -11,7 +11,7 @@ namespace RaftNode.Raft.Host.Joining;
 internal sealed class AddressAnnouncer(RaftLifecycle lifecycle, BackgroundWork requests, RaftContext context)
 {
     /// <summary>
-    /// The interval between address checks. A node whose address has changed is unreachable for about as long as an election takes.
+    /// The interval between address checks. With this value, an address change is detected in about the time that an election takes.
     /// </summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 

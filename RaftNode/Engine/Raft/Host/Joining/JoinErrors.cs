@@ -1,6 +1,6 @@
 namespace RaftNode.Raft.Host.Joining;
 
-/// <summary>Defines the errors for join and address change requests that are permanent, so retrying doesn't help.</summary>
+/// <summary>Defines the permanent errors that a join or address change request can fail with. Retrying the request doesn't help.</summary>
 internal static class JoinErrors
 {
     public const string IdTaken = "ERR node id has already been used in this cluster";

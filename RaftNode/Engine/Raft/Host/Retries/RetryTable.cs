@@ -2,7 +2,7 @@ namespace RaftNode.Raft.Host.Retries;
 
 /// <summary>
 /// Deduplicates client requests by storing their replies until the client acknowledges them. A client can resend a request whose outcome is
-/// unknown, and the request still takes effect only once (Raft dissertation, section 6.3).
+/// unknown, and the request still takes effect only once (Raft thesis 6.3).
 /// </summary>
 /// <remarks>
 /// The table is replicated through the log. Writes that changed nothing are also recorded, because a delayed duplicate could change

@@ -10,8 +10,8 @@ namespace RaftNode.Raft.Wal.Writing;
 internal sealed class PreallocatedSpace(LogLimits limits)
 {
     /// <summary>
-    /// The batch size, in bytes, at which preallocation is skipped. For large batches, writing the zeros costs more than the faster fsync
-    /// saves.
+    /// The minimum size of a batch that doesn't trigger preallocation, in bytes. For large batches, writing the zeros costs more than the
+    /// faster fsync saves.
     /// </summary>
     private const int LargeBatchBytes = 32 * 1024;
 
