@@ -1,6 +1,6 @@
 namespace AppHost;
 
-/// <summary>Delays tiered JIT recompilation in child processes until their startup activity has been quiet for five seconds.</summary>
+/// <summary>Delays tiered JIT recompilation in child processes until no new methods have been compiled for five seconds.</summary>
 /// <remarks>
 /// About 20 processes start at the same time. With the default delay of 100 ms, recompilation uses about a third of the CPU time during
 /// startup.

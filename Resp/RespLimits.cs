@@ -26,6 +26,7 @@ public sealed record RespLimits
     public int MaxAggregateItems { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>Gets the maximum total size of a top-level value, in bytes, including nested values. The default is 1 GB.</summary>
+    /// <remarks><see cref="RespReader"/> checks this limit at the start of each bulk string.</remarks>
     public long MaxValueBytes { get; init; } = 1024L * 1024 * 1024;
 
     /// <summary>

@@ -246,7 +246,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     }
 
     /// <summary>
-    /// Reads a header such as <c>$12\r\n</c> and returns its length, or <see cref="NoLength"/> if the header is incomplete or doesn't
+    /// Reads a header such as <c>$12\r\n</c> and returns the number in it, or <see cref="NoLength"/> if the header is incomplete or doesn't
     /// contain a short positive number.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -126,7 +126,8 @@ public sealed class TestTopology
 
     private async Task FailMasterAsync(string key, Func<TestNode, Task> fault)
     {
-        // Don't promote a replica automatically. That would hide an outage that lasts until an operator intervenes in production.
+        // Don't promote a replica automatically. In production, this outage lasts until an operator intervenes, and a test shouldn't hide
+        // that.
         if (Resource.Mode == RedisMode.MasterReplica)
         {
             throw new NotSupportedException(

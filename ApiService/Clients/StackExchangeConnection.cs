@@ -70,8 +70,8 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeExecut
     }
 
     /// <summary>
-    /// Returns the master, one replica, and the replica count for a key, based on the client's current view of the topology. The key is
-    /// <see langword="null"/> if any key will do.
+    /// Returns the master, one replica, and the replica count for a key, based on the client's current view of the topology. Pass a
+    /// <see langword="null"/> key if the result doesn't need to be for a specific key.
     /// </summary>
     protected virtual (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) GetRoles(string? key)
     {

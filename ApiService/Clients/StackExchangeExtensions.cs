@@ -123,7 +123,7 @@ internal static class StackExchangeExtensions
         }
         else if (tls.AuthorityFile is not null || tls.Authority is not null)
         {
-            // TrustIssuer accepts only one CA, but a bundle can contain several. They are trusted in addition to the system's CAs.
+            // TrustIssuer accepts only one CA, but a bundle can contain several. With a CA file, the system's CAs are also trusted.
             client.CertificateValidation += (_, certificate, sent, errors) =>
                 (errors == SslPolicyErrors.None && tls.AuthorityFile is not null)
                 || ((errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == SslPolicyErrors.None && IsTrusted(tls, certificate, sent));

@@ -7,10 +7,8 @@ namespace ApiService.Problems;
 /// <param name="Title">A fixed summary of the type of failure.</param>
 /// <param name="Detail">The details of this failure.</param>
 /// <param name="RetryAfter">The suggested retry delay, or null if retrying won't help.</param>
-/// <param name="MayHaveBeenApplied">
-/// Whether the write may have been applied despite the error, or null if the question doesn't apply.
-/// </param>
-/// <param name="Node">The last node that rejected the command or failed to respond, or null if no node was contacted.</param>
+/// <param name="MayHaveBeenApplied">Whether the write may have been applied despite the error, or null if not applicable.</param>
+/// <param name="Node">The last node that rejected the command or failed to respond, or null if the node is unknown.</param>
 internal sealed record RedisFailure(
     int Status, string Title, string Detail, TimeSpan? RetryAfter, bool? MayHaveBeenApplied, RedisEndpoint? Node)
 {

@@ -17,7 +17,8 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
     private const int MaxBytes = 4 << 20;
 
     /// <summary>
-    /// The minimum length at which a Base64 value is assumed to be key material instead of a file path. The shortest keys are this long.
+    /// The minimum length at which a Base64 value is assumed to be key material instead of a file path. A typical P-256 private key is
+    /// slightly longer.
     /// </summary>
     private const int MinEncodedLength = 160;
 

@@ -8,7 +8,7 @@ internal enum AcceptResult
     /// <summary>No connection is pending, or the client disconnected before it was accepted.</summary>
     NonePending,
 
-    /// <summary>Accept failed because the process or system is out of file descriptors or memory.</summary>
+    /// <summary>Accept failed, typically because the process or system is out of file descriptors or memory.</summary>
     Exhausted,
 }
 

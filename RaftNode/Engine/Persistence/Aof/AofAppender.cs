@@ -11,8 +11,8 @@ namespace RaftNode.Persistence.Aof;
 /// </summary>
 /// <remarks>
 /// With <c>everysec</c>, fsync runs on a background thread. On some systems, an fsync blocks writes to the same file. Redis assumes that it
-/// does, and buffers acknowledged changes in memory while an fsync is running. This class does so only after it has seen a write block.
-/// Until then, killing the process loses no acknowledged writes.
+/// does, and buffers acknowledged changes in memory while an fsync is running. This class does so only if a write was slow within the last
+/// minute. At other times, killing the process loses no acknowledged writes unless a write to the file has failed.
 /// </remarks>
 internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeProvider time, ILogger log)
 {
@@ -41,7 +41,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// </summary>
     private static readonly TimeSpan SlowWriteThreshold = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long after a blocked write further writes are expected to block too.</summary>
+    /// <summary>The length of time for which the disk is considered slow after a write has blocked.</summary>
     private static readonly TimeSpan SlowDiskPeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>

@@ -85,7 +85,7 @@ internal sealed class AtomicFile : ISnapshotTarget
         }
         catch (IOException)
         {
-            // If the file can't be deleted, the directory isn't writable either, and the next write will report the error.
+            // If the file can't be deleted, the directory is probably not writable either, and the next write will report the error.
         }
     }
 }

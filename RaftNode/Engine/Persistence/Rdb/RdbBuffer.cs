@@ -46,7 +46,7 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MaxArrayBytes)
 
     public void Advance(int count) => Count += count;
 
-    /// <summary>Marks the bytes from <paramref name="start"/> to the end of the buffer as a compressible string.</summary>
+    /// <summary>Marks the string at the end of the buffer for compression.</summary>
     /// <param name="start">The offset of the string's length prefix.</param>
     /// <param name="content">The offset of the string's content.</param>
     public void MarkString(int start, int content) => _strings.Add(new RdbString(start, content, Count));

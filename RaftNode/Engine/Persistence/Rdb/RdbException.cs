@@ -1,6 +1,8 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Thrown when RDB data is invalid or truncated. Data that was already read from the file must be discarded.</summary>
+/// <summary>
+/// Thrown when RDB data is invalid, truncated, or unsupported. Data that was already read from the file must be discarded.
+/// </summary>
 /// <param name="reason">The description of the error, without the offset.</param>
 /// <param name="offset">The byte offset of the error.</param>
 internal sealed class RdbException(string reason, long offset) : Exception($"{reason} (at offset {offset})")

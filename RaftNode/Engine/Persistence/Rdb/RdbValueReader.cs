@@ -6,9 +6,7 @@ using RaftNode.Store.Packed;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>Reads and validates values in the RDB encodings used by Redis and Valkey. The input is treated as untrusted.</summary>
-/// <remarks>
-/// Each value is stored in the in-memory encoding that it would have if it had been created by commands under the current settings.
-/// </remarks>
+/// <remarks>The in-memory encoding of a value depends on the current settings and can differ from its RDB encoding.</remarks>
 internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSettings settings)
 {
     public RdbReader Reader { get; } = reader;

@@ -4,10 +4,15 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Selects the oldest RDB version that can represent the data, so that as many servers as possible can load it.</summary>
+/// <summary>
+/// Selects the RDB version to write. The Redis 7.0 version is used unless the data requires a newer one, so that as many servers as
+/// possible can load it.
+/// </summary>
 internal static class RdbVersions
 {
-    /// <summary>Returns the oldest RDB version that can represent all data in the specified databases.</summary>
+    /// <summary>
+    /// Returns the RDB version that the data in the specified databases requires. The result is at least <see cref="RdbFormat.Version"/>.
+    /// </summary>
     public static int GetRequired(IReadOnlyList<Keyspace> databases) => databases
         .SelectMany(static database => database.ExtendedStreams.Select(static one => GetRequired((StreamValue)one.Value)))
         .Append(databases.Any(static database => database.FieldTtlKeyCount > 0) ? RdbFormat.VersionWithFieldTtl : RdbFormat.Version)

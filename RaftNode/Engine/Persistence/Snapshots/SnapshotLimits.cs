@@ -4,14 +4,15 @@ namespace RaftNode.Persistence.Snapshots;
 internal sealed record SnapshotLimits
 {
     /// <summary>
-    /// Gets the maximum number of elements in a hash, set, or sorted set that is written in a single step, which takes tens of
-    /// microseconds. This is also the number of pending stream entries written per step.
+    /// Gets the maximum number of elements that a hash, set, or sorted set can have and still be written in a single step. This is also the
+    /// number of pending stream entries written per step.
     /// </summary>
+    /// <remarks>Writing the default number of elements takes tens of microseconds.</remarks>
     public int ElementsPerStep { get; init; } = 512;
 
     /// <summary>
-    /// Gets the maximum number of nodes in a list that is written in a single step. By default, a node is at most 8 KB unless it holds a
-    /// single large element.
+    /// Gets the maximum number of nodes that a list can have and still be written in a single step. By default, a node is at most 8 KB
+    /// unless it holds a single large element.
     /// </summary>
     public int NodesPerStep { get; init; } = 16;
 
@@ -22,9 +23,10 @@ internal sealed record SnapshotLimits
     public int BytesPerStep { get; init; } = 256 * 1024;
 
     /// <summary>
-    /// Gets the maximum length of a string that is written in a single step, which takes a few milliseconds. Longer strings are written in
-    /// chunks and are not compressed.
+    /// Gets the maximum length, in bytes, of a string that is written in a single step. Longer strings are written in chunks and are not
+    /// compressed.
     /// </summary>
+    /// <remarks>Writing a string of the default length takes a few milliseconds.</remarks>
     public int StringBytesPerStep { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>

@@ -4,8 +4,7 @@ using RedisTopologies.Shared.CertificateFiles;
 namespace RaftNode.Network.Tls.Files;
 
 /// <summary>
-/// Represents a PEM file read with RedisLib's reader. Errors are rethrown as <see cref="TlsException"/> so that callers can handle them as
-/// I/O errors.
+/// Wraps a certificate or key file. Errors are rethrown as <see cref="TlsException"/> so that callers can handle them as I/O errors.
 /// </summary>
 internal sealed record PemFile(TlsFile Content)
 {

@@ -42,7 +42,7 @@ internal sealed class RdbHashTtlReader(RdbValueReader source)
 
     public Entry Read(RdbType type, in RdbTarget target)
     {
-        // Each field's expiration time is stored as an offset from the earliest time, plus one.
+        // The final Redis formats start with the earliest expiration time. The non-listpack format stores each time as time - earliest + 1.
         var earliest = type is RdbType.HashWithTtl or RdbType.HashListpackWithTtl ? _reader.ReadInt64() - 1 : 0;
         if (type is RdbType.HashListpackWithTtlPreGa or RdbType.HashListpackWithTtl)
         {

@@ -22,8 +22,10 @@ internal sealed class StreamDescriptor : DataTypeDescriptor
         GetRdbType((StreamValue)objects[entry.ObjectNumber], version);
 
     /// <summary>
-    /// Returns the oldest RDB type that can represent a stream in the specified RDB version. Valkey supports only the Redis 7 stream types.
+    /// Returns the RDB type to write for a stream in the specified RDB version. The Redis 7.0 type is used unless the stream has idempotent
+    /// producers or released entries and the target is Redis 8.6 or later.
     /// </summary>
+    /// <remarks>The Redis 7.0 type doesn't store producers, the released state of entries, or the active time of consumers.</remarks>
     public static RdbType GetRdbType(StreamValue stream, int version) =>
         version is < RdbFormat.VersionWithProducers or >= RdbFormat.FirstValkeyVersion ? RdbType.Stream2
         : stream.HasReleasedEntries ? RdbType.Stream5

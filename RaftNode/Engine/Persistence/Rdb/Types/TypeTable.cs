@@ -20,7 +20,7 @@ internal static class TypeTable
     public static DataTypeDescriptor Get(Entry entry) => Types[entry.Type];
 
     /// <summary>
-    /// Returns the data type that handles an RDB type, or <see langword="null"/> if this server doesn't support the RDB type.
+    /// Returns the descriptor that handles an RDB type, or <see langword="null"/> if this server doesn't support the RDB type.
     /// </summary>
     public static DataTypeDescriptor? Get(RdbType type) => FileTypes.GetValueOrDefault(type);
 }

@@ -38,7 +38,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     /// <summary>The OpenSSL options that disable TLS 1.0 through 1.3, indexed by minor version.</summary>
     private static readonly ulong[] NoVersion = [1 << 26, 1 << 28, 1 << 27, 1 << 29];
 
-    /// <summary>Creates a context that presents <paramref name="identity"/> and trusts <paramref name="authorities"/>.</summary>
+    /// <summary>Creates a context that presents the specified certificate and trusts the specified CAs.</summary>
     /// <exception cref="TlsException">OpenSSL rejected a setting or file.</exception>
     public OpenSslContext(TlsCredentials credentials, TlsIdentity identity, X509Certificate2Collection authorities)
         : base(ownsHandle: true)
