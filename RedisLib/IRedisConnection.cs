@@ -62,7 +62,8 @@ public interface IRedisConnection : IAsyncDisposable
 
     /// <summary>Sets a string value on the master.</summary>
     /// <remarks>
-    /// If the master fails before it replies, the write is retried on the new master unless it was already replicated there.
+    /// If the master fails before it replies, the write is retried on the new master unless it was already replicated there. If that can't
+    /// be determined, the call throws with <see cref="RedisUnavailableException.MayHaveBeenApplied"/> set.
     /// </remarks>
     /// <param name="key">The key, which is sent as UTF-8.</param>
     /// <param name="value">The value, up to 512 MB.</param>
@@ -76,8 +77,8 @@ public interface IRedisConnection : IAsyncDisposable
     /// <remarks>
     /// <para>In Cluster mode, the command is sent to the master that owns its keys, or to any master if it has no keys.</para>
     /// <para>Commands that apply to all shards (<c>FLUSHALL</c>, <c>DBSIZE</c>, <c>KEYS</c>) run on every master. Commands that apply to
-    /// all nodes (<c>CONFIG SET</c>, <c>SCRIPT LOAD</c>) also run on replicas. The replies are aggregated according to the command tips
-    /// that <c>COMMAND</c> returns. Commands whose replies can't be aggregated, such as <c>SCAN</c>, are rejected.</para>
+    /// all nodes (<c>CONFIG SET</c>, <c>SCRIPT LOAD</c>) also run on replicas. The replies are aggregated into a single reply. Commands
+    /// whose replies can't be aggregated, such as <c>SCAN</c>, are rejected.</para>
     /// <para>If the keys of <c>DEL</c>, <c>EXISTS</c>, <c>MGET</c>, <c>MSET</c>, <c>TOUCH</c>, or <c>UNLINK</c> span multiple slots, the
     /// command is split by slot and is not atomic.</para>
     /// </remarks>

@@ -51,7 +51,8 @@ public static class RedisHostApplicationBuilderExtensions
 
     /// <summary>
     /// Registers a <see cref="HybridCache"/> that propagates updates and removals to the in-memory cache of every app instance. On a Raft
-    /// group, propagation completes before the call returns. A missing entry is computed only once across all instances.
+    /// group, propagation completes before the call returns. A missing entry is normally computed by only one instance while the others
+    /// wait.
     /// </summary>
     /// <remarks>
     /// Call <c>AddHybridCache</c> to configure options and serializers. Unless <c>Redis:NearCache</c> is set, the cache opens a dedicated

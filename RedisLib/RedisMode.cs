@@ -15,8 +15,8 @@ public enum RedisMode
     Cluster,
 
     /// <summary>
-    /// A group of RaftNode servers that elect a leader automatically and commit every write by majority. Acknowledged writes are never
-    /// lost.
+    /// A group of RaftNode servers that elect a leader automatically and commit each write on a majority of nodes. A failover doesn't lose
+    /// acknowledged writes.
     /// </summary>
     Raft,
 }

@@ -49,8 +49,8 @@ public sealed record RedisTls
     public bool ChecksRevocation { get; init; }
 
     /// <summary>
-    /// Gets an optional callback that creates the TLS handshake options for a server's host name. If set, it overrides the other
-    /// properties. Use it for in-memory certificates or custom certificate validation.
+    /// Gets an optional callback that creates the TLS handshake options for a server's host name. Use it for in-memory certificates or
+    /// custom certificate validation. If set, it overrides all other properties except <see cref="Host"/>.
     /// </summary>
     public Func<string, SslClientAuthenticationOptions>? CreateOptions { get; init; }
 

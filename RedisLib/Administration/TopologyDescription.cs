@@ -5,7 +5,7 @@ namespace RedisLib.Administration;
 /// <summary>Specifies the current role of a node, as reported by the node.</summary>
 public enum NodeRole
 {
-    /// <summary>The role is unknown because the node didn't respond.</summary>
+    /// <summary>The role is unknown, usually because the node didn't respond.</summary>
     Unknown,
 
     /// <summary>The node is a master and accepts writes.</summary>
@@ -35,10 +35,10 @@ public enum TopologyHealth
 
 /// <summary>Describes the state that a node reports.</summary>
 /// <param name="Endpoint">The endpoint at which the node was queried.</param>
-/// <param name="Role">The node's role, or <see cref="NodeRole.Unknown"/> if it didn't respond.</param>
+/// <param name="Role">The node's role, or <see cref="NodeRole.Unknown"/> if it couldn't be determined.</param>
 /// <param name="MasterEndpoint">The master that a replica replicates or that a sentinel reports.</param>
 /// <param name="Slots">The slots that the node or its master serves. Empty except in Cluster mode.</param>
-/// <param name="Problem">A one-sentence description of the node's problem, or <see langword="null"/> if there is none.</param>
+/// <param name="Problem">A short description of the node's problem, or <see langword="null"/> if there is none.</param>
 public sealed record NodeDescription(
     RedisEndpoint Endpoint, NodeRole Role, RedisEndpoint? MasterEndpoint, IReadOnlyList<SlotRange> Slots, string? Problem)
 {

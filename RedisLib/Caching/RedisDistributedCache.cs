@@ -25,8 +25,8 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     private static readonly string[] Fields = [AbsoluteField, SlidingField, DataField];
 
     /// <summary>
-    /// The duration above which a renewal is assumed to have waited for a failover. Such a renewal may have been applied to a newer entry,
-    /// so that entry's own TTL is restored.
+    /// The duration above which a renewal is assumed to have waited for a failover. The entry may have been replaced in the meantime, so
+    /// its expiration is read again and its TTL is corrected if necessary.
     /// </summary>
     private static readonly TimeSpan SlowRenewalThreshold = TimeSpan.FromMilliseconds(100);
 

@@ -348,8 +348,8 @@ internal sealed class NodeLink : IDisposable
 
     /// <summary>Sends buffered data until the buffer is empty.</summary>
     /// <remarks>
-    /// To avoid blocking the caller, sending moves to a dedicated thread when the socket's send buffer is full, and to the thread pool when
-    /// other callers keep adding commands.
+    /// To avoid blocking the caller, sending moves to a dedicated thread when the socket's send buffer is full, and to the thread pool
+    /// after <see cref="MaxBytesPerCaller"/> bytes.
     /// </remarks>
     private void SendAll(bool mayWait = false)
     {

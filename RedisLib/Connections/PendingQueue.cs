@@ -46,7 +46,10 @@ internal sealed class PendingQueue
         Volatile.Write(ref _head, _head + 1);
     }
 
-    /// <summary>Gets the entry with the specified sequence number, or null if it has already been removed.</summary>
+    /// <summary>
+    /// Gets the entry with the specified sequence number. If that entry has been removed, the result is null or a newer entry that reuses
+    /// its slot.
+    /// </summary>
     public PendingReply? this[long index]
     {
         get => _slots[index & (_slots.Length - 1)];

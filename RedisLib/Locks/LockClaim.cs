@@ -5,7 +5,7 @@ namespace RedisLib.Locks;
 /// <summary>Represents one owner's claim on a distributed lock.</summary>
 /// <remarks>
 /// Every lock uses the key <c>{lock:NAME}</c>. A lock whose name starts with an instance name also has a key under that prefix. An owner
-/// acquires every key that its ACL user can access, which excludes any other owner that needs one of those keys.
+/// acquires all of these keys that its ACL user can access, so two owners exclude each other if they have a key in common.
 /// </remarks>
 internal sealed class LockClaim
 {

@@ -142,7 +142,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         }
         catch (RedisUnavailableException)
         {
-            // If the outage persists, the next attempt to acquire the lock reports it.
+            // Ignore the failure. If the outage persists, the last attempt to acquire the lock throws.
         }
     }
 }

@@ -5,8 +5,7 @@ using RedisLib.Routing;
 namespace RedisLib.Migrating;
 
 /// <summary>
-/// A read-only connection to the retired source of an interrupted switchover. The source still has the latest data but no longer has a
-/// master.
+/// A read-only connection to the retired source of an interrupted switchover. The source still has the latest data but rejects writes.
 /// </summary>
 internal sealed class RetiredConnection : SingleMasterConnection
 {

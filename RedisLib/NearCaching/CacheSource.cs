@@ -65,7 +65,7 @@ internal sealed class CacheSource : IAsyncDisposable
 
     public bool MayBeReplaced => Closed.IsCompleted && _cache.Now >= _stopped.Task.Result;
 
-    /// <summary>Records a cache miss and reserves an entry for the reply.</summary>
+    /// <summary>Marks the lease as in use and reserves an entry for the reply to a read.</summary>
     /// <returns>The entry to pass to <see cref="FillAsync"/>, or null if the read shouldn't be cached.</returns>
     public CacheEntry? BeginFill(string key, ReadOnlySpan<string> fields)
     {

@@ -18,8 +18,8 @@ internal sealed class ReplicaProgress(WriteTracker writes, RoleReader roles, Red
     private static readonly TimeSpan EpochDuration = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// The replication lag to assume when nodes don't report their offsets. It is twice the one second that a new replica waits for its
-    /// first writes.
+    /// The replication lag to assume when nodes don't report their offsets. It allows for a new replica, which can wait up to one second
+    /// for its first writes.
     /// </summary>
     private static readonly TimeSpan AssumedLag = TimeSpan.FromSeconds(2);
 

@@ -63,7 +63,10 @@ public static class ReplyVerdicts
         SessionEvicted,
     };
 
-    /// <summary>Classifies an error reply. A result that means "not applied" is returned only if the command didn't take effect.</summary>
+    /// <summary>
+    /// Classifies an error reply. <see cref="ReplyVerdict.TryElsewhere"/> and <see cref="ReplyVerdict.RolesMoved"/> are returned only if
+    /// the command was not applied.
+    /// </summary>
     /// <param name="command">The name of the command that was sent, such as <c>SET</c>.</param>
     /// <param name="error">The full text of the error reply.</param>
     public static ReplyVerdict Of(string command, string error)

@@ -32,8 +32,8 @@ internal abstract partial class TopologyConnection
     }
 
     /// <summary>
-    /// Waits for a new master and returns it, along with whether it had the write before it was promoted. Returns null if it couldn't be
-    /// queried before its promotion.
+    /// Waits for a new master and returns it, along with whether it had the write before it was promoted. Returns null if that can't be
+    /// determined before the deadline.
     /// </summary>
     private async Task<(NodeConnection Master, bool HasWrite)?> FindSuccessorAsync(
         RedisCommand set, int slot, Deadline deadline, CancellationToken cancellationToken)

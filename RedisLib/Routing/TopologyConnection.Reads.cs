@@ -77,7 +77,8 @@ internal abstract partial class TopologyConnection
     }
 
     /// <summary>
-    /// Sends one attempt of a call. A cacheable read from the key's master is sent through the near cache so that the reply can be stored.
+    /// Sends one attempt of a call. A cacheable read from the key's master goes through the near cache so that the reply can be stored,
+    /// unless an earlier attempt failed.
     /// </summary>
     private ValueTask<RespValue> SendToAsync(Call call, NodeConnection node, bool isAsking, CancellationToken cancellationToken)
     {

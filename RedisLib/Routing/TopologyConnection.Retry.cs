@@ -94,7 +94,10 @@ internal abstract partial class TopologyConnection
         return reply;
     }
 
-    /// <summary>Returns true if the reply is the final result of the call. Otherwise, prepares the call for another attempt.</summary>
+    /// <summary>
+    /// Returns true if the reply completes the call, or false if another attempt is needed. Throws if the call has failed and can't be
+    /// retried.
+    /// </summary>
     private bool TryAccept(Call call, NodeConnection node, RespValue reply, bool wasRedirected)
     {
         if (reply.IsError)

@@ -53,8 +53,8 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     /// Restores a standalone target's original credentials before a switchover, and returns whether they had been changed.
     /// </summary>
     /// <remarks>
-    /// The established replication link no longer needs the source's credentials. A process that recovers an interrupted switchover saves
-    /// the target's configuration without knowing the original values.
+    /// The established replication link no longer needs the source's credentials. They are restored early because another process that
+    /// recovers an interrupted switchover wouldn't know the original values.
     /// </remarks>
     public async Task<bool> RestoreCredentialsAsync(ServerState master)
     {

@@ -98,7 +98,8 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         cancellationToken);
 
     /// <summary>
-    /// Persists the server's replication role across restarts. Returns false if the server has no writable configuration file.
+    /// Persists the server's replication role across restarts. Returns false on failure, for example if the server has no writable
+    /// configuration file.
     /// </summary>
     public async Task<bool> SaveRoleAsync(ServerState state) => state.IsInGroup
         || (await SendAsync(state.Endpoint, RedisCommand.Create("CONFIG", "REWRITE"), default).ConfigureAwait(false)).Error is null;

@@ -214,8 +214,8 @@ public sealed class RedisMigration : IAsyncDisposable
     }
 
     /// <summary>
-    /// Cancels a migration that has not switched over, or whose target has lost its data. The source accepts writes afterward, and the
-    /// target is retired and keeps its current data.
+    /// Cancels a migration that has not switched over, or whose target has lost its data. The source accepts writes afterward. If the
+    /// migration had started, the target is retired and keeps its current data.
     /// </summary>
     public async Task CancelAsync(CancellationToken cancellationToken = default)
     {

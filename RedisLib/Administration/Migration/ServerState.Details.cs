@@ -47,7 +47,8 @@ internal sealed partial class ServerState
     public bool HasFailedToSave => GetField("rdb_last_bgsave_status") == "err";
 
     /// <summary>
-    /// Returns the reason why a RaftNode master rejects a replica that can't load one of its keys, or null if the replica is not rejected.
+    /// Returns the reason why this RaftNode master won't synchronize the given replica, or null if there is none. The master rejects a
+    /// replica that can't load one of the keys.
     /// </summary>
     /// <remarks>The replica is matched by port because the master may know it by a different address.</remarks>
     public string? GetRejectionReason(ServerState replica) => _fields

@@ -32,8 +32,8 @@ internal static class TargetConfiguration
     }
 
     /// <summary>
-    /// Returns whether an ACL user has the given password, or null if the server doesn't say. Hashes are compared locally, so the password
-    /// is not sent.
+    /// Returns whether an ACL user has the given password, or null if the query fails. Hashes are compared locally, so the password is not
+    /// sent.
     /// </summary>
     private static async Task<bool?> HasPasswordAsync(MigrationSide side, ServerState master, string user, string password)
     {

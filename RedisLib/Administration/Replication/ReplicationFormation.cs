@@ -18,10 +18,10 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     private ImmutableHashSet<RedisEndpoint>? _current = specification.LastCurrent?.ToImmutableHashSet();
 
     /// <summary>
-    /// Chooses the master. A master that already has replicas is preferred, followed by a node that holds data, and then the first node.
-    /// Among copies of the same dataset, the most up-to-date one is chosen.
+    /// Chooses the master. A master that already has replicas is preferred, followed by the last known master. Among several other masters,
+    /// one that holds up-to-date data is chosen, or the first node if all are empty.
     /// </summary>
-    /// <exception cref="RedisAdministrationException">Multiple masters hold unrelated data.</exception>
+    /// <exception cref="RedisAdministrationException">Multiple masters hold unrelated data, or only stale data remains.</exception>
     public async Task<RedisEndpoint> ChooseMasterAsync(
         RedisEndpoint? lastMaster, CancellationToken cancellationToken)
     {

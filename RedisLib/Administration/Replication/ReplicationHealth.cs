@@ -4,8 +4,8 @@ namespace RedisLib.Administration.Replication;
 internal static class ReplicationHealth
 {
     /// <summary>
-    /// Returns the node to treat as the master. If several nodes report that role, the one with the most replicas wins, then the preferred
-    /// one, then the first. A former master that has restarted has no replicas.
+    /// Returns the node to treat as the master, or null if there is none. If several nodes claim to be the master, the node with the most
+    /// replicas is chosen, because a restarted former master has none. Ties go to the preferred node.
     /// </summary>
     public static DataNodeReport? FindMaster(IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferred = null) => reports
         .Where(report => report.Role?.Role == NodeRole.Master)

@@ -10,10 +10,11 @@ internal sealed class SingleFlight<TKey>
     private readonly Lock _lock = new();
     private readonly Dictionary<(TKey, Type), Run> _runs = [];
 
-    /// <summary>
-    /// Runs the work or joins a run that is in progress, sharing its result or exception. The work is canceled once all its callers have
-    /// canceled.
-    /// </summary>
+    /// <summary>Runs the work, or shares a run with concurrent callers. The work is canceled once all its callers have canceled.</summary>
+    /// <remarks>
+    /// If a run is already in progress, the caller waits for it and then uses the next run. If that first run fails, its exception is
+    /// thrown.
+    /// </remarks>
     public async Task<T> RunAsync<T>(TKey key, Func<CancellationToken, Task<T>> work, CancellationToken token)
     {
         // A run already in progress may predate a removal that this caller has seen. Discard its result and use the next run.
