@@ -17,7 +17,9 @@ internal sealed class RuleParser(CommandTable? commands, bool grantsChannels)
     /// <summary>Gets a parser that accepts any command name. Use it for rules whose command names are validated elsewhere.</summary>
     public static RuleParser Lenient { get; } = new(commands: null, grantsChannels: false);
 
-    /// <summary>Creates a disabled user with no permissions.</summary>
+    /// <summary>
+    /// Creates a disabled user with no command or key permissions. Channel permissions depend on <c>acl-pubsub-default</c>.
+    /// </summary>
     public User Create(string name) => AclText.IsWord(name)
         ? new User(name, [_empty])
         : throw new RuleException(name.Length == 0 ? "Usernames can't be empty" : "Usernames can't contain spaces or null characters");

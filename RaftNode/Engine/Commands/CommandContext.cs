@@ -52,7 +52,9 @@ internal sealed class CommandContext(
     /// <summary>The current time, in Unix milliseconds.</summary>
     public long Now => State.Now;
 
-    /// <summary>The number of changes that the command has made. A command that makes no changes is not propagated.</summary>
+    /// <summary>
+    /// The number of changes that the command has made. A write command is propagated verbatim only if this number is greater than 0.
+    /// </summary>
     public long Changes { get; private set; }
 
     /// <summary>Propagates the command's changes to the AOF, replicas, or the Raft log.</summary>
@@ -67,10 +69,14 @@ internal sealed class CommandContext(
     /// <summary>Whether the command has replied with an error.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Whether the command is allowed to block the client. False inside a transaction.</summary>
+    /// <summary>
+    /// Whether the command is allowed to block the client. False in a transaction, in a script, in RAFT.ONCE, and during log replay.
+    /// </summary>
     public bool MayBlock { get; private set; }
 
-    /// <summary>Whether the command is running inside a transaction.</summary>
+    /// <summary>
+    /// Whether the command is running in a transaction or in another context that can't block, such as a script or log replay.
+    /// </summary>
     public bool IsInTransaction => !MayBlock;
 
     /// <summary>Whether the command was called from a script or function.</summary>
@@ -154,7 +160,7 @@ internal sealed class CommandContext(
     /// <summary>Sets whether the client's commands leave the LRU and LFU data of keys unchanged.</summary>
     public void SetNoTouch(bool isOn) => State.AccessTracker.IsPaused = Client.IsNoTouch = isOn;
 
-    /// <summary>Counts changes that aren't visible to clients. These changes don't wake blocked clients or invalidate a WATCH.</summary>
+    /// <summary>Adds to the change count without waking blocked clients, invalidating a WATCH, or raising a keyspace event.</summary>
     public void CountChanges(long changes) => Changes += changes;
 
     /// <summary>
@@ -232,9 +238,7 @@ internal sealed class CommandContext(
     /// <summary>Records a change to the function libraries by incrementing the change count.</summary>
     public void LibrariesChanged() => Changes++;
 
-    /// <summary>
-    /// Notifies watching and blocked clients that a key was added, without counting a change or raising a keyspace event.
-    /// </summary>
+    /// <summary>Signals a key as modified to watching and blocked clients, without counting a change or raising a keyspace event.</summary>
     public void SignalKeyReady(ReadOnlySpan<byte> key) => host.KeyChanged(Database, key, Client);
 
     /// <summary>Deletes the key if its collection has no elements left, because Redis doesn't store empty collections.</summary>

@@ -43,10 +43,14 @@ internal enum CommandFlags
     /// <summary>The command is not allowed inside a MULTI transaction.</summary>
     NoMulti = 1 << 12,
 
-    /// <summary>The command is allowed on a replica that has lost the connection to its master.</summary>
+    /// <summary>
+    /// The command is allowed on a replica whose master link is down, even if <c>replica-serve-stale-data</c> is disabled.
+    /// </summary>
     Stale = 1 << 15,
 
-    /// <summary>The command is rejected while a replica is loading a new dataset asynchronously.</summary>
+    /// <summary>
+    /// COMMAND reports the command as <c>no_async_loading</c>, as Redis does. This server doesn't otherwise use the flag.
+    /// </summary>
     NoAsyncLoading = 1 << 16,
 
     /// <summary>The command is allowed while the server is busy with a long-running script.</summary>
@@ -69,7 +73,8 @@ internal enum CommandFlags
     AnyUser = 1 << 25,
 
     /// <summary>
-    /// The command changes the leader of a Raft group. Any node accepts it, even while writes are paused. COMMAND doesn't report this flag.
+    /// The command starts or stops a Raft group's replication from a Redis master (REPLICAOF). Followers forward the command to the leader,
+    /// and CLIENT PAUSE WRITE doesn't delay it. COMMAND doesn't report this flag.
     /// </summary>
     ChangesRole = 1 << 26,
 

@@ -33,7 +33,8 @@ internal sealed class Effects
     public ActivityContext? Trace { get; set; }
 
     /// <summary>
-    /// Whether clients on other servers are waiting for these effects, for example subscribers waiting for a published message.
+    /// Whether the effects must be sent to all followers without delay, for example because subscribers are waiting for a published
+    /// message.
     /// </summary>
     public bool IsUrgent { get; set; }
 

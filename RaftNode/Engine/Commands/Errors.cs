@@ -3,7 +3,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Error replies shared by multiple commands. The text matches Redis exactly, because clients depend on it.</summary>
+/// <summary>
+/// Error replies shared by multiple commands. Errors that Redis also sends use the same text, because clients depend on it.
+/// </summary>
 internal static class Errors
 {
     /// <summary>The generic error prefix that most errors start with.</summary>

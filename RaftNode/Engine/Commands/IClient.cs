@@ -18,7 +18,7 @@ internal interface IClient
     bool IsNoTouch { get; set; }
 
     /// <summary>
-    /// Returns whether the client has permission to read any key. This is required for the BY and GET patterns of SORT, which read keys
+    /// Returns whether the client has permission to read all keys. This is required for the BY and GET patterns of SORT, which read keys
     /// that aren't named in the request.
     /// </summary>
     bool MayReadAllKeys(Command command, in RespRequest request);

@@ -4,7 +4,7 @@ namespace RaftNode.Commands;
 internal interface IGroupVersion
 {
     /// <summary>
-    /// Raises the group to the current protocol version if every node supports it. From then on, the group rejects older nodes.
+    /// Upgrades the Raft group to the current protocol version if every node supports it. After the upgrade, the group rejects older nodes.
     /// </summary>
     /// <returns>True if the running command may write the current version's commands to the log.</returns>
     bool TryRaise();

@@ -76,8 +76,8 @@ internal sealed class Propagation
     public void Replace() => _isVerbatim = false;
 
     /// <summary>
-    /// Starts a command to propagate instead of the current command. The caller must already have applied the change, and must write
-    /// <paramref name="count"/> arguments to the returned writer.
+    /// Starts a command to propagate instead of the current command. The caller must write <paramref name="count"/> arguments, including
+    /// the command name, to the returned writer.
     /// </summary>
     public EffectWriter Add(int count)
     {
@@ -94,7 +94,7 @@ internal sealed class Propagation
         return _writer;
     }
 
-    /// <summary>Marks the pending effects as urgent because clients on other servers are waiting for them.</summary>
+    /// <summary>Marks the pending effects as urgent, so that they are sent to all followers without delay.</summary>
     public void MarkUrgent() => _effects.IsUrgent = true;
 
     /// <summary>Propagates a request that publishes a pub/sub message.</summary>

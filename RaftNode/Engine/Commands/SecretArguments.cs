@@ -11,8 +11,8 @@ internal static class SecretArguments
     private const int InnerCommandIndex = 4;
 
     /// <summary>
-    /// Returns the indexes of the arguments to redact. For ACL rules, MIGRATE, and commands wrapped in RAFT.ONCE, the indexes are derived
-    /// from the request. For other commands, the indexes marked by the handler are returned.
+    /// Returns the indexes of the arguments to redact. For ACL SETUSER, ACL DRYRUN, MIGRATE, and a RAFT.ONCE whose wrapped command can
+    /// contain a password, the indexes are derived from the request. For other commands, the indexes marked by the handler are returned.
     /// </summary>
     /// <remarks>
     /// A handler can't mark secrets when it doesn't run, which happens if the request is forwarded, rejected, or deduplicated.

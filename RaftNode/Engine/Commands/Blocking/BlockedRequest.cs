@@ -13,9 +13,9 @@ namespace RaftNode.Commands.Blocking;
 internal sealed record BlockedRequest(Command Command, RespRequest Request, DataType Type, int FirstKey, int KeyCount, long Deadline)
 {
     /// <summary>
-    /// The consumer group for XREADGROUP, or null for other commands. A blocked consumer is unblocked with an error if its stream is
-    /// deleted.
+    /// The consumer group name for XREADGROUP, followed by the minimum idle time if CLAIM was specified. Null for other commands.
     /// </summary>
+    /// <remarks>A blocked consumer is unblocked with an error if its stream is deleted.</remarks>
     public string? ConsumerGroup { get; init; }
 
     /// <summary>Writes the reply when the timeout expires.</summary>

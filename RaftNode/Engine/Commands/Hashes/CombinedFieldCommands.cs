@@ -4,8 +4,8 @@ using RaftNode.Store.Values;
 namespace RaftNode.Commands.Hashes;
 
 /// <summary>
-/// HGETDEL, HGETEX and HSETEX, which read or write fields and delete them or change their expiration time in one step.
-/// https://redis.io/docs/latest/commands/hsetex/
+/// Implements HGETDEL, HGETEX, and HSETEX, which read or write hash fields and, in the same step, delete them or change their expiration
+/// time. See https://redis.io/docs/latest/commands/hsetex/
 /// </summary>
 internal static class CombinedFieldCommands
 {

@@ -65,7 +65,7 @@ internal readonly struct ScoredSource
         return place.IsFound;
     }
 
-    /// <summary>Visits the next batch of members. The callback must not rely on receiving their scores.</summary>
+    /// <summary>Invokes the callback for the next batch of members. Scores might not be passed to the callback.</summary>
     /// <returns>The cursor for the next call, or 0 if the scan is complete.</returns>
     public ulong Scan(ulong cursor, long count, ElementAction action) =>
         _zset?.Scan(cursor, count, action) ?? _set?.Scan(cursor, count, action) ?? 0;

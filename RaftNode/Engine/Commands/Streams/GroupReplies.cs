@@ -65,7 +65,7 @@ internal static class GroupReplies
         request.WriteStreamId(group.LastId);
         request.WriteBulkString("ENTRIESREAD"u8);
 
-        // Clamp the counter to -1. XGROUP SETID rejects lower values, and a node stops if it fails to apply a log entry.
+        // Clamp the counter to a minimum of -1. XGROUP SETID rejects lower values, and a node stops if it fails to apply a log entry.
         request.WriteBulkInteger(Math.Max(group.EntriesRead ?? StreamGroup.UnknownCount, StreamGroup.UnknownCount));
     }
 

@@ -8,8 +8,8 @@ namespace RaftNode.Commands.Streams;
 internal struct ReadOptions
 {
     /// <summary>
-    /// The default per-stream entry limit for a client that was blocked and didn't specify COUNT. The limit bounds the reply size, because
-    /// the client's IDs may be far behind by then.
+    /// The maximum number of entries per stream to return to an unblocked client that didn't specify COUNT. The limit bounds the reply size
+    /// if many entries were added while the client was blocked.
     /// </summary>
     private const int DefaultBlockedCount = 1000;
 

@@ -38,8 +38,8 @@ internal static class Trimming
     }
 
     /// <summary>
-    /// Propagates the trim as a plain XTRIM MAXLEN, which older Redis versions support. If the ACKED policy skipped an entry, the
-    /// propagated command includes ACKED instead.
+    /// Propagates the trim as a plain XTRIM MAXLEN, which older Redis versions support. If the ACKED policy kept an entry that is older
+    /// than a removed entry, the trim is propagated as an XTRIM with the ACKED option instead.
     /// </summary>
     private static void Propagate(CommandContext context, StreamValue stream, StreamId lastRemoved)
     {

@@ -5,7 +5,7 @@ using RaftNode.Store.Numbers;
 namespace RaftNode.Commands.Strings;
 
 /// <summary>
-/// Implements INCREX, which increments a counter with optional bounds and expiration, for example for rate limiting. See
+/// Implements INCREX, which increments a counter with optional bounds and expiration. A typical use is rate limiting. See
 /// https://redis.io/docs/latest/commands/increx/
 /// </summary>
 internal static class IncrexCommand

@@ -37,7 +37,7 @@ internal sealed record AofStatus
     /// <summary>Gets a value indicating whether the last AOF rewrite succeeded (<c>aof_last_bgrewrite_status</c>).</summary>
     public required bool IsLastRewriteOk { get; init; }
 
-    /// <summary>Gets the number of AOF rewrites since startup (<c>aof_rewrites</c>).</summary>
+    /// <summary>Gets the number of AOF rewrites that have been started (<c>aof_rewrites</c>).</summary>
     public required long Rewrites { get; init; }
 
     /// <summary>Gets the number of consecutive failed AOF rewrites (<c>aof_rewrites_consecutive_failures</c>).</summary>
@@ -49,7 +49,9 @@ internal sealed record AofStatus
     /// <summary>Gets the current size of the AOF, in bytes (<c>aof_current_size</c>).</summary>
     public required long CurrentBytes { get; init; }
 
-    /// <summary>Gets the size of the AOF after the last rewrite, in bytes (<c>aof_base_size</c>).</summary>
+    /// <summary>
+    /// Gets the size of the AOF after the last rewrite, or the size of its base file at startup, in bytes (<c>aof_base_size</c>).
+    /// </summary>
     public required long BaseBytes { get; init; }
 
     /// <summary>Gets the number of buffered bytes that haven't been written to the AOF yet (<c>aof_buffer_length</c>).</summary>

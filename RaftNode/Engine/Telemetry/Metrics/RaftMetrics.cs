@@ -57,6 +57,8 @@ internal sealed record RaftMetrics
 /// <param name="Id">The node ID.</param>
 /// <param name="IsConnected">Whether messages can be sent to the node.</param>
 /// <param name="Lag">The number of entries by which the node lags behind, or null if this node isn't the leader.</param>
-/// <param name="RoundTrip">The round-trip time of the last acknowledged heartbeat, or null if this node isn't the leader.</param>
+/// <param name="RoundTrip">
+/// The round-trip time of the last acknowledged heartbeat, or null if it is unknown. Only the leader measures it.
+/// </param>
 /// <param name="QueuedBytes">The number of bytes queued to be sent to the node.</param>
 internal sealed record PeerMetrics(ulong Id, bool IsConnected, long? Lag, TimeSpan? RoundTrip, long QueuedBytes);

@@ -3,7 +3,7 @@ namespace RaftNode.Telemetry.Metrics;
 /// <summary>An immutable snapshot of a server's metrics. It is created on the event loop and can be read from any thread.</summary>
 internal sealed record ServerMetrics
 {
-    /// <summary>Gets the reason why writes are being rejected, or null if writes are accepted.</summary>
+    /// <summary>Gets the persistence error that is causing writes to be rejected, or null if there is none.</summary>
     public required string? WriteError { get; init; }
 
     public required ClientMetrics Clients { get; init; }
@@ -37,7 +37,7 @@ internal sealed record ServerMetrics
 
 /// <summary>Holds the client connection and pub/sub metrics.</summary>
 /// <param name="Connected">The number of connected clients.</param>
-/// <param name="Blocked">The number of clients that are blocked on a key.</param>
+/// <param name="Blocked">The number of clients that are waiting in a blocking command, such as BLPOP or WAIT.</param>
 /// <param name="Max">The maximum number of clients.</param>
 /// <param name="Channels">The number of channels that have subscribers.</param>
 /// <param name="Patterns">The number of patterns that have subscribers.</param>
@@ -78,7 +78,7 @@ internal sealed record TrafficMetrics
 /// <param name="IsSaving">Whether a background save is in progress.</param>
 /// <param name="HasSucceeded">Whether the last save succeeded.</param>
 /// <param name="LastAt">The time of the last successful save, or of startup if there was none, in Unix seconds.</param>
-/// <param name="LastSeconds">The duration of the last save in seconds, or -1 if there was none.</param>
+/// <param name="LastSeconds">The duration of the last background save in seconds, or -1 if there was none.</param>
 /// <param name="Changes">The number of changes since the last save.</param>
 internal sealed record SaveMetrics(bool IsSaving, bool HasSucceeded, long LastAt, long LastSeconds, long Changes);
 
@@ -94,5 +94,5 @@ internal sealed record DatabaseMetrics(int Number, long Keys, long ExpiringKeys)
 /// <param name="Seconds">The total execution time of all calls, in seconds.</param>
 /// <param name="Rejected">The number of calls that were rejected before execution.</param>
 /// <param name="Failed">The number of calls that returned an error.</param>
-/// <param name="Durations">The latency histogram, or null if <c>latency-tracking</c> is disabled.</param>
+/// <param name="Durations">The latency histogram, or null if no latency has been recorded (see <c>latency-tracking</c>).</param>
 internal sealed record CommandMetrics(string Name, long Calls, double Seconds, long Rejected, long Failed, DurationMetrics? Durations);

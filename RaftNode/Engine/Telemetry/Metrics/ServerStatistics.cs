@@ -8,7 +8,7 @@ internal sealed class ServerStatistics
 {
     public long Connections { get; set; }
 
-    /// <summary>Gets or sets the number of connections rejected because of the <c>maxclients</c> limit.</summary>
+    /// <summary>Gets or sets the number of connections rejected because of the <c>maxclients</c> limit or protected mode.</summary>
     public long RejectedConnections { get; set; }
 
     public long Commands { get; set; }

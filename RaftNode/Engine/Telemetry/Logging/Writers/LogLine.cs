@@ -12,8 +12,8 @@ namespace RaftNode.Telemetry.Logging.Writers;
 internal static class LogLine
 {
     /// <summary>
-    /// The maximum length of a string in a log entry. Longer strings are truncated, because a value such as a client name can be as long as
-    /// a request.
+    /// The maximum length of a log message or of one of its values, in characters. Longer strings are truncated, because a value such as a
+    /// client name can be as long as a request.
     /// </summary>
     private const int MaxTextCharacters = 1024;
 
