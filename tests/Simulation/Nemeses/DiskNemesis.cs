@@ -34,7 +34,7 @@ internal sealed class DiskNemesis(Simulator simulator)
     /// <remarks>
     /// Only one disk is corrupted at a time, because corrupting a second could destroy every copy of an entry. Power isn't cut at the same
     /// time either. That could erase the evidence that the last write completed, making the corruption look like a torn write (see
-    /// ARCHITECTURE.md).
+    /// docs/design/raft.md).
     /// </remarks>
     public void Corrupt()
     {
