@@ -105,7 +105,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         }
     }
 
-    /// <summary>Implements CONFIG SET. The command is atomic: either all settings are changed or none are.</summary>
+    /// <summary>Implements CONFIG SET. If one of the settings can't be changed, the others are rolled back.</summary>
     private void Set(CommandContext context)
     {
         if (context.Count % 2 != 0)

@@ -1,8 +1,8 @@
 namespace RaftNode.Server.Features.Info;
 
 /// <summary>
-/// Provides the INFO fields for Redis features that this server doesn't implement. Monitoring tools expect these fields, so they are
-/// reported as 0.
+/// Provides the Redis INFO fields that this server doesn't track, mostly because it lacks the feature. Monitoring tools expect these
+/// fields, so they are reported as 0.
 /// </summary>
 internal static class PlaceholderFields
 {

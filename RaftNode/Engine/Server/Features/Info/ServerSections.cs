@@ -141,7 +141,8 @@ internal sealed class ServerSections(ServerContext server)
     private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("F6", CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// Returns whether a client is blocked on a key, is paused, or is waiting for a blocking command that was forwarded to the Raft leader.
+    /// Returns whether a client is blocked in a command, is paused, or is waiting for a forwarded request that may take a long time on the
+    /// Raft leader.
     /// </summary>
     private bool IsBlocked(Session session) =>
         session.Blocked is not null || session.Holds.HasFlag(Hold.Paused) || server.Services.Raft.Gate?.MayBlock(session) == true;

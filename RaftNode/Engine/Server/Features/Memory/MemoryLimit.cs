@@ -84,8 +84,8 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
     }
 
     /// <summary>
-    /// Returns whether a command may allocate memory. Queuing a command in a transaction also allocates, so only commands that end the
-    /// transaction are allowed when the server is out of memory.
+    /// Returns whether a command may allocate memory. Inside a transaction, this includes every command that doesn't end the transaction,
+    /// because queuing a command also allocates.
     /// </summary>
     private static bool NeedsMemory(Session session, Command command) =>
         Transaction.GetFlags(session, command).Has(CommandFlags.DenyOutOfMemory)

@@ -10,7 +10,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Monitor;
 
-/// <summary>Sends every executed command to the clients in MONITOR mode, and prevents those clients from reading or writing keys.</summary>
+/// <summary>Sends executed commands to the clients in MONITOR mode, and prevents those clients from reading or writing keys.</summary>
 internal sealed class Monitors(ServerCore server) : Guard
 {
     private readonly List<Session> _sessions = [];

@@ -4,10 +4,10 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Raft;
 
-/// <summary>Transfers leadership without failing any client request.</summary>
+/// <summary>Transfers leadership after completing the requests that are in progress.</summary>
 /// <remarks>
 /// The leader stops serving data commands, replies to all pending batches, and only then asks the target to start an election. Requests
-/// that arrive in the meantime wait and are redirected afterward.
+/// that arrive in the meantime wait and are redirected or forwarded afterward.
 /// </remarks>
 internal sealed class GracefulTransfer(RaftView group, RaftHostSettings settings, StoreState state)
 {

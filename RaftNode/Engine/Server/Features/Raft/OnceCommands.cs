@@ -117,7 +117,9 @@ internal sealed class OnceCommands(RetryTable retries, RaftVersion version, Serv
         }
     }
 
-    /// <summary>Returns the reply to cache for retries. A reply that is too large for a snapshot field is replaced with an error.</summary>
+    /// <summary>
+    /// Returns the reply to cache for retries. A reply that exceeds the size limit for cached replies is replaced with an error.
+    /// </summary>
     private static byte[] GetReplyToCache(ReadOnlySpan<byte> reply) =>
         reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : ReplyTooLargeError.ToArray();
 

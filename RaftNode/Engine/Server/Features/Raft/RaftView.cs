@@ -15,7 +15,7 @@ internal sealed class RaftView(RaftLifecycle lifecycle, RaftHostSettings setting
 
     private const string RemovedMessage = "This server was removed from its Raft Cluster: restart it before joining a Raft group again";
 
-    // Clients recognize these errors by the text before the colon.
+    // Clients recognize these errors by their initial text, so any details are appended after a colon.
     private const string NoGroup = "NOCLUSTER No Raft Cluster";
     private const string NoLeader = "CLUSTERDOWN No raft leader";
 
@@ -103,7 +103,10 @@ internal sealed class RaftView(RaftLifecycle lifecycle, RaftHostSettings setting
     public string? PermanentError =>
         Phase == RaftPhase.Removed ? RemovedMessage : DiskError ?? (Leader is null ? Node?.Peers.PermanentError : null);
 
-    /// <summary>The disk error that prevents this node from participating in the group, or null.</summary>
+    /// <summary>
+    /// Gets the error that prevents this node from participating in the group because its disk is full or its log has diverged, or null if
+    /// there is none.
+    /// </summary>
     public string? DiskError => Node is { Core.HasDiverged: true } ? RaftHost.DivergedMessage
         : lifecycle.IsDiskFull ? "this node's disk is full. It rejoins the group once there is free space in its data directory"
         : null;

@@ -6,8 +6,8 @@ namespace RaftNode.Server.Features.Scripts;
 internal static class ByteOrderMark
 {
     /// <summary>
-    /// Throws if Lua source code starts with a byte order mark. Redis also rejects such code and couldn't load an RDB file that contains it
-    /// as a library.
+    /// Throws if Lua source code starts with a byte order mark. Redis also rejects such code, so it would fail to load an RDB file that
+    /// contained such a library.
     /// </summary>
     /// <exception cref="ScriptException">The code starts with a UTF-8 or UTF-16 byte order mark.</exception>
     public static void ThrowIfPresent(ReadOnlySpan<byte> text)

@@ -37,6 +37,6 @@ internal sealed class RewriteBackoff(TimeProvider time)
         _failedAt = time.GetTimestamp();
     }
 
-    /// <summary>Resets the failure count after a successful rewrite or when a rewrite is explicitly requested.</summary>
+    /// <summary>Resets the failure count after a successful rewrite or when a rewrite is scheduled.</summary>
     public void Reset() => Failures = 0;
 }

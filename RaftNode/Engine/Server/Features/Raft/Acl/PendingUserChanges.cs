@@ -28,8 +28,8 @@ internal sealed class PendingUserChanges
     public long Settled => Last - _changes.Count;
 
     /// <summary>
-    /// Gets whether any pending change comes from an earlier term. The previous leader may already have committed and acknowledged such a
-    /// change.
+    /// Gets whether any pending change was replayed from the log rather than proposed by this node. A previous leader may already have
+    /// committed and acknowledged such a change.
     /// </summary>
     public bool HasInherited => _lastInherited > Settled;
 

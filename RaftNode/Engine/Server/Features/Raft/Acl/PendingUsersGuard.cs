@@ -24,7 +24,7 @@ internal sealed class PendingUsersGuard(PendingUserChanges pending, ClientHolds 
         author.GetState<LatestChange>().Number = pending.Last;
 
         // Permissions are checked before guards run, so suspend a client that changed its own user before it starts its next request.
-        // Suspending it here would carry a trace span or CLIENT REPLY SKIP over to that request, so Delays handles those two cases instead.
+        // A trace span or CLIENT REPLY SKIP would then carry over to that request, so ShouldDelay handles those two cases instead.
         if (pending.Affects(author.User.Name) && author is { Span: null, Replies: not ReplyMode.Skip })
         {
             HoldClient(author);

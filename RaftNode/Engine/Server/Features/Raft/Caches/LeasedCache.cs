@@ -7,8 +7,8 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft.Caches;
 
 /// <summary>
-/// Represents a client's near cache whose acknowledgments writes must wait for. Invalidations are sent immediately, in parallel with log
-/// replication.
+/// Represents a client's near cache that holds a lease. Writes wait until the cache acknowledges their invalidations, which are sent in
+/// parallel with log replication.
 /// </summary>
 internal sealed class LeasedCache(Session owner, RaftHost node, OutputBuffers outputs, LeasePenalty penalty) : IKeyCache
 {

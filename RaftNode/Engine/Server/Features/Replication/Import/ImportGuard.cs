@@ -10,7 +10,7 @@ namespace RaftNode.Server.Features.Replication.Import;
 /// </summary>
 internal sealed class ImportGuard(ServerContext server, ImportRecord record, Func<bool> isStreaming) : Guard
 {
-    // Clients recognize these errors by the standard Redis text before the colon.
+    // Clients recognize these errors by the standard Redis text at the start, so any details must come after it.
     private const string ReadOnly = "READONLY You can't write against a read only replica.";
     private const string Loading = "LOADING Redis is loading the dataset in memory: the master's snapshot is only partially loaded";
     private const string NoLink = "NOMASTERLINK Can't SYNC while not connected with my master";

@@ -24,7 +24,7 @@ internal static class CommandVersions
             'b' when Is(name, "BITOP"u8) && !IsOldBitOperation(Argument(GetFullRequest(effects, index), 1)) =>
                 RdbFormat.VersionWithProducers,
 
-            // A payload that was replicated in chunks wasn't converted, so it doesn't have a newer version.
+            // RESTORE re-creates any payload that needs a newer version, so a payload that still refers to chunks uses the base version.
             'r' when Is(name, "RESTORE"u8) => Math.Clamp(
                 DumpPayload.GetVersion(effects.GetReference(index).Part.Length > 0 ? default : Argument(effects[index], PayloadIndex)),
                 RdbFormat.Version, RdbFormat.LatestRedisVersion),

@@ -12,9 +12,8 @@ namespace RaftNode.Server.Features.Replication.Replica;
 /// </summary>
 internal sealed class LocalExpiry(StoreState state, IReadOnlyList<Keyspace> databases, KeyspaceEvents events) : IKeyObserver
 {
-    /// <summary>
-    /// The number of keys checked per tick, in addition to one for each newly tracked key. This takes about a millisecond.
-    /// </summary>
+    /// <summary>The base number of keys to check for expiration per tick. Checking this many keys takes about a millisecond.</summary>
+    /// <remarks>The number of keys added since the last tick is checked on top of this, so that expiration keeps up with writes.</remarks>
     private const int KeysPerTick = 2000;
 
     /// <summary>Maps each queued key to whether it was last modified by a local client rather than by the master.</summary>

@@ -68,8 +68,8 @@ internal sealed class FunctionLibraries
     }
 
     /// <summary>
-    /// Stores a library that is replayed from a log, replacing any library with the same name. The library was validated when it was first
-    /// loaded, so its code doesn't run here until the libraries are next accessed.
+    /// Stores a library that is replayed from a log, replacing any library with the same name. The library has already been validated, so
+    /// running its code is deferred until the libraries are next accessed.
     /// </summary>
     public void AddReplayed(byte[] text)
     {
