@@ -1,5 +1,7 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using RaftNode.Network.Tls;
 using RaftNode.Raft.Core.Membership;
 using RedisLib.Resp;
@@ -11,21 +13,30 @@ internal sealed class PeerClient : IDisposable
 {
     private const int ReceiveBufferBytes = 4096;
 
-    private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly RespReader _reader = new();
     private readonly byte[] _buffer = new byte[ReceiveBufferBytes];
     private Stream _stream = Stream.Null;
 
     /// <summary>Connects to a node, and performs the TLS handshake unless <paramref name="tls"/> is null.</summary>
-    public async Task ConnectAsync(HostAndPort address, TlsContext? tls, CancellationToken cancellation)
+    /// <exception cref="AuthenticationException">The TLS handshake failed or didn't complete.</exception>
+    public async Task ConnectAsync(HostAndPort address, TlsContext? tls, TimeSpan timeout, CancellationToken cancellation)
     {
-        await _socket.ConnectAsync(address.Host, address.Port, cancellation);
-        _stream = new NetworkStream(_socket);
-        if (tls is not null)
+        _stream = new NetworkStream(await OpenSocketAsync(address, timeout, cancellation), ownsSocket: true);
+        if (tls is null)
         {
-            var encrypted = new SslStream(_stream);
-            _stream = encrypted;
+            return;
+        }
+
+        var encrypted = new SslStream(_stream);
+        _stream = encrypted;
+        try
+        {
             await encrypted.AuthenticateAsClientAsync(tls.GetClientOptions(address.Host), cancellation);
+        }
+        catch (OperationCanceledException)
+        {
+            // A non-TLS port waits for the rest of what it takes to be an inline command.
+            throw new AuthenticationException("the server didn't complete the handshake");
         }
     }
 
@@ -49,9 +60,32 @@ internal sealed class PeerClient : IDisposable
         }
     }
 
-    public void Dispose()
+    public void Dispose() => _stream.Dispose();
+
+    /// <summary>Tries each IP address of a host. Each gets a share of the timeout, so an unreachable one can't use it all.</summary>
+    private static async Task<Socket> OpenSocketAsync(HostAndPort address, TimeSpan timeout, CancellationToken cancellation)
     {
-        _stream.Dispose();
-        _socket.Dispose();
+        var candidates = await Dns.GetHostAddressesAsync(address.Host, cancellation);
+        foreach (var (index, candidate) in candidates.Index())
+        {
+            using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            attempt.CancelAfter(timeout / candidates.Length);
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            try
+            {
+                await socket.ConnectAsync(candidate, address.Port, attempt.Token);
+                return socket;
+            }
+            catch (Exception)
+            {
+                socket.Dispose();
+                if (index == candidates.Length - 1)
+                {
+                    throw;
+                }
+            }
+        }
+
+        throw new SocketException((int)SocketError.HostNotFound);
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using RaftNode.Network.Tls;
 using RaftNode.Raft.Core.Membership;
@@ -110,14 +109,11 @@ internal sealed class PeerRequest<T>(Credentials credentials, string[] command, 
         {
             using var client = new PeerClient();
             deadline.CancelAfter(stepTimeout);
-            await client.ConnectAsync(address, Tls, deadline.Token).ConfigureAwait(false);
-            foreach (var step in GetHandshake())
+            await client.ConnectAsync(address, Tls, stepTimeout, deadline.Token).ConfigureAwait(false);
+            if (await AuthenticateAsync(client, deadline.Token).ConfigureAwait(false) is { IsError: true } error)
             {
-                if (await client.SendAsync(step, deadline.Token).ConfigureAwait(false) is { IsError: true } error)
-                {
-                    var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the ACL user set by raft.user";
-                    return (null, null, $"{error.AsString()} ({setting} must be the same on all nodes)");
-                }
+                var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the ACL user set by raft.user";
+                return (null, null, $"{error.AsString()} ({setting} must be the same on all nodes)");
             }
 
             deadline.CancelAfter(stepTimeout = timeout);
@@ -126,36 +122,43 @@ internal sealed class PeerRequest<T>(Credentials credentials, string[] command, 
                 ? (null, ParseRedirect(reply.AsString()), reply.AsString())
                 : (read(reply), null, "the server sent an unexpected reply and may not be a Raft node");
         }
-        catch (Exception problem) when (problem is EndOfStreamException or RespProtocolException)
+        catch (Exception exception) when (exception is EndOfStreamException or RespProtocolException)
         {
             return (null, null, "the address did not respond like a Redis server. Specify the node's client port, not raft.port. "
                 + "To connect to a tls-port, set tls-cluster yes on this server and use a certificate that the node trusts");
         }
-        catch (AuthenticationException failure)
+        catch (AuthenticationException failure) when (!cancellation.IsCancellationRequested)
         {
             ConnectTimeout = timeout;
             return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a node's tls-port)");
         }
-        catch (Exception problem) when (problem is SocketException or IOException or OperationCanceledException or ArgumentException
-            or FormatException or InvalidCastException or OverflowException)
+        catch (Exception exception)
         {
+            // Report every failure as a result. An exception would leave the caller waiting, because nothing observes this task.
             cancellation.ThrowIfCancellationRequested();
             ConnectTimeout = ConnectTimeout < timeout ? 2 * ConnectTimeout : timeout;
-            var reason = problem is OperationCanceledException ? $"no reply within {stepTimeout.TotalMilliseconds:F0} ms" : problem.Message;
+            var reason = exception is OperationCanceledException
+                ? $"no reply within {stepTimeout.TotalMilliseconds:F0} ms"
+                : exception.Message;
             return (null, null, reason);
         }
     }
 
-    /// <summary>Returns the commands that authenticate a new connection.</summary>
-    private IEnumerable<string[]> GetHandshake()
+    /// <summary>Authenticates a new connection and returns the last reply. Falls back to <c>AUTH</c> if <c>HELLO</c> is disabled.</summary>
+    private async Task<RespValue> AuthenticateAsync(PeerClient client, CancellationToken cancellation)
     {
         var (user, password) = credentials;
         var isDefault = user == Credentials.DefaultUser;
-        yield return password.Length > 0 || !isDefault ? ["HELLO", "3", "AUTH", user, password] : ["HELLO", "3"];
-        if (RequiresSamePassword && isDefault && password.Length > 0)
+        string[] auth = password.Length > 0 || !isDefault ? ["AUTH", user, password] : [];
+        var reply = await client.SendAsync(["HELLO", "3", .. auth], cancellation).ConfigureAwait(false);
+        if (reply.IsError && reply.AsString().StartsWith("ERR unknown command", StringComparison.Ordinal))
         {
-            yield return ["AUTH", password];
+            reply = auth.Length == 0 ? RespValue.Null : await client.SendAsync(auth, cancellation).ConfigureAwait(false);
         }
+
+        return !reply.IsError && RequiresSamePassword && isDefault && password.Length > 0
+            ? await client.SendAsync(["AUTH", password], cancellation).ConfigureAwait(false)
+            : reply;
     }
 
     /// <summary>Parses the target address from a <c>MOVED slot host:port</c> error. Returns null for any other error.</summary>

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using TestServers;
 using static TestServers.RaftGroupServers;
 
@@ -73,9 +75,9 @@ public sealed class JoinTests
         var reply = await SendForTextAsync(newNode, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}");
 
         Assert.StartsWith(
-            "ERR joined the group as node 2, but cannot communicate with any other node: member ", reply, StringComparison.Ordinal);
-        Assert.Contains("(raft.secret)", reply, StringComparison.Ordinal);
-        Assert.Matches(@"^CLUSTERDOWN No raft leader: .*\(raft\.secret\)$", await SendForTextAsync(newNode, "SET", "a", "1"));
+            "ERR joined the group as node 2, but cannot communicate with any other node: node ", reply, StringComparison.Ordinal);
+        Assert.Contains("different values for raft.secret", reply, StringComparison.Ordinal);
+        Assert.Matches(@"^CLUSTERDOWN No raft leader: .*raft\.secret$", await SendForTextAsync(newNode, "SET", "a", "1"));
         await newNode.RestartAsync([.. arguments, RaftGroupServers.Secret]);
         await Eventually.Is(async () => await RaftGroupServers.InfoAsync(newNode, "raft_is_voting") == "yes");
     }
@@ -130,6 +132,39 @@ public sealed class JoinTests
         Assert.Matches(
             $"^ERR failed to connect to cluster for join: {address}: .*refused",
             await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "JOIN", address));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("secret")]
+    public async Task JOIN_works_when_HELLO_is_disabled(string password)
+    {
+        await using var group = await InProcess.StartNodesAsync(2, "--rename-command", "HELLO", "", "--requirepass", password);
+        var (first, newNode) = (group.Servers[0], group.Servers[1]);
+        using var toFirst = new TestConnection(first.Endpoint.Port);
+        using var toNewNode = new TestConnection(newNode.Endpoint.Port);
+        toFirst.Execute($"AUTH {password}");
+        toNewNode.Execute($"AUTH {password}");
+        toFirst.Execute("RAFT.CLUSTER INIT");
+
+        Assert.Equal("OK", toNewNode.Execute($"RAFT.CLUSTER JOIN {first.Endpoint}").AsString());
+    }
+
+    [Fact]
+    public async Task Joining_a_non_TLS_port_with_TLS_fails_with_a_hint()
+    {
+        using var certificates = new Certificates();
+        var (file, key) = certificates.SelfSigned("node");
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        await using var group = await InProcess.StartNodesAsync(
+            1, "--raft.join-timeout", "2000", "--tls-port", $"{FreePorts.Next()}", "--tls-cluster", "yes",
+            "--tls-cert-file", file, "--tls-key-file", key, "--tls-ca-cert-file", file);
+
+        Assert.EndsWith(
+            "(the address must be a node's tls-port)",
+            await SendForTextAsync(group.Servers[0], "RAFT.CLUSTER", "JOIN", $"{silent.LocalEndpoint}"),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -223,8 +258,8 @@ public sealed class JoinTests
         await group.RestartAsync(offline);
 
         await Eventually.Is(async () => (await SendForTextAsync(offline, "GET", "a")).StartsWith(
-            $"CLUSTERDOWN No raft leader: member {id} was removed", StringComparison.Ordinal));
-        Assert.StartsWith($"member {id} was removed", await RaftGroupServers.InfoAsync(offline, "raft_problem"), StringComparison.Ordinal);
+            $"CLUSTERDOWN No raft leader: node {id} was removed", StringComparison.Ordinal));
+        Assert.StartsWith($"node {id} was removed", await RaftGroupServers.InfoAsync(offline, "raft_problem"), StringComparison.Ordinal);
         Assert.Contains(
             "removed from this cluster",
             await SendForTextAsync(offline, "RAFT.CLUSTER", "JOIN", $"{leader.Endpoint}"),
