@@ -250,7 +250,7 @@ public sealed class TestApplication : IAsyncDisposable
         }
         catch (OperationCanceledException exception) when (timeout.IsCancellationRequested)
         {
-            throw new TimeoutException($"The application did not stop within {StopTimeout.TotalMinutes} minutes.\n{Report}", exception);
+            throw new TimeoutException($"The application did not stop within {StopTimeout.TotalSeconds} s.\n{Report}", exception);
         }
         finally
         {

@@ -9,6 +9,9 @@ namespace ApiService.Clients;
 /// <summary>Executes commands through StackExchange.Redis and reports which node served each one.</summary>
 internal sealed class StackExchangeExecutor : IAsyncDisposable
 {
+    /// <summary>The log category. Logging filters in users' settings refer to this name.</summary>
+    public const string LogCategory = "ApiService.Clients.StackExchangeCalls";
+
     /// <summary>
     /// The delay between attempts to create the multiplexer. Each failed attempt leaks Sentinel connections until they are garbage
     /// collected.
@@ -38,7 +41,7 @@ internal sealed class StackExchangeExecutor : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Task<IConnectionMultiplexer> _client;
 
-    public StackExchangeExecutor(RedisOptions options, Func<IConnectionMultiplexer> connect, ILogger<StackExchangeExecutor> logger)
+    public StackExchangeExecutor(RedisOptions options, Func<IConnectionMultiplexer> connect, ILogger logger)
     {
         _options = options;
         _logger = logger;

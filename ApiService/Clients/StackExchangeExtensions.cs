@@ -76,7 +76,7 @@ internal static class StackExchangeExtensions
         var calls = new StackExchangeExecutor(
             options,
             () => services.GetRequiredKeyedService<IConnectionMultiplexer>(options.Name),
-            services.GetRequiredService<ILogger<StackExchangeExecutor>>());
+            services.GetRequiredService<ILoggerFactory>().CreateLogger(StackExchangeExecutor.LogCategory));
         var observer = RedisConnection.Create(options, services.GetService<ILoggerFactory>());
         return observer is IRedisClusterConnection
             ? new StackExchangeClusterConnection(options, calls, observer)

@@ -120,8 +120,16 @@ internal sealed class RedisHandle : IResourceAnnotation
         }
 
         _isApplying = true;
-        current.ApplyTo(_topology, _applied);
-        (_applied, _isApplying) = (current, false);
+        try
+        {
+            current.ApplyTo(_topology, _applied);
+        }
+        finally
+        {
+            _isApplying = false;
+        }
+
+        _applied = current;
         SharePassword();
     }
 

@@ -187,7 +187,7 @@ internal sealed class TopologyPlan
                     .ToDictionary(node => node.Item, node => topology.Shape.FixedPortsAt(first, node.Index), StringComparer.Ordinal)
                 : throw new DistributedApplicationException(
                     $"{string.Join(" and ", lost.Keys)} in the {ModeNames.Of(topology.Mode)} {topology.Name} lost its files "
-                    + $"({lost.Values.First()}). If it restarted empty on its fixed port, its replicas would lose their data too. "
+                    + $"({lost.Values.First()}). Starting it empty on the same fixed port would erase the data on its replicas. "
                     + "Restore the files, or remove FirstPort so that only this node gets a new port and a replica replaces it. "
                     + $"If you no longer need the data, delete {directory.Path}.");
         }

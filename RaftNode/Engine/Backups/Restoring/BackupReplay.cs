@@ -33,7 +33,7 @@ internal sealed class BackupReplay(BackupArchive archive, string group, BackupCa
             catch (BackupException error) when (error.IsCorruption)
             {
                 catalog.MarkDamaged(catalog.Objects.OfType<BackupChunk>().Where(chunk => snapshots.Contains(chunk.Snapshot)).ToList());
-                throw new BackupException($"{error.Message}. Status of the remaining backup: {catalog}");
+                throw new BackupException($"{error.Message}. Backup status: {catalog}");
             }
         }
     }
@@ -77,7 +77,7 @@ internal sealed class BackupReplay(BackupArchive archive, string group, BackupCa
         if (damaged.Find(one => one.Range.Last > index).Problem is { } error)
         {
             catalog.MarkDamaged(damaged.Select(one => one.Range));
-            throw new BackupException($"{error}. Status of the remaining backup: {catalog}");
+            throw new BackupException($"{error}. Backup status: {catalog}");
         }
     }
 

@@ -12,7 +12,7 @@ internal static class MetricTable
     public static IReadOnlyList<Metric> All { get; } =
     [
         Gauge("clients.connected", ClientUnit, "Number of connected clients.", metrics => metrics.Clients.Connected),
-        Gauge("clients.blocked", ClientUnit, "Number of clients blocked on a key.", metrics => metrics.Clients.Blocked),
+        Gauge("clients.blocked", ClientUnit, "Number of clients waiting in a blocking command.", metrics => metrics.Clients.Blocked),
         Gauge("clients.max", ClientUnit, "Maximum number of clients.", metrics => metrics.Clients.Max),
         Gauge(
             "pubsub.channels", MetricUnit.Count("channel"), "Number of channels with subscribers.", metrics => metrics.Clients.Channels),
@@ -61,7 +61,7 @@ internal static class MetricTable
             "rdb.last_save.timestamp", MetricUnit.Seconds, "Unix time of the last successful RDB save.",
             metrics => metrics.Saves.LastAt),
         Gauge(
-            "rdb.last_save.duration", MetricUnit.Seconds, "Duration of the last RDB save, or -1 if there was none.",
+            "rdb.last_save.duration", MetricUnit.Seconds, "Duration of the last background save, or -1 if there was none.",
             metrics => metrics.Saves.LastSeconds),
         Gauge("rdb.changes", MetricUnit.Count("change"), "Changes since the last RDB save.", metrics => metrics.Saves.Changes),
         Flag("aof.enabled", "Whether the AOF is enabled.", metrics => metrics.Aof.IsEnabled),

@@ -35,7 +35,7 @@ internal sealed class SessionCommands(RaftView group)
         var milliseconds = 0L;
         if (mode is not { } chosen || context.Count != (chosen == ReadMode.Stale ? 3 : 2))
         {
-            context.Fail("ERR RAFT.READS supports LINEARIZABLE / LEASE / FOLLOWER / STALE milliseconds only"u8);
+            context.Fail("ERR usage: RAFT.READS LINEARIZABLE | LEASE | FOLLOWER | STALE milliseconds"u8);
         }
         else if (chosen != ReadMode.Stale || context.TryReadAtLeast(2, 1, "ERR invalid milliseconds"u8, out milliseconds))
         {
@@ -54,7 +54,7 @@ internal sealed class SessionCommands(RaftView group)
             : null;
         if (forwarding is not { } chosen)
         {
-            context.Fail("ERR RAFT.PROXY supports YES / ONCE / NO only"u8);
+            context.Fail("ERR usage: RAFT.PROXY YES | ONCE | NO"u8);
             return;
         }
 

@@ -81,7 +81,7 @@ public sealed class CacheLeaseTests
         (TextClient Client, string Request, string Reply)[] steps =
         [
             (plain, "RAFT.CACHE LEASE 0", "send RAFT.CACHE OPEN first"),
-            (cache, "RAFT.CACHE LEASE", "supports OPEN"),
+            (cache, "RAFT.CACHE LEASE", "usage: RAFT.CACHE OPEN"),
             (cache, "RAFT.CACHE ACK 1", "number of invalidations"),
             (cache, "RAFT.CACHE ACK -1", "number of invalidations"),
             (cache, "RAFT.CACHE OPEN", "reconnect first"),

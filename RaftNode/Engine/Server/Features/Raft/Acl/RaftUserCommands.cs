@@ -94,7 +94,7 @@ internal sealed class RaftUserCommands(ServerCore server, RaftView group, RaftUs
         }
         else if (!forgets)
         {
-            context.Fail("ERR RAFT.USER supports FORGET username only"u8);
+            context.Fail("ERR usage: RAFT.USER FORGET username"u8);
         }
         else if (RequireAllPermissions(context))
         {

@@ -34,7 +34,7 @@ internal sealed class MembershipCommand(RaftView group)
         else
         {
             context.Fail(
-                "ERR RAFT.NODE supports ADD id address [client-address] / REMOVE id / MOVE id address client-address cluster-id only"u8);
+                "ERR usage: RAFT.NODE ADD id address [client-address] | REMOVE id | MOVE id address client-address cluster-id"u8);
         }
     }
 

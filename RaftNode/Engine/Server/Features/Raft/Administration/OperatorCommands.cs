@@ -75,7 +75,7 @@ internal sealed class OperatorCommands(
     {
         if (!context.Is(1, "CUTOFF"u8))
         {
-            context.Fail("ERR RAFT.DEBUG supports CUTOFF [id...] only"u8);
+            context.Fail("ERR usage: RAFT.DEBUG CUTOFF [id...]"u8);
             return;
         }
 

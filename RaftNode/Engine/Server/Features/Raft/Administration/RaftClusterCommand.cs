@@ -43,7 +43,7 @@ internal sealed class RaftClusterCommand(
         }
         else
         {
-            context.Fail("ERR RAFT.CLUSTER supports INIT [id] / CREATE id own-id (id address client-address)... / JOIN address... only"u8);
+            context.Fail("ERR usage: RAFT.CLUSTER INIT [id] | CREATE id own-id (id address client-address)... | JOIN address..."u8);
         }
     }
 

@@ -94,7 +94,7 @@ internal sealed class CacheCommand(LeasedCaches caches, RaftView group, RaftHost
                 Close(context);
                 break;
             default:
-                context.Fail("ERR RAFT.CACHE supports OPEN / LEASE invalidations / ACK invalidations / CLOSE only"u8);
+                context.Fail("ERR usage: RAFT.CACHE OPEN | LEASE invalidations | ACK invalidations | CLOSE"u8);
                 break;
         }
     }

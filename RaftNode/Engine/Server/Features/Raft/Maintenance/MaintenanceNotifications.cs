@@ -105,7 +105,7 @@ internal sealed class MaintenanceNotifications(OutputBuffers outputs, StoreState
             : null;
         if (!(context.Is(2, "ON"u8) || context.Is(2, "OFF"u8)) || (context.Count > 3 && type is null))
         {
-            context.Fail($"ERR CLIENT MAINT_NOTIFICATIONS supports ON / OFF [moving-endpoint-type {string.Join('|', EndpointTypes)}] only");
+            context.Fail($"ERR usage: CLIENT MAINT_NOTIFICATIONS ON | OFF [moving-endpoint-type {string.Join('|', EndpointTypes)}]");
         }
         else if (context.Is(2, "OFF"u8))
         {
