@@ -29,7 +29,7 @@ internal sealed class TelemetryExport : IDisposable
     private const string DefaultServiceName = "raftnode";
 
     /// <summary>
-    /// The maximum time to wait for pending telemetry to be exported on shutdown, in milliseconds, in case the collector is unavailable.
+    /// The maximum time to wait on shutdown for pending traces, and then for pending metrics, to be exported, in milliseconds.
     /// </summary>
     private const int ShutdownTimeoutMilliseconds = 1000;
 

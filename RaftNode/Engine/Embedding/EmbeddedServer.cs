@@ -10,8 +10,12 @@ using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Embedding;
 
-/// <summary>Runs a server once on a dedicated thread inside a host process. This class is thread-safe.</summary>
-/// <remarks>This class replaces Program.cs. Signal handling, console output and telemetry export are left to the host process.</remarks>
+/// <summary>
+/// Runs a server on a dedicated thread inside a host process. This class is thread-safe, and an instance can't be restarted.
+/// </summary>
+/// <remarks>
+/// This class is the embedded counterpart of Program.cs. Signal handling, console output and telemetry export are left to the host process.
+/// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer and can be used after the server stops.")]
 internal sealed class EmbeddedServer
 {

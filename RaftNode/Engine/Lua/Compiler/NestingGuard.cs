@@ -11,7 +11,7 @@ namespace RaftNode.Lua.Compiler;
 /// </remarks>
 internal sealed class NestingGuard
 {
-    /// <summary>The maximum nesting depth. This allows a sum of about 1,500 terms and uses only a fraction of a thread's stack.</summary>
+    /// <summary>The maximum nesting depth. Compiling at this depth uses only a fraction of a thread's stack.</summary>
     private const int MaxDepth = 3000;
 
     private int _depth;

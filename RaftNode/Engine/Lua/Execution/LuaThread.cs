@@ -16,7 +16,7 @@ internal sealed partial class LuaThread(LuaState state)
     /// <summary>The maximum depth of nested calls from built-in functions and metamethods, which consume native stack space.</summary>
     private const int MaxNativeCalls = 200;
 
-    /// <summary>The maximum number of values that a built-in function can return.</summary>
+    /// <summary>The limit on the number of values that the unpack functions and <c>string.byte</c> can return.</summary>
     public const int MaxResults = 8_000;
 
     /// <summary>The number of stack slots that a built-in function can fill with results without growing the stack.</summary>

@@ -38,7 +38,8 @@ internal sealed class LuaTable
     public bool IsReadOnly { get; set; }
 
     /// <summary>
-    /// Gets the result of the Lua length operator, which is an index whose value is non-nil and is followed by nil, or 0.
+    /// Gets the result of the Lua length operator: an index <c>n</c> such that element <c>n</c> isn't nil and element <c>n + 1</c> is nil.
+    /// The result can be 0 if element 1 is nil.
     /// </summary>
     public int Length
     {

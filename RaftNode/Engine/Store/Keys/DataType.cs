@@ -1,6 +1,8 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>Specifies the type of a key's value. The numeric values match the original type codes of the Redis RDB format.</summary>
+/// <summary>
+/// Specifies the type of a key's value. The numeric values match the object type codes in Redis, such as <c>OBJ_STRING</c>.
+/// </summary>
 internal enum DataType : byte
 {
     String = 0,

@@ -9,7 +9,7 @@ internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
     private const int KeysPerStep = 20;
 
     /// <summary>
-    /// The divisor of the threshold for repeating a step. If more than 1 in 10 checked keys had expired, another step runs immediately.
+    /// The threshold for repeating a step. If more than 1 in this many checked keys had expired, another step runs immediately.
     /// </summary>
     private const int StaleThresholdDivisor = 10;
 

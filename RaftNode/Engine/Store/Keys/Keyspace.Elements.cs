@@ -66,7 +66,10 @@ internal sealed partial class Keyspace
         return hasMore;
     }
 
-    /// <summary>Removes an entry's expired fields during a lookup, or hides them if the command is read-only.</summary>
+    /// <summary>
+    /// Removes an entry's expired fields during a lookup. A read-only command or a read-only replica removes at most
+    /// <see cref="MaxRemovalsPerRead"/> fields and hides the rest.
+    /// </summary>
     /// <returns>The entry, or an empty entry if all of its fields have expired.</returns>
     private Entry FilterExpiredFields(Entry entry, ulong hash)
     {

@@ -270,7 +270,9 @@ internal sealed partial class Keyspace(StoreState state, int number)
         (_averageTtl, other._averageTtl) = (other._averageTtl, _averageTtl);
     }
 
-    /// <summary>Removes all keys at once and passes their memory to the observer to be freed.</summary>
+    /// <summary>
+    /// Removes all keys at once. Their memory is freed by the observer, or by a snapshot in progress that still needs the keys.
+    /// </summary>
     public void Clear()
     {
         foreach (var entry in state.OpenStrings.Entries)

@@ -11,12 +11,13 @@ internal sealed class StoreState(IStoreObserver observer)
     public long Now { get; set; }
 
     /// <summary>
-    /// Gets the time to use for deadlines between servers. This equals <see cref="Now"/> unless a test has frozen the store's clock.
+    /// Gets the time to use for timeouts and statistics, in Unix milliseconds. This equals <see cref="Now"/> unless a test controls the
+    /// store's clock.
     /// </summary>
     public long RealNow => MachineNow ?? Now;
 
     /// <summary>
-    /// Gets or sets the system time while a test has frozen the store's clock. Otherwise, the value is <see langword="null"/>.
+    /// Gets or sets the system time in Unix milliseconds if a test controls the store's clock, or <see langword="null"/> otherwise.
     /// </summary>
     public long? MachineNow { get; set; }
 
@@ -67,8 +68,8 @@ internal sealed class StoreState(IStoreObserver observer)
     public bool IsReadOnly { get; private set; }
 
     /// <summary>
-    /// Gets a value indicating whether commands are being replayed from a log. During replay, keys are deleted by log entries and
-    /// don't expire by the local clock, because they were live when the log was written.
+    /// Gets a value indicating whether the server is replaying a log or is a Raft node that isn't the leader. In this state, keys are
+    /// deleted by log entries and don't expire by the local clock, because they were live when the log was written.
     /// </summary>
     /// <remarks>
     /// Reads also see these keys until the log deletes them, because the leader's clock may be behind and the leader could still return
@@ -155,7 +156,8 @@ internal sealed class StoreState(IStoreObserver observer)
     public IStoreObserver Observer { get; } = observer;
 
     /// <summary>
-    /// Returns whether an expiration time, in Unix milliseconds, has passed. Returns <see langword="false"/> while a log is being replayed.
+    /// Returns whether an expiration time, in Unix milliseconds, has passed. Returns <see langword="false"/> while
+    /// <see cref="IsReplaying"/> is set.
     /// </summary>
     public bool IsExpired(long expiresAt) => expiresAt <= Now && !IsReplaying;
 

@@ -22,7 +22,7 @@ internal static class DoubleText
     /// </summary>
     private const int MinFixedExponent = -4;
 
-    /// <summary>The largest absolute value of a score that a sorted set stores as a 64-bit integer.</summary>
+    /// <summary>The largest magnitude at which a whole-number score is stored in a listpack as an integer.</summary>
     private const double MaxInteger = 1L << 62;
 
     private static readonly SearchValues<byte> DecimalCharacters = SearchValues.Create("0123456789+-.eE"u8);

@@ -60,8 +60,8 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     public BigInteger Ceiling() => Exponent >= 0 ? Fraction << Exponent : -(-Fraction >> -Exponent);
 
     /// <summary>
-    /// Tries to parse a decimal or hexadecimal number with an optional exponent. Surrounding white space and out-of-range values are
-    /// rejected.
+    /// Tries to parse a decimal or hexadecimal number with an optional exponent. Accepts <c>inf</c>, but rejects surrounding white space
+    /// and numbers that are out of range.
     /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ExtendedFloat number)
     {

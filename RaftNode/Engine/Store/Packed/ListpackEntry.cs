@@ -90,8 +90,8 @@ internal static class ListpackEntry
     }
 
     /// <summary>
-    /// Returns the size of the back length field, in bytes. The thresholds match Redis, where the multibyte limits are one less than 7 bits
-    /// per byte would allow.
+    /// Returns the size of the back length field, in bytes. Each byte holds 7 bits of the length, and the size thresholds match Redis
+    /// exactly.
     /// </summary>
     public static int BackLengthBytes(int length) => length switch
     {

@@ -126,8 +126,8 @@ internal ref struct StreamCursor
     }
 
     /// <summary>
-    /// Skips the next node and outputs its entry count, if the cursor is at the end of a node and the next node lies entirely within the
-    /// range and the limit.
+    /// Tries to skip the next node and outputs its entry count. The cursor must be moving forward and be at the end of a node, and all
+    /// entries of the next node must be within the range and the limit.
     /// </summary>
     private bool TrySkipNode(int limit, out int entries)
     {

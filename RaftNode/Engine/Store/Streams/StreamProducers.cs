@@ -8,8 +8,8 @@ namespace RaftNode.Store.Streams;
 /// Tracks the idempotent IDs that producers have recently sent to a stream with <c>XADD IDMP</c> or <c>XADD IDMPAUTO</c>.
 /// </summary>
 /// <remarks>
-/// A record expires based on the timestamp in its entry ID. Expired records are ignored until the next <c>XADD</c> frees them, so
-/// expiration needs no timer and isn't propagated.
+/// A record expires based on the timestamp in its entry ID. Expired records are ignored until a later <c>XADD</c> frees them, so expiration
+/// needs no timer and isn't propagated.
 /// </remarks>
 internal sealed class StreamProducers(ProducerLimits limits)
 {

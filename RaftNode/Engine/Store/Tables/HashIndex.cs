@@ -282,7 +282,7 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>Returns a block chosen uniformly at random.</summary>
+    /// <summary>Returns a block chosen uniformly at random. The index must not be empty.</summary>
     /// <param name="random">A function that returns a nonnegative random integer less than its argument.</param>
     public Address Pick(Func<int, int> random)
     {

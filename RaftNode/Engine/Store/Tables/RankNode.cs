@@ -16,7 +16,9 @@ internal unsafe struct RankNode
     /// </summary>
     public const int Capacity = 32;
 
-    /// <summary>The minimum number of items in a node. A node with fewer items is merged with a sibling or borrows items from it.</summary>
+    /// <summary>
+    /// The rebalancing threshold. If a removal leaves a node with fewer items, the node is merged with a sibling or borrows items from it.
+    /// </summary>
     public const int MinCount = Capacity / 4;
 
     /// <summary>The size of a leaf node in bytes. Leaves are allocated without the trailing fields that only inner nodes use.</summary>

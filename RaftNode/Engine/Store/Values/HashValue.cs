@@ -6,7 +6,8 @@ using RaftNode.Store.Tables;
 namespace RaftNode.Store.Values;
 
 /// <summary>
-/// Provides access to the hash value of a key. A small hash is stored in a listpack, and a large hash is stored in a hash table.
+/// Provides access to the hash value of a key. A small hash is stored in a listpack. A large hash, or a hash with field TTLs, is stored in
+/// a hash table.
 /// </summary>
 internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementValue<HashValue>
 {

@@ -6,8 +6,8 @@ namespace RaftNode.Store.Values;
 internal static class RandomSelection
 {
     /// <summary>
-    /// The divisor of the threshold for choosing an algorithm. When more than a third of the elements are requested, a single pass is
-    /// faster than repeated random picks.
+    /// The threshold for choosing an algorithm. If more than 1 in this many elements is requested, a single pass is faster than repeated
+    /// random picks.
     /// </summary>
     private const int SinglePassDivisor = 3;
 

@@ -230,7 +230,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
 
     private void Visit(ReadOnlySpan<byte> member, double score, ElementAction action)
     {
-        // Format the score to match the encoding, because a listpack stores more whole numbers without an exponent.
+        // Format the score as its encoding stores it. A listpack stores whole numbers up to 2^62 without an exponent.
         Span<byte> text = stackalloc byte[DoubleText.MaxBytes];
         var length = IsSmall ? DoubleText.FormatPacked(score, text) : DoubleText.Format(score, text);
         action(member, text[..length]);
