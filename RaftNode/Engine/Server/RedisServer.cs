@@ -119,7 +119,9 @@ internal sealed class RedisServer : IDisposable
         _server.Services.Storage.Stop();
     }
 
-    /// <summary>Requests a shutdown, which causes <see cref="Run"/> to return. This method is thread-safe.</summary>
+    /// <summary>
+    /// Requests a shutdown, which causes <see cref="Run"/> to return unless the data can't be saved. This method is thread-safe.
+    /// </summary>
     public void Stop() => _loop.Stop();
 
     /// <summary>

@@ -20,7 +20,7 @@ internal sealed class BlockingKey(Keyspace keyspace, byte[] name)
     public bool IsReady { get; set; }
 
     /// <summary>
-    /// Gets a value indicating whether any stream consumer group is blocked on the key. Such clients get an error if the key is deleted.
+    /// Gets a value indicating whether any client is blocked on the key in XREADGROUP. Such clients get an error if the key is deleted.
     /// </summary>
     public bool HasConsumers => Queues.Any(static queue => queue.Key.ConsumerGroup is not null);
 

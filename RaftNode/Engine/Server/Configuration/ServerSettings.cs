@@ -6,7 +6,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The general server settings. Their names, defaults and meanings match redis.conf.</summary>
+/// <summary>The general server settings, such as the listening addresses, the connection limits and the memory limit.</summary>
 internal sealed class ServerSettings
 {
     public IReadOnlyList<BindAddress> Bind { get; set; } = [BindAddress.Loopback];

@@ -4,7 +4,7 @@ namespace RaftNode.Server.Configuration;
 
 /// <summary>
 /// Recognizes an unrestricted default user line, such as <c>user default on nopass ~* +@all</c>. For compatibility with releases that had
-/// no ACL support, such a line grants all permissions.
+/// no ACL support, such a line implies additional rules if it is the only <c>user</c> line.
 /// </summary>
 internal static class UnrestrictedUserLine
 {

@@ -20,7 +20,10 @@ internal interface IStorage : IDisposable
     /// <exception cref="AofException">The write failed, and the fsync policy doesn't tolerate failures.</exception>
     void BeforeReplies();
 
-    /// <summary>Rewrites the files after the whole data set has been replaced. No snapshot may be in progress.</summary>
+    /// <summary>
+    /// Restarts the append-only file after the whole data set has been replaced, and schedules a snapshot if there are save rules. No
+    /// snapshot may be in progress.
+    /// </summary>
     void DataReplaced();
 
     /// <summary>

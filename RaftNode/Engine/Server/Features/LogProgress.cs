@@ -4,7 +4,7 @@ namespace RaftNode.Server.Features;
 /// <param name="Applied">
 /// The index of the last applied entry, or null if the data is loading or has changes that aren't in a log entry yet.
 /// </param>
-/// <param name="Committed">The highest applied index that is also committed.</param>
+/// <param name="Committed">The node's commit index.</param>
 /// <param name="IsCurrent">Whether the node is the leader or has recently caught up with the leader's commit index.</param>
 internal readonly record struct LogProgress(long? Applied, long Committed, bool IsCurrent)
 {

@@ -5,7 +5,7 @@ using static RaftNode.Commands.NestedReply;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>Defines the replication commands that both Raft nodes and standalone masters and replicas implement.</summary>
+/// <summary>Defines the replication commands that are available both in a Raft group and in master-replica replication.</summary>
 internal static class ReplicationDefinitions
 {
     public const string WaitName = "wait";

@@ -20,9 +20,10 @@ internal sealed class ActiveExpiration(ServerCore server)
     public bool HasMore { get; private set; }
 
     /// <summary>
-    /// Removes expired keys until the time budget is used up. Does nothing if the server's role doesn't allow it to remove expired keys.
+    /// Removes expired keys until the expiration cycle finishes or the time budget is used up. Does nothing if the server's role doesn't
+    /// allow it to remove expired keys.
     /// </summary>
-    /// <param name="start">The timestamp at which client requests were last processed.</param>
+    /// <param name="start">The timestamp from which the time budget is measured.</param>
     public void Step(long start)
     {
         if (!server.State.RemovesExpired)

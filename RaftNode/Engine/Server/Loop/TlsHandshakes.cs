@@ -33,7 +33,7 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
 
     public void Begin(INetworkSocket accepted, long now)
     {
-        // Drop the oldest pending handshake, so that unresponsive connections can't lock out new clients.
+        // At the limit, drop the oldest pending handshake, so that unresponsive connections can't lock out new clients.
         while (_pending.Count >= Math.Max(MinLimit, settings.MaxClients))
         {
             Reject(_byAge.Dequeue().Token, "the number of pending handshakes exceeds maxclients", now);

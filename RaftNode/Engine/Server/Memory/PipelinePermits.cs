@@ -9,9 +9,7 @@ namespace RaftNode.Server.Memory;
 /// </remarks>
 internal sealed class PipelinePermits(MemoryBudget budget)
 {
-    /// <summary>
-    /// The maximum time, in milliseconds, that a permit holder can be inactive while another client is waiting for a permit.
-    /// </summary>
+    /// <summary>The time, in milliseconds, after which an inactive client is considered stalled.</summary>
     private const long StallMilliseconds = 10_000;
 
     private static readonly Predicate<Session> IsDone =
@@ -63,7 +61,9 @@ internal sealed class PipelinePermits(MemoryBudget budget)
         return _holders[^1];
     }
 
-    /// <summary>Returns an inactive permit holder that is blocking another client, or null if there is none.</summary>
+    /// <summary>
+    /// Returns a stalled permit holder if a client that is waiting for a permit has also stalled. Otherwise, returns null.
+    /// </summary>
     /// <param name="now">The current Unix time, in milliseconds.</param>
     public Session? FindStalledHolder(long now)
     {

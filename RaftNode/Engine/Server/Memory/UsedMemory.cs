@@ -18,8 +18,8 @@ internal sealed class UsedMemory
     private const long MillisecondsBetweenCollections = 5000;
 
     /// <summary>
-    /// A collection is forced only if it could free more than the memory limit divided by this value, because a collection stalls all
-    /// clients.
+    /// The divisor that sets the threshold for a forced garbage collection. A collection stalls all clients, so it is forced only if it
+    /// could free more than the memory limit divided by this value.
     /// </summary>
     private const long MinGainDivisor = 64;
 
@@ -96,7 +96,7 @@ internal sealed class UsedMemory
     /// <summary>
     /// Samples memory usage, and forces a garbage collection if that could help to stay within the limit. Call this method on every tick.
     /// </summary>
-    /// <param name="limit">The limit on used memory (<c>maxmemory</c>).</param>
+    /// <param name="limit">The effective limit on used memory, in bytes.</param>
     /// <param name="isReached">Whether the limit has been reached.</param>
     /// <param name="now">The current time, in milliseconds.</param>
     public void Sample(long limit, bool isReached, long now)

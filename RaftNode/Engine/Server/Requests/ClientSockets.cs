@@ -11,8 +11,8 @@ namespace RaftNode.Server.Requests;
 internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
 {
     /// <summary>
-    /// The maximum number of request bytes to buffer for a suspended client. Without a limit, a fast client could exhaust the server's
-    /// memory.
+    /// The maximum number of request bytes to buffer for a suspended client that doesn't hold a pipeline permit. Without a limit, a fast
+    /// client could exhaust the server's memory.
     /// </summary>
     private const int MaxWaitingBytes = 1 << 20;
 

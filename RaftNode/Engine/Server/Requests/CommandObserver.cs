@@ -9,6 +9,8 @@ internal delegate void ExecutedCommand(Session session, in RespRequest request, 
 /// <summary>Represents a feature's subscription to the commands that the server executes.</summary>
 internal sealed class CommandObserver
 {
-    /// <summary>Gets or sets the callback that is invoked for each executed command, or null if the feature isn't listening.</summary>
+    /// <summary>
+    /// Gets or sets the callback that is invoked for the commands that MONITOR reports, or null if the feature isn't listening.
+    /// </summary>
     public ExecutedCommand? Executed { get; set; }
 }

@@ -162,7 +162,10 @@ internal sealed class Dispatcher(
     }
 
     /// <summary>Checks and executes a request that is nested in the currently executing command.</summary>
-    /// <returns><see langword="true"/> if a write or publish command was executed, even if it changed nothing.</returns>
+    /// <returns>
+    /// <see langword="true"/> if a write or publish command was executed, even if it changed nothing. A failed administrative command
+    /// doesn't count.
+    /// </returns>
     public bool ExecuteNested(Session session, in RespRequest request, RespWriter reply)
     {
         var (outer, outerRequest, outerReply) = (_context.Command, _context.Request, _context.Reply);
@@ -295,7 +298,9 @@ internal sealed class Dispatcher(
             : permissions.Enforce(session, command, request)?.Error;
     }
 
-    /// <summary>Gets the Raft routing decision and then runs the guards' checks. A command is rejected before it is ever delayed.</summary>
+    /// <summary>
+    /// Gets the Raft routing decision and then runs the guards' checks. These checks run before the command can be delayed.
+    /// </summary>
     /// <returns>The first error, or null if the command is allowed.</returns>
     private string? CheckGuards(Session session, Command command, in RespRequest request)
     {

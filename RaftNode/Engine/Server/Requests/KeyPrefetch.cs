@@ -29,7 +29,10 @@ internal static class KeyPrefetch
     /// <summary>The maximum number of request bytes to scan. Prefetching more keys would evict the first ones from the CPU cache.</summary>
     private const int MaxRequestBytes = 64 * 1024;
 
-    /// <summary>Prefetches the keys of the requests, unless there is only one request or the database is small.</summary>
+    /// <summary>
+    /// Prefetches the keys of the requests. Does nothing if there is only one request, the database is small or the CPU doesn't support
+    /// SSE.
+    /// </summary>
     /// <returns>The number of keys that were prefetched.</returns>
     public static int Run(ReadOnlySpan<byte> requests, HashIndex<EntryLayout> keys)
     {

@@ -21,9 +21,7 @@ internal sealed class HeldReplies(OutputBuffers outputs, TimeProvider time)
     private static ReadOnlySpan<byte> OutcomeUnknown =>
         "TIMEOUT not committed yet: leadership was lost; the command may or may not have been applied"u8;
 
-    /// <summary>
-    /// Gets or sets a value indicating whether replies are held. It is false if no other node has to acknowledge changes.
-    /// </summary>
+    /// <summary>Gets or sets a value indicating whether replies are held. It is true while this node is the Raft leader.</summary>
     public bool IsEnabled { get; set; }
 
     /// <summary>

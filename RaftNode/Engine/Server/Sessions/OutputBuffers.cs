@@ -113,7 +113,7 @@ internal sealed class OutputBuffers(ServerSettings settings, ServerStatistics st
         return !session.IsKilled;
     }
 
-    /// <summary>Gets the clients that have unsent output.</summary>
+    /// <summary>Gets the clients that are scheduled to be flushed at the end of the event loop iteration.</summary>
     public IReadOnlyList<Session> Pending => _pending;
 
     /// <summary>

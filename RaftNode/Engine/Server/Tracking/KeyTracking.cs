@@ -148,7 +148,10 @@ internal sealed class KeyTracking(KeyspaceEvents events, SessionTable sessions, 
         }
     }
 
-    /// <summary>Delivers the invalidations caused by a request, and resets the CLIENT CACHING flag unless the request is delayed.</summary>
+    /// <summary>
+    /// Delivers the invalidations caused by a request and resets the CLIENT CACHING flag. The flag is kept if a transaction is open, the
+    /// request is delayed or the request is a CLIENT subcommand.
+    /// </summary>
     public void EndRequest(Session session)
     {
         Deliver();
