@@ -25,12 +25,12 @@ public static class ClusterNodesReply
                 .Select(line => ParseLine(line, asked)),
         ];
 
-    private static ClusterNode ParseLine(string line, RedisEndpoint asked)
+    private static ClusterNode ParseLine(string line, RedisEndpoint queried)
     {
         var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var flags = fields[2].Split(',');
         var address = fields[1].Split(',')[0].Split('@');
-        var endpoint = flags.Contains("noaddr") ? null : Address(address[0], asked);
+        var endpoint = flags.Contains("noaddr") ? null : Address(address[0], queried);
         var busPort = address.Length > 1 ? int.Parse(address[1], CultureInfo.InvariantCulture) : 0;
         return new ClusterNode(
             fields[0],
@@ -49,12 +49,12 @@ public static class ClusterNodesReply
         };
     }
 
-    private static RedisEndpoint? Address(string text, RedisEndpoint asked)
+    private static RedisEndpoint? Address(string text, RedisEndpoint queried)
     {
         var colon = text.LastIndexOf(':');
         var host = text[..colon];
         var port = int.Parse(text.AsSpan(colon + 1), CultureInfo.InvariantCulture);
-        return port == 0 ? null : new RedisEndpoint(host.Length == 0 ? asked.Host : host, port);
+        return port == 0 ? null : new RedisEndpoint(host.Length == 0 ? queried.Host : host, port);
     }
 
     /// <summary>Parses a migrating slot (<c>77-&gt;-e7d1...</c>) or an importing slot (<c>93-&lt;-292f...</c>).</summary>

@@ -20,8 +20,8 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
     public override string Write(
         IReadOnlyList<NodeReply> replies, Func<string, RedisEndpoint> getEndpoint, Func<RedisEndpoint, string> getName)
     {
-        var errors = replies.Where(answer => answer.Reply is null).Select(answer => $"\n{answer.Node}: {answer.Error}\n");
-        var text = replies.FirstOrDefault(answer => answer.Reply is not null) is { Reply: { } reply } first
+        var errors = replies.Where(reply => reply.Reply is null).Select(reply => $"\n{reply.Node}: {reply.Error}\n");
+        var text = replies.FirstOrDefault(reply => reply.Reply is not null) is { Reply: { } reply } first
             ? $"As reported by {first.Node}:\n\n"
                 + MarkdownTable.Write(Columns, GetRows(ClusterNodesReply.Parse(reply.AsString(), getEndpoint(first.Node)), getName))
             : "No node responded.\n";

@@ -6,7 +6,7 @@ namespace RaftNode.Commands;
 internal static class StoredResult
 {
     /// <summary>Stores a value at the given keyspace location, replacing any existing value.</summary>
-    public delegate void StoreAction(in KeyLookup place, ReadOnlySpan<byte> key);
+    public delegate void StoreAction(in KeyLookup lookup, ReadOnlySpan<byte> key);
 
     /// <summary>
     /// Stores the result, or deletes the destination key if the result is empty. Then raises the keyspace event and replies with the
@@ -22,15 +22,15 @@ internal static class StoredResult
     public static void StoreAndReply(
         CommandContext context, ReadOnlySpan<byte> key, int count, KeyEvents kind, ReadOnlySpan<byte> name, int changes, StoreAction store)
     {
-        var place = context.Database.Locate(key);
+        var lookup = context.Database.Locate(key);
         if (count > 0)
         {
-            store(place, key);
+            store(lookup, key);
             context.Changed(key, kind, name, changes);
         }
-        else if (!place.Entry.IsNone)
+        else if (!lookup.Entry.IsNone)
         {
-            context.Database.Remove(place);
+            context.Database.Remove(lookup);
             context.Changed(key, KeyEvents.Generic, "del"u8);
         }
 

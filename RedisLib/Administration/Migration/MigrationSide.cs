@@ -88,10 +88,10 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
                 return Error;
             }
 
-            var answer = await SendAsync(state.Endpoint, master is { } other ? Follow(other) : Promote, token).ConfigureAwait(false);
-            return answer.Replies is [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }]
-                ? throw new RedisAdministrationException($"REPLICAOF was rejected by {answer.Error}")
-                : answer.Error;
+            var response = await SendAsync(state.Endpoint, master is { } other ? Follow(other) : Promote, token).ConfigureAwait(false);
+            return response.Replies is [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }]
+                ? throw new RedisAdministrationException($"REPLICAOF was rejected by {response.Error}")
+                : response.Error;
         },
         options.OperationTimeout,
         $"running REPLICAOF on {options.Name}",
@@ -155,16 +155,16 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         IReadOnlyList<RedisEndpoint> servers, RedisCommand[] commands, CancellationToken cancellationToken)
     {
         var responses = await NodeQuery.RunAsync(
-            servers.Select(_nodes.Get), commands, (server, answer) => (server, answer), options.CommandTimeout, cancellationToken)
+            servers.Select(_nodes.Get), commands, (server, response) => (server, response), options.CommandTimeout, cancellationToken)
             .ConfigureAwait(false);
-        var states = responses.Where(one => one.answer.Error is null)
-            .Select(one => new ServerState(one.server, one.answer.Replies[0].AsString()));
+        var states = responses.Where(one => one.response.Error is null)
+            .Select(one => new ServerState(one.server, one.response.Replies[0].AsString()));
         var state = ServerState.SelectMaster([.. states], options.Endpoints);
         IsAccessDenied = responses.All(one =>
-            one.answer is { IsAuthFailure: true } or { Replies: [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }] });
+            one.response is { IsAuthFailure: true } or { Replies: [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }] });
         if (state is null)
         {
-            Error = responses.Select(one => one.answer.Error).FirstOrDefault(problem => problem is not null)
+            Error = responses.Select(one => one.response.Error).FirstOrDefault(problem => problem is not null)
                 ?? $"expected exactly one master or leader among {string.Join(", ", servers)}. Specify all servers of {options.Name}";
         }
         else if (state.IsStarting)

@@ -20,15 +20,15 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
     public static async Task<Dictionary<RedisEndpoint, StaleCopy>> ReadAsync(
         IEnumerable<NodeConnection> nodes, Action<RedisEndpoint> onDenied, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var responses = await NodeQuery.RunAsync(nodes, Commands, (endpoint, answer) => (endpoint, answer), timeout, cancellationToken)
+        var responses = await NodeQuery.RunAsync(nodes, Commands, (endpoint, response) => (endpoint, response), timeout, cancellationToken)
             .ConfigureAwait(false);
-        foreach (var (endpoint, _) in responses.Where(one => one.answer.Replies.Any(UnavailableCommand.Matches)))
+        foreach (var (endpoint, _) in responses.Where(one => one.response.Replies.Any(UnavailableCommand.Matches)))
         {
             onDenied(endpoint);
         }
 
-        return responses.Where(one => one.answer.Error is null)
-            .ToDictionary(one => one.endpoint, one => Parse(one.answer.Replies[0].AsString(), one.answer.Replies[1].AsString()));
+        return responses.Where(one => one.response.Error is null)
+            .ToDictionary(one => one.endpoint, one => Parse(one.response.Replies[0].AsString(), one.response.Replies[1].AsString()));
     }
 
     /// <summary>Parses the replication and keyspace sections of <c>INFO</c>.</summary>

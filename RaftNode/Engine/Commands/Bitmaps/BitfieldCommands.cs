@@ -98,13 +98,13 @@ internal static class BitfieldCommands
 
     private static void Change(CommandContext context, int count, int length)
     {
-        var place = context.Database.Locate(context[1]);
-        if (!context.CheckType(DataType.String, place.Entry))
+        var lookup = context.Database.Locate(context[1]);
+        if (!context.CheckType(DataType.String, lookup.Entry))
         {
             return;
         }
 
-        var text = MutableString.EnsureLength(context, place, length, out var isLonger).Bytes;
+        var text = MutableString.EnsureLength(context, lookup, length, out var isLonger).Bytes;
         var changes = 0;
         context.Reply.WriteArrayHeader(count);
         for (var operations = new BitFieldOperations(context); operations.MoveNext();)

@@ -50,15 +50,15 @@ internal static class BitmapCommands
             return;
         }
 
-        var place = context.Database.Locate(context[1]);
-        if (!context.CheckType(DataType.String, place.Entry))
+        var lookup = context.Database.Locate(context[1]);
+        if (!context.CheckType(DataType.String, lookup.Entry))
         {
             return;
         }
 
         var index = (int)(offset / BitsInByte);
         var mask = HighestBit >> (int)(offset % BitsInByte);
-        ref var value = ref MutableString.EnsureLength(context, place, index + 1, out var isLonger).Bytes[index];
+        ref var value = ref MutableString.EnsureLength(context, lookup, index + 1, out var isLonger).Bytes[index];
         var old = (value & mask) == 0 ? 0 : 1;
         if (isLonger || old != bit)
         {

@@ -115,8 +115,8 @@ internal static class HashCommands
         var isValid = context.TryFind(context[1], DataType.Hash, out var entry);
         if (isValid && entry.IsNone)
         {
-            var place = context.Database.Locate(context[1]);
-            entry = context.Database.SetBlock(place, context[1], DataType.Hash, DataEncoding.Listpack, Listpack.Create().Block);
+            var lookup = context.Database.Locate(context[1]);
+            entry = context.Database.SetBlock(lookup, context[1], DataType.Hash, DataEncoding.Listpack, Listpack.Create().Block);
         }
 
         hash = new HashValue(entry, context.State.Objects);

@@ -55,14 +55,14 @@ internal static class HyperLogLogCommands
 
     private static void Add(CommandContext context)
     {
-        var place = context.Database.Locate(context[1]);
-        if (!IsHyperLogLog(context, place.Entry))
+        var lookup = context.Database.Locate(context[1]);
+        if (!IsHyperLogLog(context, lookup.Entry))
         {
             return;
         }
 
-        var isNew = place.Entry.IsNone;
-        var value = isNew ? HyperLogLogValue.Create(context, place) : new HyperLogLogValue(context, place.Entry);
+        var isNew = lookup.Entry.IsNone;
+        var value = isNew ? HyperLogLogValue.Create(context, lookup) : new HyperLogLogValue(context, lookup.Entry);
         var changes = isNew ? 1 : 0;
         var isCorrupt = false;
         for (var i = 2; i < context.Count && !isCorrupt; i++)
@@ -173,8 +173,8 @@ internal static class HyperLogLogCommands
             return;
         }
 
-        var place = context.Database.Locate(context[1]);
-        var value = place.Entry.IsNone ? HyperLogLogValue.Create(context, place) : new HyperLogLogValue(context, place.Entry);
+        var lookup = context.Database.Locate(context[1]);
+        var value = lookup.Entry.IsNone ? HyperLogLogValue.Create(context, lookup) : new HyperLogLogValue(context, lookup.Entry);
         if (isDense)
         {
             value.TryMakeDense();

@@ -26,11 +26,11 @@ internal ref struct HyperLogLogValue
     public readonly Span<byte> Text => _entry.Bytes;
 
     /// <summary>Creates an empty HyperLogLog at a key that doesn't exist.</summary>
-    public static HyperLogLogValue Create(CommandContext context, in KeyLookup place)
+    public static HyperLogLogValue Create(CommandContext context, in KeyLookup lookup)
     {
         Span<byte> text = stackalloc byte[HyperLogLogFormat.EmptyBytes];
         HyperLogLogFormat.WriteEmpty(text);
-        return new HyperLogLogValue(context, context.Database.SetString(place, context[1], text));
+        return new HyperLogLogValue(context, context.Database.SetString(lookup, context[1], text));
     }
 
     /// <summary>Sets a register to the given value if its current value is lower.</summary>

@@ -124,21 +124,21 @@ internal static class ListCommands
 
     private static void Push(CommandContext context, ListEnd end, bool onlyIfExists = false)
     {
-        var place = context.Database.Locate(context[1]);
-        if (!context.CheckType(DataType.List, place.Entry))
+        var lookup = context.Database.Locate(context[1]);
+        if (!context.CheckType(DataType.List, lookup.Entry))
         {
             return;
         }
 
-        if (place.Entry.IsNone && onlyIfExists)
+        if (lookup.Entry.IsNone && onlyIfExists)
         {
             context.Reply.WriteInteger(0);
             return;
         }
 
-        var list = place.Entry.IsNone
-            ? ListValue.Create(context.Database, place, context[1], context.State.Objects)
-            : new ListValue(place.Entry, context.State.Objects);
+        var list = lookup.Entry.IsNone
+            ? ListValue.Create(context.Database, lookup, context[1], context.State.Objects)
+            : new ListValue(lookup.Entry, context.State.Objects);
         for (var i = 2; i < context.Count; i++)
         {
             list.Push(end, context[i], context.Settings);

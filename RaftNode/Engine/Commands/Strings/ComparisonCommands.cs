@@ -60,29 +60,29 @@ internal static class ComparisonCommands
             return;
         }
 
-        var place = context.Database.Locate(context[1]);
-        if (TryCompare(context, place.Entry, out var isMet))
+        var lookup = context.Database.Locate(context[1]);
+        if (TryCompare(context, lookup.Entry, out var isMet))
         {
-            DeleteIf(context, place, isMet);
+            DeleteIf(context, lookup, isMet);
         }
     }
 
     private static void DeleteIfEqual(CommandContext context)
     {
-        var place = context.Database.Locate(context[1]);
-        if (context.CheckType(DataType.String, place.Entry)
+        var lookup = context.Database.Locate(context[1]);
+        if (context.CheckType(DataType.String, lookup.Entry)
             && context.RequireUpgradedGroup()
-            && new ValueCondition(ValueComparison.Equal, Index: 1).TryEvaluate(context, place.Entry, out var isMet))
+            && new ValueCondition(ValueComparison.Equal, Index: 1).TryEvaluate(context, lookup.Entry, out var isMet))
         {
-            DeleteIf(context, place, isMet);
+            DeleteIf(context, lookup, isMet);
         }
     }
 
-    private static void DeleteIf(CommandContext context, in KeyLookup place, bool isMet)
+    private static void DeleteIf(CommandContext context, in KeyLookup lookup, bool isMet)
     {
         if (isMet)
         {
-            context.Database.Remove(place);
+            context.Database.Remove(lookup);
             context.Propagation.AddDelete(context[1]);
             context.Changed(context[1], KeyEvents.Generic, "del"u8);
         }

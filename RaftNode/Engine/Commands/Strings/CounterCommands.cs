@@ -77,8 +77,8 @@ internal static class CounterCommands
 
     private static void Add(CommandContext context, long by)
     {
-        var place = context.Database.Locate(context[1]);
-        var entry = place.Entry;
+        var lookup = context.Database.Locate(context[1]);
+        var entry = lookup.Entry;
         long number = 0;
         if (!entry.IsNone && entry.Type != DataType.String)
         {
@@ -105,7 +105,7 @@ internal static class CounterCommands
         }
         else
         {
-            context.Database.SetInteger(place, context[1], number, keepExpiry: true);
+            context.Database.SetInteger(lookup, context[1], number, keepExpiry: true);
         }
 
         context.Changed(context[1], KeyEvents.String, "incrby"u8);
@@ -114,8 +114,8 @@ internal static class CounterCommands
 
     private static void AddFloat(CommandContext context)
     {
-        var place = context.Database.Locate(context[1]);
-        if (!place.Entry.IsNone && place.Entry.Type != DataType.String)
+        var lookup = context.Database.Locate(context[1]);
+        if (!lookup.Entry.IsNone && lookup.Entry.Type != DataType.String)
         {
             context.Fail(Errors.WrongType);
             return;
@@ -123,7 +123,7 @@ internal static class CounterCommands
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         ExtendedFloat number = default;
-        if ((!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.GetText(place.Entry, scratch), out number))
+        if ((!lookup.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.GetText(lookup.Entry, scratch), out number))
             || !ExtendedFloat.TryParse(context[2], out var by))
         {
             context.Fail(Errors.NotAFloat);
@@ -138,7 +138,7 @@ internal static class CounterCommands
         }
 
         var text = System.Text.Encoding.ASCII.GetBytes(sum.ToString());
-        context.Database.SetText(place, context[1], text, keepExpiry: true);
+        context.Database.SetText(lookup, context[1], text, keepExpiry: true);
         context.Changed(context[1], KeyEvents.String, "incrbyfloat"u8);
         context.Reply.WriteBulkString(text);
         var request = context.Propagation.Add(4);

@@ -49,13 +49,13 @@ internal static class IncrexCommand
             || (options.Upper > 0 && !context.TryReadInteger(options.Upper, "ERR UBOUND is not an integer or out of range"u8, out upper))
             || !CheckBounds(context, lower <= upper)
             || !options.TryReadExpiry(context, out var expiresAt)
-            || !TryLocate(context, out var place))
+            || !TryLocate(context, out var lookup))
         {
             return;
         }
 
         var old = 0L;
-        if (!place.Entry.IsNone && !StringValues.TryReadInteger(place.Entry, out old))
+        if (!lookup.Entry.IsNone && !StringValues.TryReadInteger(lookup.Entry, out old))
         {
             context.Fail(Errors.NotAnInteger);
             return;
@@ -78,7 +78,7 @@ internal static class IncrexCommand
 
         Span<byte> text = stackalloc byte[IntegerText.MaxBytes];
         number.TryFormat(text, out var length);
-        Store(context, place, text[..length], options, expiresAt);
+        Store(context, lookup, text[..length], options, expiresAt);
         Reply(context, number, (long)applied);
     }
 
@@ -91,14 +91,14 @@ internal static class IncrexCommand
             || !TryReadFloat(context, options.Upper, "ERR UBOUND is not a valid float"u8, ref upper)
             || !CheckBounds(context, !lower.IsGreaterThan(upper))
             || !options.TryReadExpiry(context, out var expiresAt)
-            || !TryLocate(context, out var place))
+            || !TryLocate(context, out var lookup))
         {
             return;
         }
 
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         ExtendedFloat old = default;
-        if (!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.GetText(place.Entry, scratch), out old))
+        if (!lookup.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.GetText(lookup.Entry, scratch), out old))
         {
             context.Fail(Errors.NotAFloat);
             return;
@@ -120,7 +120,7 @@ internal static class IncrexCommand
         var applied = number + (old * -1);
         if (IsFinite(context, applied, "ERR applied increment would be Infinity"u8))
         {
-            Store(context, place, Encoding.ASCII.GetBytes(number.ToString()), options, expiresAt);
+            Store(context, lookup, Encoding.ASCII.GetBytes(number.ToString()), options, expiresAt);
             Reply(context, number, applied);
         }
     }
@@ -156,24 +156,24 @@ internal static class IncrexCommand
         return areInOrder;
     }
 
-    private static bool TryLocate(CommandContext context, out KeyLookup place)
+    private static bool TryLocate(CommandContext context, out KeyLookup lookup)
     {
-        place = context.Database.Locate(context[1]);
-        return context.CheckType(DataType.String, place.Entry);
+        lookup = context.Database.Locate(context[1]);
+        return context.CheckType(DataType.String, lookup.Entry);
     }
 
     /// <summary>Stores the new value, updates the expiration time, and propagates the result.</summary>
-    private static void Store(CommandContext context, in KeyLookup place, ReadOnlySpan<byte> text, IncrexOptions options, long expiresAt)
+    private static void Store(CommandContext context, in KeyLookup lookup, ReadOnlySpan<byte> text, IncrexOptions options, long expiresAt)
     {
-        var oldExpiry = place.Entry.IsNone ? 0 : place.Entry.ExpiresAt;
+        var oldExpiry = lookup.Entry.IsNone ? 0 : lookup.Entry.ExpiresAt;
         expiresAt = options.OnlyWithoutExpiry && oldExpiry != 0 ? 0 : expiresAt;
         if (expiresAt != 0 && context.State.IsExpired(expiresAt))
         {
-            Remove(context, place);
+            Remove(context, lookup);
             return;
         }
 
-        var entry = context.Database.SetString(place, context[1], text, keepExpiry: !options.Persists);
+        var entry = context.Database.SetString(lookup, context[1], text, keepExpiry: !options.Persists);
         context.Changed(context[1], KeyEvents.String, options.IsFloat ? "incrbyfloat"u8 : "incrby"u8);
         if (options.Persists && oldExpiry != 0)
         {
@@ -189,11 +189,11 @@ internal static class IncrexCommand
         PropagatedSet.Add(context, context[1], text, keepsExpiry: !options.Persists, expiresAt);
     }
 
-    private static void Remove(CommandContext context, in KeyLookup place)
+    private static void Remove(CommandContext context, in KeyLookup lookup)
     {
-        if (!place.Entry.IsNone)
+        if (!lookup.Entry.IsNone)
         {
-            context.Database.Remove(place);
+            context.Database.Remove(lookup);
             context.Propagation.AddDelete(context[1]);
             context.Changed(context[1], KeyEvents.Generic, "del"u8);
         }

@@ -10,13 +10,13 @@ internal static class MutableString
     /// Ensures that a key holds a raw string of at least the given length, creating or zero-padding the string as needed.
     /// </summary>
     /// <param name="context">The command context.</param>
-    /// <param name="place">The keyspace location of the request's first key.</param>
+    /// <param name="lookup">The keyspace location of the request's first key.</param>
     /// <param name="minLength">The minimum length, in bytes.</param>
     /// <param name="isLonger">Whether the string was created or extended.</param>
-    public static Entry EnsureLength(CommandContext context, in KeyLookup place, int minLength, out bool isLonger)
+    public static Entry EnsureLength(CommandContext context, in KeyLookup lookup, int minLength, out bool isLonger)
     {
-        var isNew = place.Entry.IsNone;
-        var entry = isNew ? context.Database.SetString(place, context[1], default) : place.Entry;
+        var isNew = lookup.Entry.IsNone;
+        var entry = isNew ? context.Database.SetString(lookup, context[1], default) : lookup.Entry;
         var length = StringValues.GetLength(entry);
         isLonger = isNew || minLength > length;
         var changed = Resize(context, entry, Math.Max(length, minLength), spare: isNew ? 0 : minLength);

@@ -127,8 +127,8 @@ internal static class StringCommands
     {
         if (context.Count == 3)
         {
-            var place = context.Database.Locate(context[1]);
-            Store(context, place, context[2]);
+            var lookup = context.Database.Locate(context[1]);
+            Store(context, lookup, context[2]);
             context.Reply.WriteOk();
         }
         else if (SetOptions.TryReadSet(context, out var options) && options.TryReadExpiry(context, out var expiresAt))
@@ -139,27 +139,27 @@ internal static class StringCommands
 
     private static void Set(CommandContext context, SetOptions options, long expiresAt)
     {
-        var place = context.Database.Locate(context[1]);
+        var lookup = context.Database.Locate(context[1]);
         if (options.ReturnsOld || options.Condition.IsSpecified)
         {
-            context.Database.CountRead(context[1], !place.Entry.IsNone);
-            if (!context.CheckType(DataType.String, place.Entry))
+            context.Database.CountRead(context[1], !lookup.Entry.IsNone);
+            if (!context.CheckType(DataType.String, lookup.Entry))
             {
                 return;
             }
         }
 
-        if (!options.Condition.TryEvaluate(context, place.Entry, out var isMet))
+        if (!options.Condition.TryEvaluate(context, lookup.Entry, out var isMet))
         {
             return;
         }
 
         if (options.ReturnsOld)
         {
-            ReplyValue(context, place.Entry);
+            ReplyValue(context, lookup.Entry);
         }
 
-        if (!isMet || (place.Entry.IsNone ? options.IfPresent : options.IfAbsent))
+        if (!isMet || (lookup.Entry.IsNone ? options.IfPresent : options.IfAbsent))
         {
             if (!options.ReturnsOld)
             {
@@ -169,7 +169,7 @@ internal static class StringCommands
             return;
         }
 
-        Store(context, place, context[2], options.KeepsExpiry, expiresAt);
+        Store(context, lookup, context[2], options.KeepsExpiry, expiresAt);
         if ((options.ReturnsOld || options.Condition.IsSpecified) && expiresAt == 0)
         {
             PropagateWithoutOld(context, options.Condition);
@@ -217,13 +217,13 @@ internal static class StringCommands
 
     private static void SetIfAbsent(CommandContext context)
     {
-        var place = context.Database.Locate(context[1]);
-        if (place.Entry.IsNone)
+        var lookup = context.Database.Locate(context[1]);
+        if (lookup.Entry.IsNone)
         {
-            Store(context, place, context[2]);
+            Store(context, lookup, context[2]);
         }
 
-        context.Reply.WriteInteger(place.Entry.IsNone ? 1 : 0);
+        context.Reply.WriteInteger(lookup.Entry.IsNone ? 1 : 0);
     }
 
     private static void SetMany(CommandContext context)
@@ -257,16 +257,16 @@ internal static class StringCommands
 
     private static void GetAndSet(CommandContext context)
     {
-        var place = context.Database.Locate(context[1]);
-        context.Database.CountRead(context[1], !place.Entry.IsNone);
-        if (!place.Entry.IsNone && place.Entry.Type != DataType.String)
+        var lookup = context.Database.Locate(context[1]);
+        context.Database.CountRead(context[1], !lookup.Entry.IsNone);
+        if (!lookup.Entry.IsNone && lookup.Entry.Type != DataType.String)
         {
             context.Fail(Errors.WrongType);
             return;
         }
 
-        ReplyValue(context, place.Entry);
-        Store(context, place, context[2]);
+        ReplyValue(context, lookup.Entry);
+        Store(context, lookup, context[2]);
         var request = context.Propagation.Add(3);
         request.WriteBulkString("SET"u8);
         request.WriteBulkString(context[1]);
@@ -351,9 +351,9 @@ internal static class StringCommands
     }
 
     private static void Store(
-        CommandContext context, in KeyLookup place, ReadOnlySpan<byte> value, bool keepExpiry = false, long expiresAt = 0)
+        CommandContext context, in KeyLookup lookup, ReadOnlySpan<byte> value, bool keepExpiry = false, long expiresAt = 0)
     {
-        var entry = context.Database.SetString(place, context[1], value, keepExpiry);
+        var entry = context.Database.SetString(lookup, context[1], value, keepExpiry);
         context.Changed(context[1], KeyEvents.String, "set"u8);
         if (expiresAt != 0)
         {

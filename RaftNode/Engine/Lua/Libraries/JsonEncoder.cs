@@ -56,7 +56,7 @@ internal readonly ref struct JsonEncoder(LuaCall call, JsonSettings settings)
     {
         if (depth > settings.MaxEncodeDepth || !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
-            throw _call.Error($"Cannot serialise, excessive depth ({depth})");
+            throw _call.Error($"Cannot serialise, excessive nesting ({depth})");
         }
 
         var length = GetArrayLength(table);

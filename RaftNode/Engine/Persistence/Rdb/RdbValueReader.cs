@@ -25,12 +25,12 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
     /// <exception cref="RdbException">The value is corrupt, truncated, or of an unsupported type. The key is not created.</exception>
     public Entry Read(RdbType type, Keyspace database, ReadOnlySpan<byte> key)
     {
-        var place = database.Locate(key);
+        var lookup = database.Locate(key);
         State.IsLoading = true;
         try
         {
             var description = TypeTable.Get(type) ?? throw CreateTypeError(type);
-            var entry = description.Read(type, this, new RdbTarget(database, place, key));
+            var entry = description.Read(type, this, new RdbTarget(database, lookup, key));
             if (!description.CanBeEmpty && IsEmpty(entry))
             {
                 database.Remove(key);

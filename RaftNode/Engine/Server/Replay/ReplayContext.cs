@@ -16,7 +16,7 @@ internal sealed class ReplayContext(Propagation propagation, Dispatcher dispatch
     /// </summary>
     public bool TryApply(in RespRequest request, Action<ReplayArguments, ReplayContext> method)
     {
-        var wasGathering = propagation.IsBatching;
+        var wasBatching = propagation.IsBatching;
         propagation.IsBatching = true;
         try
         {
@@ -29,7 +29,7 @@ internal sealed class ReplayContext(Propagation propagation, Dispatcher dispatch
         }
         finally
         {
-            propagation.IsBatching = wasGathering;
+            propagation.IsBatching = wasBatching;
             propagation.Complete();
         }
     }

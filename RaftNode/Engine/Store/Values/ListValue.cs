@@ -43,8 +43,8 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
     private Quicklist Large => (Quicklist)objects[entry.ObjectNumber];
 
     /// <summary>Creates an empty list under a key, replacing any existing value. The caller must add at least one element.</summary>
-    public static ListValue Create(Keyspace database, in KeyLookup place, ReadOnlySpan<byte> key, ObjectStore objects) =>
-        new(database.SetBlock(place, key, DataType.List, DataEncoding.Listpack, Listpack.Create().Block), objects);
+    public static ListValue Create(Keyspace database, in KeyLookup lookup, ReadOnlySpan<byte> key, ObjectStore objects) =>
+        new(database.SetBlock(lookup, key, DataType.List, DataEncoding.Listpack, Listpack.Create().Block), objects);
 
     public void Push(ListEnd end, ReadOnlySpan<byte> value, StoreSettings settings)
     {
@@ -84,8 +84,8 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
             return Large.Seek(index);
         }
 
-        var place = Small.Seek(index);
-        return place >= 0 ? new ListPosition(0, place) : ListPosition.End;
+        var lookup = Small.Seek(index);
+        return lookup >= 0 ? new ListPosition(0, lookup) : ListPosition.End;
     }
 
     /// <summary>Returns a cursor that starts at the given position.</summary>
@@ -102,9 +102,9 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
             var small = Small;
             if (HasRoom(small, value.Length, settings))
             {
-                var place = isAfter ? small.Next(position.Offset) : position.Offset;
-                entry.ValueBlock = small.Insert(place, value).Block;
-                return new ListPosition(0, place);
+                var lookup = isAfter ? small.Next(position.Offset) : position.Offset;
+                entry.ValueBlock = small.Insert(lookup, value).Block;
+                return new ListPosition(0, lookup);
             }
 
             ConvertToQuicklist();

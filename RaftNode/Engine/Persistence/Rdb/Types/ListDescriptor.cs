@@ -85,7 +85,7 @@ internal sealed class ListDescriptor : DataTypeDescriptor
 
     private static Entry ReadElements(RdbValueReader source, in RdbTarget target)
     {
-        var list = ListValue.Create(target.Database, target.Place, target.Key, source.State.Objects);
+        var list = ListValue.Create(target.Database, target.Lookup, target.Key, source.State.Objects);
         for (var left = source.Reader.ReadLength(); left > 0; left--)
         {
             list.Push(ListEnd.Right, source.Reader.ReadString(), source.Settings);

@@ -57,7 +57,7 @@ internal sealed class SetDescriptor : TableDescriptor<SetValue>
 
     private static Entry ReadMembers(RdbValueReader source, in RdbTarget target)
     {
-        var set = SetValue.Create(target.Database, target.Place, target.Key, source.State.Objects);
+        var set = SetValue.Create(target.Database, target.Lookup, target.Key, source.State.Objects);
         for (var left = source.Reader.ReadLength(); left > 0; left--)
         {
             if (!set.Add(source.Reader.ReadString(), source.Settings))
@@ -71,7 +71,7 @@ internal sealed class SetDescriptor : TableDescriptor<SetValue>
 
     private static Entry CreateSet(Listpack members, RdbValueReader source, in RdbTarget target)
     {
-        var set = SetValue.Create(target.Database, target.Place, target.Key, source.State.Objects);
+        var set = SetValue.Create(target.Database, target.Lookup, target.Key, source.State.Objects);
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         var areUnique = true;
         for (var place = Listpack.First; place < members.End && areUnique; place = members.Next(place))

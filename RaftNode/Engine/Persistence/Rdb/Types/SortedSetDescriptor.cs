@@ -111,7 +111,7 @@ internal sealed class SortedSetDescriptor : TableDescriptor<ZsetValue>
 
     private static Entry Store(RankedSet members, RdbValueReader source, in RdbTarget target)
     {
-        ZsetValue.Store(target.Database, target.Place, target.Key, members, source.Settings);
-        return target.Refresh().Place.Entry;
+        ZsetValue.Store(target.Database, target.Lookup, target.Key, members, source.Settings);
+        return target.Refresh().Lookup.Entry;
     }
 }

@@ -31,7 +31,7 @@ internal sealed class StringDescriptor : DataTypeDescriptor
     }
 
     public override Entry Read(RdbType type, RdbValueReader source, in RdbTarget target) =>
-        target.Database.SetString(target.Place, target.Key, source.Reader.ReadString());
+        target.Database.SetString(target.Lookup, target.Key, source.Reader.ReadString());
 
     public override void WriteCommands(ICommandWriter requests, Entry entry, ObjectStore objects)
     {

@@ -100,7 +100,7 @@ internal sealed class PeerRequest<T>(Credentials credentials, string[] command, 
         return new(null, last);
     }
 
-    private async Task<(T? Answer, HostAndPort? Elsewhere, string Problem)> SendAsync(
+    private async Task<(T? Value, HostAndPort? Redirect, string Error)> SendAsync(
         HostAndPort address, TimeSpan timeout, CancellationToken cancellation)
     {
         var stepTimeout = ConnectTimeout < timeout ? ConnectTimeout : timeout;

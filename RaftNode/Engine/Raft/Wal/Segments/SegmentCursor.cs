@@ -13,7 +13,7 @@ internal sealed class SegmentCursor(IDiskFile file, long offset, int chunkBytes)
     /// The maximum size of a retained buffer, as a multiple of the normal buffer size. A larger buffer is released after the record that
     /// needed it.
     /// </summary>
-    private const int MaxKeptChunks = 16;
+    private const int MaxCachedChunks = 16;
 
     private readonly long _length = file.Length;
     private byte[] _buffer = new byte[chunkBytes];
@@ -65,7 +65,7 @@ internal sealed class SegmentCursor(IDiskFile file, long offset, int chunkBytes)
         Offset += count;
         var inBuffer = (int)Math.Min(count, _end - _start);
         _start += inBuffer;
-        if (_start == _end && _buffer.Length > MaxKeptChunks * chunkBytes)
+        if (_start == _end && _buffer.Length > MaxCachedChunks * chunkBytes)
         {
             _buffer = new byte[chunkBytes];
             _start = _end = 0;

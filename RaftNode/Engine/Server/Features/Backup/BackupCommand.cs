@@ -20,7 +20,7 @@ internal sealed class BackupCommand(ServerContext server, RaftBackup backup)
     private const CommandFlags Flags =
         CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoMulti | CommandFlags.Loading | CommandFlags.Stale;
 
-    private readonly List<(Session Session, BlockedRequest Request, Func<bool> IsOver)> _waits = [];
+    private readonly List<(Session Session, BlockedRequest Request, Func<bool> IsDone)> _waits = [];
 
     public Command Definition => new("raft.backup", 1, Flags, KeySpecification.None, Run)
     {
@@ -30,7 +30,7 @@ internal sealed class BackupCommand(ServerContext server, RaftBackup backup)
 
     /// <summary>Unblocks and replies to the clients whose backup has completed or failed.</summary>
     public void UnblockReady() => _waits.RemoveAll(wait => !ReferenceEquals(wait.Session.Blocked, wait.Request)
-        || (wait.IsOver() && server.Blocked.TryUnblock(wait.Session, withError: false)));
+        || (wait.IsDone() && server.Blocked.TryUnblock(wait.Session, withError: false)));
 
     private void Run(CommandContext context)
     {

@@ -13,9 +13,9 @@ namespace RaftNode.Server.Features.Raft;
 /// </remarks>
 internal sealed class RaftBlockedClients(BlockedClients blocked)
 {
-    private readonly List<(Session Session, BlockedRequest Waiting, Func<bool> IsOver)> _waits = [];
+    private readonly List<(Session Session, BlockedRequest Waiting, Func<bool> IsDone)> _waits = [];
 
-    public bool HasReady => _waits.Exists(static wait => wait.IsOver());
+    public bool HasReady => _waits.Exists(static wait => wait.IsDone());
 
     /// <summary>
     /// Blocks a client until a condition is met or the deadline passes. The same callback writes the reply in both cases.
@@ -69,6 +69,6 @@ internal sealed class RaftBlockedClients(BlockedClients blocked)
         }
     }
 
-    private bool TryUnblock((Session Session, BlockedRequest Waiting, Func<bool> IsOver) wait) =>
-        !ReferenceEquals(wait.Session.Blocked, wait.Waiting) || (wait.IsOver() && blocked.TryUnblock(wait.Session, withError: false));
+    private bool TryUnblock((Session Session, BlockedRequest Waiting, Func<bool> IsDone) wait) =>
+        !ReferenceEquals(wait.Session.Blocked, wait.Waiting) || (wait.IsDone() && blocked.TryUnblock(wait.Session, withError: false));
 }

@@ -10,7 +10,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Fast | CommandFlags.NoQueue;
 
-    public IEnumerable<Command> Rows =>
+    public IEnumerable<Command> Definitions =>
     [
         new(Transaction.DiscardName, 1, Flags | CommandFlags.Stale | CommandFlags.AllowBusy, KeySpecification.None, Discard)
         {

@@ -17,7 +17,7 @@ public sealed class ScriptLimitTests
     [InlineData("local t=setmetatable({},{__index=function(t,k) return t[k] end}) return t.x", "C stack overflow")]
     [InlineData("local function f() return pcall(f) end local function g() return coroutine.wrap(g)() end return g()", "C stack overflow")]
     [InlineData("return string.rep('x',1e10)", "string length overflow")]
-    [InlineData("local t={} t[1]=t return cjson.encode(t)", "excessive depth")]
+    [InlineData("local t={} t[1]=t return cjson.encode(t)", "excessive nesting")]
     [InlineData("return cjson.decode(string.rep('[',1e6))", "too many nested data structures")]
     public void A_script_that_exceeds_a_limit_is_aborted(string script, string error)
     {

@@ -113,7 +113,7 @@ internal sealed class AofRewriter(
         {
             directory.Remove(file);
             RecordFailure(error.Message);
-            return RewriteResult.RecordFailure;
+            return RewriteResult.Failed;
         }
 
         OnBaseAdopted(directory);
@@ -160,6 +160,6 @@ internal sealed class AofRewriter(
 internal enum RewriteResult
 {
     Done,
-    RecordFailure,
+    Failed,
     Aborted,
 }

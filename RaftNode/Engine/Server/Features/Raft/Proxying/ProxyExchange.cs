@@ -155,7 +155,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
 
     /// <summary>Fails all pending requests with errors after the connection has closed.</summary>
     /// <returns>The number of requests that may have been executed, and the number that were definitely not executed.</returns>
-    public (int Unknown, int NotAsked) FailPending()
+    public (int Unknown, int Unsent) FailPending()
     {
         var (unknown, notSent) = (0, 0);
         while (_pending.TryDequeue(out var pending))

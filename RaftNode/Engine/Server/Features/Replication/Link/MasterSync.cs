@@ -27,7 +27,7 @@ internal sealed class MasterSync(
     private IEnumerator<long>? _load;
     private long _lastReceivedAt = server.Time.GetTimestamp();
     private long _enteredAt;
-    private long _keptAliveAt;
+    private long _lastKeepAliveAt;
 
     /// <summary>Gets the snapshot that is being received or loaded, or null if there is none.</summary>
     public SnapshotTransfer? Transfer { get; private set; }
@@ -147,9 +147,9 @@ internal sealed class MasterSync(
         }
 
         var start = _time.GetTimestamp();
-        if (connection.IsFlushed && _time.GetElapsedTime(_keptAliveAt, start) >= KeepAliveInterval)
+        if (connection.IsFlushed && _time.GetElapsedTime(_lastKeepAliveAt, start) >= KeepAliveInterval)
         {
-            _keptAliveAt = start;
+            _lastKeepAliveAt = start;
             connection.KeepAlive();
         }
 

@@ -38,7 +38,7 @@ internal sealed class StreamExecutor(ServerContext server)
         }
 
         unit.Rewind();
-        var wasGathering = server.Propagation.IsBatching;
+        var wasBatching = server.Propagation.IsBatching;
         server.Propagation.IsBatching = true;
         server.State.UnhideExpired();
         server.Meter.BeginBatch();
@@ -52,7 +52,7 @@ internal sealed class StreamExecutor(ServerContext server)
         }
         finally
         {
-            server.Propagation.IsBatching = wasGathering;
+            server.Propagation.IsBatching = wasBatching;
             server.Propagation.Complete();
         }
     }

@@ -38,7 +38,7 @@ internal sealed class Failover(
     /// <summary>Gets the failover state as reported by INFO.</summary>
     public string State => _request is null ? "no-failover" : _isSwitching ? "failover-in-progress" : "waiting-for-sync";
 
-    public void EndRound()
+    public void EndIteration()
     {
         if (_request is not { } request)
         {

@@ -45,10 +45,10 @@ internal static class MasterSide
             Tick = watch.Tick,
             EndIteration = () =>
             {
-                waits.EndRound();
-                failover.EndRound();
-                feed.EndRound();
-                watch.EndRound();
+                waits.EndIteration();
+                failover.EndIteration();
+                feed.EndIteration();
+                watch.EndIteration();
                 guard.CountReplicas();
             },
             Forget = session =>

@@ -97,7 +97,7 @@ internal sealed class ReplicaFeed
     public bool SupportsStream(ReplicaOptions options, long offset) =>
         !IsRecording || options.SupportedVersion >= Recorder.VersionAfter(offset);
 
-    public void EndRound()
+    public void EndIteration()
     {
         Alarm.DueAt = null;
         if (IsRecording && Recorder.HasGap)

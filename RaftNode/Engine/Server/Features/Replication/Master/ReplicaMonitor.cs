@@ -53,7 +53,7 @@ internal sealed class ReplicaMonitor(
     /// Enforces the replica output buffer limits. A replica whose unsent data fits in the backlog is exempt, because it uses no extra
     /// memory.
     /// </summary>
-    public void EndRound()
+    public void EndIteration()
     {
         foreach (var replica in feed.Replicas)
         {

@@ -19,7 +19,7 @@ internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory hist
     /// Unblocks the clients whose wait is satisfied, and sends at most one REPLCONF GETACK for all clients that blocked in this event loop
     /// iteration.
     /// </summary>
-    public void EndRound()
+    public void EndIteration()
     {
         if (_waiting.Count == 0)
         {

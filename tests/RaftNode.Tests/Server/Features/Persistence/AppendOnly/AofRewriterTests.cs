@@ -76,7 +76,7 @@ public sealed class AofRewriterTests : IDisposable
         _configuration.Aof.HasRdbBase = false;
         Directory.CreateDirectory(_folder.GetTemporaryPath(AofFile.Base("appendonly.aof", 1, isRdb: false)));
 
-        Assert.Equal(RewriteResult.RecordFailure, await RewriteAsync());
+        Assert.Equal(RewriteResult.Failed, await RewriteAsync());
 
         Assert.DoesNotContain(Names, name => name!.Contains("base", StringComparison.Ordinal));
     }
