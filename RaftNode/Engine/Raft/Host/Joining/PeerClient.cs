@@ -33,10 +33,10 @@ internal sealed class PeerClient : IDisposable
         {
             await encrypted.AuthenticateAsClientAsync(tls.GetClientOptions(address.Host), cancellation);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException exception)
         {
             // A non-TLS port waits for the rest of what it takes to be an inline command.
-            throw new AuthenticationException("the server didn't complete the handshake");
+            throw new AuthenticationException("the server didn't complete the handshake", exception);
         }
     }
 

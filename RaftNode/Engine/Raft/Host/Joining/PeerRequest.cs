@@ -130,7 +130,8 @@ internal sealed class PeerRequest<T>(Credentials credentials, string[] command, 
         catch (AuthenticationException failure) when (!cancellation.IsCancellationRequested)
         {
             ConnectTimeout = timeout;
-            return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a node's tls-port)");
+            var cause = failure.InnerException is OperationCanceledException ? failure : failure.GetBaseException();
+            return (null, null, $"TLS has failed: {cause.Message} (the address must be a node's tls-port)");
         }
         catch (Exception exception)
         {

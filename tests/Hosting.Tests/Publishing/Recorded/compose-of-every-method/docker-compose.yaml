@@ -22,7 +22,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: d84afd10
+      redis-topologies.script: "94cc78a6"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: d8470cd6
+      redis-topologies.script: "701119e9"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -46,7 +46,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: d84afd10
+      redis-topologies.script: "94cc78a6"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -78,7 +78,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "9b2da04c"
+      redis-topologies.script: "922cd8df"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -117,7 +117,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "938a1803"
+      redis-topologies.script: "00aa9ef3"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -156,7 +156,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c873d159
+      redis-topologies.script: "4a466f40"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -217,7 +217,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "67eda450"
+      redis-topologies.script: "1909d0ad"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:
