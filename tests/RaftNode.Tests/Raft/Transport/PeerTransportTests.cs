@@ -44,7 +44,7 @@ public sealed class PeerTransportTests
             var indexes = to.Received.OfType<AppendRequest>().Where(message => message.From == from.Id)
                 .Select(message => message.LastIndex);
             Assert.Equal(Enumerable.Range(1, Count).Select(index => (long)index), indexes);
-            Assert.True(from.Log.Has("MemberConnected", $"member {to.Id}"));
+            Assert.True(from.Log.Has("MemberConnected", $"node {to.Id}"));
         }
     }
 
@@ -123,7 +123,7 @@ public sealed class PeerTransportTests
 
         await Eventually.Is(() => !one.IsConnectedWith(2) && one.Unreachables.Contains(2UL) && one.Exited.Contains(2UL));
         one.Send(new VoteRequest(1, 2, 5, LogPosition.Origin, IsTransfer: false));
-        Assert.True(one.Log.Has("MemberNotReached", "member 2"));
+        Assert.True(one.Log.Has("MemberNotReached", "node 2"));
 
         using var again = new TransportNode(2, port);
         await Eventually.Is(() => again.Received.OfType<VoteRequest>().Any());

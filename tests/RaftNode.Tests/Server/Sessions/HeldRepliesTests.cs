@@ -73,7 +73,7 @@ public sealed class HeldRepliesTests
         _held.Cancel();
 
         Assert.StartsWith("+before\r\n-TIMEOUT not committed yet", Sendable(), StringComparison.Ordinal);
-        Assert.EndsWith("is not known\r\n", Sendable(), StringComparison.Ordinal);
+        Assert.EndsWith("may or may not have been applied\r\n", Sendable(), StringComparison.Ordinal);
         Assert.True(_session.ClosesAfterReply);
         Assert.Equal(1, _held.Canceled);
     }

@@ -34,7 +34,7 @@ public sealed class UnknownPeerTests
             await Eventually.Is(() => ReadLog(node).Contains("node 3, which must join the group first", StringComparison.Ordinal));
         }
 
-        await Eventually.Is(() => ReadLog(outsider).Contains("refuses the connection (Stranger)", StringComparison.Ordinal));
+        await Eventually.Is(() => ReadLog(outsider).Contains("The connection was rejected by", StringComparison.Ordinal));
         Assert.Equal("CLUSTERDOWN No raft leader", await SendForTextAsync(outsider, "GET", "a"));
         Assert.Equal("OK", await SendForTextAsync(leader, "SET", "a", "2"));
         Assert.Equal(term, await RaftGroupServers.InfoAsync(leader, "raft_current_term"));

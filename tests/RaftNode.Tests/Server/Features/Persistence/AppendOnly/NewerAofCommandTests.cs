@@ -83,7 +83,7 @@ public sealed class NewerAofCommandTests : IDisposable
         using var connection = server.Connect();
 
         Assert.Equal("vw", connection.Execute("GET k").AsString());
-        Assert.True(log.Has("AofErrors", "3 requests"));
+        Assert.True(log.Has("AofErrors", "3 commands"));
     }
 
     [Theory]
