@@ -25,7 +25,7 @@ internal sealed class TopologyList
         {
             throw new DistributedApplicationException(
                 $"{section.Path}: There is no such topology. Use one of {string.Join(", ", names)}, "
-                + $"{SingleServer}, or Defaults to configure all topologies.");
+                + $"{SingleServer}, or the Defaults section for all topologies.");
         }
 
         // In appsettings.json, the list can also be an array.

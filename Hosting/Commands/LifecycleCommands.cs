@@ -93,7 +93,7 @@ internal static class LifecycleCommands
     }
 
     /// <summary>
-    /// Runs a command on every node whose current state it applies to, and waits for the resulting state changes. Returns the first
+    /// Runs a start or stop command on each node that needs it, and waits until those nodes have changed state. Returns the first
     /// failure, or null on success.
     /// </summary>
     internal static async Task<ExecuteCommandResult?> RunOnNodesAsync(

@@ -34,7 +34,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
     }
 
     /// <summary>
-    /// Requests an immediate refresh. This method is safe to call after disposal, which happens when connections are closing.
+    /// Requests an immediate refresh. Connections call this method while they close, so it is safe to call after disposal.
     /// </summary>
     public void Trigger() => _triggered.Set();
 

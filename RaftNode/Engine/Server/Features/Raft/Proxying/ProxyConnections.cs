@@ -43,7 +43,7 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
         }
     }
 
-    /// <summary>Opens the scheduled connections and sends their queued requests.</summary>
+    /// <summary>Opens the pending connections and sends their queued requests.</summary>
     public void Step(Member? leader)
     {
         if (leader is not null && leader.Id != _latestLeader.Id)

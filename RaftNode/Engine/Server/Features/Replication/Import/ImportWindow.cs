@@ -17,7 +17,7 @@ internal sealed class ImportWindow
     public ImportState Committed { get; private set; } = ImportState.None;
 
     /// <summary>
-    /// Gets whether <see cref="Committed"/> was set by a commit under this leader. Until then, the value may be out of date.
+    /// Gets whether the current leader has committed an import state. Until it has, <see cref="Committed"/> may be out of date.
     /// </summary>
     public bool IsCurrent { get; private set; }
 

@@ -9,7 +9,7 @@ internal sealed class UnitReader(MasterInput input)
     private readonly RespLogReader _reader = new();
     private readonly StreamUnit _unit = new();
 
-    /// <summary>The number of unread bytes that have already been parsed as part of the next command or transaction.</summary>
+    /// <summary>The number of unconsumed bytes that have already been parsed as part of the next command or transaction.</summary>
     private int _length;
     private bool _isTransaction;
 
