@@ -27,7 +27,10 @@ public interface IRedisConnection : IAsyncDisposable
     /// </summary>
     RedisEndpoint? MasterEndpoint { get; }
 
-    /// <summary>Gets the endpoint of a replica that can serve reads, or <see langword="null"/> if none is known.</summary>
+    /// <summary>
+    /// Gets the endpoint of a replica that can serve reads, or <see langword="null"/> if none is known. In Cluster mode, only replicas of
+    /// the shard that owns the lowest slot are considered.
+    /// </summary>
     RedisEndpoint? ReplicaEndpoint { get; }
 
     /// <summary>

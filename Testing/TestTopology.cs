@@ -94,7 +94,7 @@ public sealed class TestTopology
     /// <summary>Recovers all nodes from any injected faults and waits until the topology is healthy.</summary>
     public async Task RecoverAsync()
     {
-        // Recover the sentinels last, because they mark a master as down if it doesn't respond within a second.
+        // Recover the sentinels last, because they mark a master as down if it doesn't respond within down-after-milliseconds.
         foreach (var nodes in Nodes.Where(node => node.Role is not null).ToLookup(node => node.Resource.IsSentinel)
             .OrderBy(nodes => nodes.Key))
         {

@@ -219,10 +219,16 @@ public static class RedisTopologySettingsExtensions
     /// Configures the timeouts for failure detection and failover. A <see langword="null"/> argument leaves that setting unchanged.
     /// </summary>
     /// <param name="builder">The topology resource builder.</param>
-    /// <param name="downAfter">The time a node must be unresponsive before a sentinel considers it down. Defaults to 1.5 seconds.</param>
-    /// <param name="failoverTimeout">The time allowed for a Sentinel failover before it is retried. Defaults to 5 seconds.</param>
+    /// <param name="downAfter">
+    /// The time a node must be unresponsive before a sentinel considers it down. Defaults to 1.5 seconds locally and 5 seconds when
+    /// published.
+    /// </param>
+    /// <param name="failoverTimeout">
+    /// The time allowed for a Sentinel failover before it is retried. Defaults to 5 seconds locally and 30 seconds when published.
+    /// </param>
     /// <param name="clusterNodeTimeout">
-    /// The time a cluster node must be unresponsive before its peers consider it down. Defaults to 1.5 seconds.
+    /// The time a cluster node must be unresponsive before its peers consider it down. Defaults to 1.5 seconds locally and 5 seconds when
+    /// published.
     /// </param>
     /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]

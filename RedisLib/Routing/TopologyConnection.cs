@@ -242,13 +242,18 @@ internal abstract partial class TopologyConnection : IRedisConnection
         },
     };
 
-    /// <summary>Sends a command to a suitable node and retries until it completes or the operation timeout elapses.</summary>
+    /// <summary>
+    /// Sends a command to a suitable node and retries until it completes or the operation timeout elapses. During an outage,
+    /// <see cref="RedisOptions.OutageTimeout"/> applies instead.
+    /// </summary>
     /// <param name="command">The command to send.</param>
     /// <param name="slot">The hash slot that determines which nodes can serve the command.</param>
     /// <param name="access">The type of the call.</param>
     /// <param name="cancellationToken">A token to cancel the wait. A command that was already sent may still run.</param>
     /// <exception cref="RedisServerException">The server returned an error.</exception>
-    /// <exception cref="RedisUnavailableException">No node completed the command in time.</exception>
+    /// <exception cref="RedisUnavailableException">
+    /// No node completed the command in time, or a write has an unknown outcome and can't be retried safely.
+    /// </exception>
     /// <exception cref="ObjectDisposedException">The connection has been disposed.</exception>
     protected ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(
         RedisCommand command, int slot, Access access, CancellationToken cancellationToken) =>

@@ -39,8 +39,8 @@ internal sealed class DeploymentValues(
     }
 
     /// <summary>
-    /// Throws if a topology is already deployed but its password isn't available locally. Continuing would replace the password with a
-    /// newly generated one.
+    /// Throws if a topology is already deployed but its generated password or peer secret isn't available locally. Continuing would replace
+    /// the deployed secret with a new one.
     /// </summary>
     public void RequireKnownSecrets(IEnumerable<TopologyDeployment> deployed)
     {

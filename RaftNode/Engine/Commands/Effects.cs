@@ -81,8 +81,8 @@ internal sealed class Effects
     public bool TryReference(in RespRequest request) => SentAhead is { } sent && sent.TryFind(request, out var part) && SetReference(part);
 
     /// <summary>
-    /// Stores a reference to a single argument instead of a copy, if the argument was already sent to the followers. A command can hold
-    /// only one reference, so this method returns false for any later argument.
+    /// Stores a reference to a single argument instead of a copy, if the argument was already sent to the followers and the reference is
+    /// shorter than the data. A command can hold only one reference, so this method returns false for any later argument.
     /// </summary>
     public bool TryReference(ReadOnlySpan<byte> text) =>
         SentAhead is { } sent && _requests[^1].Reference.Length == 0 && sent.TryFind(text, out var part) && SetReference(part);

@@ -6,10 +6,10 @@ namespace RedisLib.Modes.Cluster;
 
 /// <summary>Contains the cluster state and replication role that one cluster node reported.</summary>
 /// <param name="Endpoint">The endpoint that was queried.</param>
-/// <param name="Info">The CLUSTER INFO fields, or an empty dictionary if the query failed.</param>
-/// <param name="Nodes">The CLUSTER NODES entries, or an empty list if the query failed.</param>
-/// <param name="Role">The node's replication role, or null if the query failed.</param>
-/// <param name="Error">The error if the query failed; otherwise, null.</param>
+/// <param name="Info">The CLUSTER INFO fields, or an empty dictionary if the cluster state query failed.</param>
+/// <param name="Nodes">The CLUSTER NODES entries, or an empty list if the cluster state query failed.</param>
+/// <param name="Role">The node's replication role, or null if the role query failed.</param>
+/// <param name="Error">The error if either query failed, or null if both succeeded.</param>
 internal sealed record ClusterNodeReport(
     RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info, IReadOnlyList<ClusterNode> Nodes, RoleReply? Role, string? Error)
 {

@@ -8,7 +8,7 @@ internal sealed class WriteIdAllocator(long session)
 {
     /// <summary>
     /// The maximum distance between the newest sequence number and the oldest outstanding write. The servers store every reply in this
-    /// window and reject a window that is more than four times as large.
+    /// window until the client acknowledges it.
     /// </summary>
     public const int MaxOutstanding = 4096;
 

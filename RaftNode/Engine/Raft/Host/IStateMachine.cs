@@ -10,7 +10,8 @@ namespace RaftNode.Raft.Host;
 internal interface IStateMachine
 {
     /// <summary>
-    /// Gets the timestamp of the last applied entry, in Unix milliseconds. A new leader's clock continues from this value.
+    /// Gets the lower bound for the clock, in Unix milliseconds. It is at least the timestamp of the last applied entry, so a new leader's
+    /// clock never falls behind the log.
     /// </summary>
     long Time { get; }
 

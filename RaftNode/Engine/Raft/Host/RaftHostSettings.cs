@@ -89,7 +89,7 @@ internal sealed class RaftHostSettings
 
     /// <summary>
     /// Gets or sets the grace period for clients to move to the new leader, in milliseconds (<c>raft.moving-timeout</c>). The default plus
-    /// a leadership transfer fits within the 10 seconds that orchestrators allow before they kill a process.
+    /// a leadership transfer fits within the 10 seconds that Docker waits by default before killing a container.
     /// </summary>
     public int MovingMilliseconds { get; set; } = 3000;
 

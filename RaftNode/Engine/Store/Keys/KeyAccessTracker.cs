@@ -5,8 +5,8 @@ namespace RaftNode.Store.Keys;
 /// <summary>Encodes a key's eviction data in 32 bits: the last access time and, under an LFU policy, the access frequency.</summary>
 /// <remarks>
 /// The layout is <c>0, seconds (31 bits)</c> or <c>1, minutes (23 bits), frequency (8 bits)</c>. The top bit identifies the format, so the
-/// data remains valid after the policy changes. The timestamps wrap around after 68 and 15 years, respectively. As in Redis, the frequency
-/// is a logarithmic counter: the higher it is, the less likely an access is to increment it.
+/// data remains valid after the policy changes. The timestamps wrap around after about 68 and 16 years, respectively. As in Redis, the
+/// frequency is a logarithmic counter: the higher it is, the less likely an access is to increment it.
 /// </remarks>
 /// <param name="settings">The eviction settings, which determine whether frequencies are tracked and how they grow and decay.</param>
 /// <param name="random">The random number generator that decides whether an access increments the counter.</param>

@@ -13,8 +13,8 @@ internal sealed class DirectoryDisk : IDisk, IDisposable
 
     /// <summary>The maximum time to wait for another process to release the directory lock.</summary>
     /// <remarks>
-    /// A replacement container can start before the old container has exited. This timeout is twice the default 30-second shutdown grace
-    /// period.
+    /// A replacement container can start before the old container has exited. This timeout is twice the default termination grace period in
+    /// Kubernetes (30 seconds).
     /// </remarks>
     public static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(60);
 

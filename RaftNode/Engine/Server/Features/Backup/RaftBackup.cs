@@ -23,8 +23,8 @@ internal sealed class RaftBackup(ServerContext server, BackupSettings settings, 
     private const long TakeoverTime = 60_000;
 
     /// <summary>
-    /// The maximum time that shutdown waits for the backup store. This is half of the 10 seconds that orchestrators wait before killing a
-    /// process.
+    /// The maximum time that shutdown waits for the backup store. This is half of the 10 seconds that Docker waits by default before
+    /// killing a container.
     /// </summary>
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(5);
 

@@ -15,8 +15,8 @@ internal sealed class GracefulTransfer(RaftView group, RaftHostSettings settings
     public const string InProgress = "ERR leader transfer is in progress";
 
     /// <summary>
-    /// The maximum time, in milliseconds, for a leadership transfer during shutdown. This is half of the 10 seconds that orchestrators wait
-    /// before killing a process.
+    /// The maximum time, in milliseconds, for a leadership transfer during shutdown. This is half of the 10 seconds that Docker waits by
+    /// default before killing a container.
     /// </summary>
     private const long ShutdownTimeout = 5000;
 

@@ -8,8 +8,8 @@ namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
 /// <summary>Rewrites the AOF by writing a new base file, which keeps the AOF from growing indefinitely.</summary>
 /// <remarks>
-/// Writes made after the rewrite starts go to a new incremental file. Until the new base file is complete, the AOF consists of the previous
-/// files plus that incremental file.
+/// If the AOF is already active, writes made during the rewrite go to a new incremental file. Until the new base file is complete, the AOF
+/// consists of the previous files plus that incremental file. See <see cref="NextIncrement"/> for the other cases.
 /// </remarks>
 internal sealed class AofRewriter(
     AofAppender appender, SnapshotRunner snapshots, AofBaseWriter bases, FileWorker worker, RewriteBackoff limit, TimeProvider time,
