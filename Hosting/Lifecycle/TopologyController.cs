@@ -422,7 +422,7 @@ internal sealed class TopologyController : IAsyncDisposable
     {
         Mode = _topology.Mode,
 
-        // List the master first, because the other nodes will replicate from the first node.
+        // List the last known master first, because the first node is preferred when a master has to be chosen.
         DataNodes =
         [
             .. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _masterTracker.Master)

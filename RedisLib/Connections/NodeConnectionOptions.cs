@@ -37,7 +37,8 @@ public sealed record NodeConnectionOptions
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Gets the maximum time to wait for a command's reply, including any time spent waiting for space in the send queue.
+    /// Gets the time to wait for a command's reply, including any time spent waiting for space in the send queue. During a large transfer,
+    /// <see cref="TransferTimeout"/> applies instead if it is longer.
     /// </summary>
     /// <remarks>
     /// If the node neither sends nor accepts data for this long while a command is pending, it is considered unresponsive. All pending

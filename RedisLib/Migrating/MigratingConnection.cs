@@ -14,8 +14,8 @@ namespace RedisLib.Migrating;
 internal sealed class MigratingConnection : IRedisConnection
 {
     /// <summary>
-    /// The interval for polling the migration state. It adds to the write pause that callers see, and each poll costs one <c>INFO</c>
-    /// command.
+    /// The interval for polling the migration state while the current side is writable. It adds to the write pause that callers see, and
+    /// each poll normally costs one <c>INFO</c> command.
     /// </summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 

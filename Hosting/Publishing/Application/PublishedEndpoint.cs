@@ -27,7 +27,8 @@ internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Sch
         GetAll(reference.Resource).Single(endpoint => endpoint.Declared == reference.EndpointAnnotation);
 
     /// <summary>
-    /// Returns the published endpoints of a resource. Endpoints that don't specify a port are assigned the next free port.
+    /// Returns the published endpoints of a resource. An endpoint without a target port gets the next free port. A container uses its host
+    /// port if it has one, and a project's default HTTPS endpoint shares its HTTP port.
     /// </summary>
     public static IReadOnlyList<PublishedEndpoint> GetAll(IResource resource)
     {

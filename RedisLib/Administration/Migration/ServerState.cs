@@ -96,7 +96,7 @@ internal sealed partial class ServerState(RedisEndpoint endpoint, string info)
             _ => null,
         };
 
-    /// <summary>Returns whether this server's data was replicated from the given server's current replication stream.</summary>
+    /// <summary>Returns whether this server is read-only and its data came from the given server's current replication stream.</summary>
     public bool IsCopyOf(ServerState source) => !IsWritable && CopyId is { } id && id == source.StreamId;
 
     /// <summary>Returns whether this server has every write that the source had when its state was read.</summary>

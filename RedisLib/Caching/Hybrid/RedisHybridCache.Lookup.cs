@@ -3,7 +3,10 @@ namespace RedisLib.Caching.Hybrid;
 /// <summary>Looks up cached values, checking local-only entries first, then the near cache, and then Redis.</summary>
 internal partial class RedisHybridCache
 {
-    /// <summary>Looks up a valid value. Completes synchronously if the entry and its tags are in memory.</summary>
+    /// <summary>
+    /// Looks up a valid value. Completes synchronously if the policy allows local reads, the entry and its tags are in memory, and the
+    /// entry hasn't expired locally.
+    /// </summary>
     private ValueTask<Lookup<T>> FindAsync<T>(string key, EntryPolicy policy, CancellationToken token) =>
         policy.ReadsShared && !(policy.ReadsLocal && _localOnly.IsUsed)
             ? FindSharedAsync<T>(key, policy, token)

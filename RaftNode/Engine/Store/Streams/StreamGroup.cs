@@ -30,7 +30,7 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
 
     public NameTable<StreamConsumer> Consumers { get; } = new();
 
-    /// <summary>Gets the pending entries of all consumers in the group.</summary>
+    /// <summary>Gets all of the group's pending entries, including those released by <c>XNACK</c>, which have no consumer.</summary>
     public PendingEntries Pending { get; } = new();
 
     /// <summary>Gets or sets the observer of the pending entries, if any.</summary>

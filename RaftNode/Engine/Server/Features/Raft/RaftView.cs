@@ -94,7 +94,9 @@ internal sealed class RaftView(RaftLifecycle lifecycle, RaftHostSettings setting
     /// </summary>
     public bool HasOlderNode => Node?.Peers.OldestVersion < ProtocolVersions.Chunks;
 
-    /// <summary>Gets whether all nodes honor near cache leases. Nodes running older releases can vote while a lease is active.</summary>
+    /// <summary>
+    /// Gets whether all nodes with a known version honor near cache leases. Nodes that run older releases can vote while a lease is active.
+    /// </summary>
     public bool AllNodesHonorLeases => Node?.Peers.OldestVersion >= ProtocolVersions.Users;
 
     /// <summary>

@@ -74,8 +74,7 @@ internal sealed class SyncCommands(
         if (!feed.Compatibility.TryChooseVersion(
             AttachedReplica.GetHost(session), session.GetState<ReplicaOptions>(), out _, out var error))
         {
-            // With the NOMASTERLINK prefix, a replica logs the error, keeps its data and retries. Any other error would make it fall back
-            // to SYNC.
+            // With the NOMASTERLINK prefix, a replica logs the error, keeps its data and retries. ERR would make it fall back to SYNC.
             context.Fail($"NOMASTERLINK Can't SYNC: {error}");
             return;
         }
