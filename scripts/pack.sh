@@ -19,5 +19,7 @@ trap 'rm -rf "$build"' EXIT
 
 cd "$repository"
 for project in $(grep --files-with-matches '<IsPackable>true' ./*/*.csproj); do
+  printf 'Building %s\n' "$(basename "$project" .csproj)"
   dotnet pack "$project" -c Release -o "$folder" --artifacts-path "$build" "${properties[@]}" --verbosity quiet -nologo
 done
+printf 'The packages are in %s\n' "$folder"

@@ -49,7 +49,7 @@ public sealed class SecretTests
         var exception = await Assert.ThrowsAsync<InvalidOperationException>(() => Tool.RunAsync("env", node));
 
         Assert.StartsWith(
-            $"env ended with 1:\ncache-1: cannot start: REDIS_PASSWORD or PEER_SECRET {reason}",
+            $"env exited with code 1:\ncache-1: cannot start: REDIS_PASSWORD or PEER_SECRET {reason}",
             exception.Message,
             StringComparison.Ordinal);
     }

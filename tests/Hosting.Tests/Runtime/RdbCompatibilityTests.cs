@@ -16,7 +16,7 @@ public sealed class RdbCompatibilityTests : IDisposable
     [InlineData("REDIS0013", "redis", "7-alpine", "format 13, which Redis 7 can't load")]
     [InlineData("REDIS0012", "valkey/valkey", "9.1", "format 12, which Valkey 9.1 can't load. Use Redis 7.4 or newer")]
     [InlineData("VALKEY080", "registry.example/redis", "9.0.1", "format 80, which Redis 9.0 can't load. Use Valkey 9.0 or newer")]
-    [InlineData("REDIS0016", "redis", "8.10", "Run a Redis newer than 8.10")]
+    [InlineData("REDIS0016", "redis", "8.10", "Use a Redis newer than 8.10")]
     public void An_RDB_format_that_the_image_cannot_load_is_rejected_with_the_required_version(
         string header, string image, string tag, string error)
     {
