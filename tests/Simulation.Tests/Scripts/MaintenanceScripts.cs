@@ -120,8 +120,8 @@ public sealed class MaintenanceScripts : IDisposable
     }
 
     [Theory]
-    [InlineData("MAYBE", "supports ON / OFF")]
-    [InlineData("ON moving-endpoint-type", "supports ON / OFF")]
+    [InlineData("MAYBE", "usage: CLIENT MAINT_NOTIFICATIONS ON | OFF")]
+    [InlineData("ON moving-endpoint-type", "usage: CLIENT MAINT_NOTIFICATIONS ON | OFF")]
     [InlineData("ON moving-endpoint-type near", "internal-ip")]
     [InlineData("ON", "HELLO 3")]
     public void An_invalid_request_gets_an_error_with_the_correct_usage(string words, string hint) =>
