@@ -43,10 +43,10 @@ internal struct FieldOptions
     /// <summary>Whether the PERSIST option of HGETEX was specified.</summary>
     public bool Persists { get; private set; }
 
-    /// <summary>True if HSETEX was called with XX, false if it was called with NX, or null if neither was specified.</summary>
+    /// <summary>Gets whether the key must exist (XX) or must not exist (NX), or null if HSETEX has neither option.</summary>
     public bool? KeyMustExist { get; private set; }
 
-    /// <summary>True if HSETEX was called with FXX, false if it was called with FNX, or null if neither was specified.</summary>
+    /// <summary>Gets whether the fields must exist (FXX) or must not exist (FNX), or null if HSETEX has neither option.</summary>
     public bool? FieldsMustExist { get; private set; }
 
     /// <summary>The NX, XX, GT or LT option of HEXPIRE.</summary>

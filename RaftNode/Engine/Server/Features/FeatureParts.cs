@@ -42,7 +42,7 @@ internal sealed record FeatureParts
     public IEnumerable<FeatureParts> AdditionalParts { get; init; } = [];
 
     /// <summary>Gets the callback that discards the feature's state for a client that has disconnected or sent RESET.</summary>
-    public Action<Session>? Forget { get; init; }
+    public Action<Session>? RemoveSession { get; init; }
 
     /// <summary>Gets the feature's state that is stored in Raft snapshots.</summary>
     public IEnumerable<IRaftField> RaftFields { get; init; } = [];

@@ -11,7 +11,7 @@ namespace RaftNode.Server.Features;
 /// <summary>The services that features provide through <see cref="FeatureParts"/>, and the request pipeline built from them.</summary>
 internal sealed class ServerServices
 {
-    private readonly Action<Session>[] _forget;
+    private readonly Action<Session>[] _removeSession;
 
     public ServerServices(ServerCore core, IReadOnlyList<FeatureParts> features)
     {
@@ -28,14 +28,14 @@ internal sealed class ServerServices
             .Without(core.Settings.RemovedCommands);
         Debugging = [.. features.SelectMany(parts => parts.Debugging)];
         Info = [.. features.SelectMany(parts => parts.Info)];
-        _forget = [.. All(parts => parts.Forget)];
+        _removeSession = [.. All(parts => parts.RemoveSession)];
         EndIteration = (Action?)Delegate.Combine([.. All(parts => parts.EndIteration)]);
         Guards = new Guards(All(parts => parts.Guard));
 
         Permissions = new Permissions(Commands, core.Denials);
         Dispatcher = new Dispatcher(core, Commands, Permissions, Guards, Raft.Gate, Storage, Observer);
-        Inputs = new RequestProcessor(core, Dispatcher, Raft.Gate);
-        Sockets = new ClientSockets(core, Forget);
+        Requests = new RequestProcessor(core, Dispatcher, Raft.Gate);
+        Sockets = new ClientSockets(core, RemoveSession);
 
         IEnumerable<T> All<T>(Func<FeatureParts, T?> select)
             where T : class => features.Select(select).OfType<T>();
@@ -82,11 +82,11 @@ internal sealed class ServerServices
     public Dispatcher Dispatcher { get; }
 
     /// <summary>Gets the component that reads client requests and dispatches them.</summary>
-    public RequestProcessor Inputs { get; }
+    public RequestProcessor Requests { get; }
 
     /// <summary>Gets the component that writes replies to client sockets and closes connections.</summary>
     public ClientSockets Sockets { get; }
 
     /// <summary>Tells every feature to discard its state for a client.</summary>
-    public void Forget(Session session) => Array.ForEach(_forget, forget => forget(session));
+    public void RemoveSession(Session session) => Array.ForEach(_removeSession, remove => remove(session));
 }

@@ -30,7 +30,7 @@ internal sealed class ReplySender(ServerContext server)
         var passes = 0;
         do
         {
-            server.Services.Inputs.ServeReleased();
+            server.Services.Requests.ServeReleased();
             server.Tracking.Flush();
             WriteLog();
             server.Services.Raft.EndIteration();

@@ -47,7 +47,7 @@ internal sealed class SocketService(ServerContext server, Acceptor acceptor)
             return;
         }
 
-        if (server.Services.Inputs.Receive(session))
+        if (server.Services.Requests.Receive(session))
         {
             server.Services.Sockets.Watch(session);
         }

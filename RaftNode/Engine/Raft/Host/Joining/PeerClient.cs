@@ -35,7 +35,7 @@ internal sealed class PeerClient : IDisposable
         }
         catch (OperationCanceledException exception)
         {
-            // A non-TLS port waits for the rest of what it takes to be an inline command.
+            // A non-TLS port never replies, because it reads the handshake as an incomplete inline command.
             throw new AuthenticationException("the server didn't complete the handshake", exception);
         }
     }
@@ -65,7 +65,10 @@ internal sealed class PeerClient : IDisposable
     /// <summary>Tries each IP address of a host. Each gets a share of the timeout, so an unreachable one can't use it all.</summary>
     private static async Task<Socket> OpenSocketAsync(HostAndPort address, TimeSpan timeout, CancellationToken cancellation)
     {
-        var candidates = await Dns.GetHostAddressesAsync(address.Host, cancellation);
+        // Dns rejects the unspecified addresses, such as 0.0.0.0, so parse IP addresses first.
+        var candidates = IPAddress.TryParse(address.Host, out var literal)
+            ? [literal]
+            : await Dns.GetHostAddressesAsync(address.Host, cancellation);
         foreach (var (index, candidate) in candidates.Index())
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

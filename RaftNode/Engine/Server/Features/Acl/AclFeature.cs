@@ -46,7 +46,8 @@ internal sealed class AclFeature : Feature
             new AclReadCommands(server), new AclWriteCommands(server, _configured, clients), server.Configuration.Raft.IsEnabled);
         return new FeatureParts
         {
-            Commands = CommandGroup.Server.Of([definitions.Container]), Open = _configured.Open, Forget = server.Authentication.Forget,
+            Commands = CommandGroup.Server.Of([definitions.Container]), Open = _configured.Open,
+            RemoveSession = server.Authentication.Forget,
         };
     }
 

@@ -34,7 +34,7 @@ internal sealed class ClientCachingFeature : Feature
                     ("tracking_total_prefixes", tracking.PrefixCount),
                 ]),
             ],
-            Forget = tracking.Stop,
+            RemoveSession = tracking.Stop,
         };
     }
 

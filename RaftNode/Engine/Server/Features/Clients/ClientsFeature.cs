@@ -15,7 +15,7 @@ internal sealed class ClientsFeature : Feature
                 new ConnectionCommands(server).Definitions, new ClientCommands(server, pause).Definitions),
             Guard = pause,
             Alarm = pause.Alarm,
-            Forget = pause.Forget,
+            RemoveSession = pause.Forget,
         };
     }
 }

@@ -109,7 +109,7 @@ internal sealed class ConnectionCommands(ServerContext server)
     private void Reset(CommandContext context)
     {
         var session = (Session)context.Client;
-        server.Services.Forget(session);
+        server.Services.RemoveSession(session);
         session.Database = 0;
         session.Name = "";
         session.Replies = session.Replies == ReplyMode.Off ? ReplyMode.On : session.Replies;

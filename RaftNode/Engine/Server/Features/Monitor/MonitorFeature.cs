@@ -13,7 +13,7 @@ internal sealed class MonitorFeature : Feature
             Commands = CommandGroup.Server.Of(new MonitorCommand(monitors).Definitions),
             Guard = monitors,
             Observer = monitors.Observer,
-            Forget = monitors.Remove,
+            RemoveSession = monitors.Remove,
         };
     }
 }

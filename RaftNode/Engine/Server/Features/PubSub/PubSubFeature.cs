@@ -33,7 +33,7 @@ internal sealed class PubSubFeature : Feature
             ],
             Guard = guard,
             Publisher = publisher,
-            Forget = publisher.Forget,
+            RemoveSession = publisher.Forget,
         };
     }
 

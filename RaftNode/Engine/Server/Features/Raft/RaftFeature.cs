@@ -78,7 +78,7 @@ internal sealed class RaftFeature : Feature
             },
             Guard = users.Guard,
             UserLog = userCommands,
-            Forget = gate.Forget,
+            RemoveSession = gate.Forget,
         };
     }
 

@@ -8,6 +8,6 @@ internal sealed class TransactionsFeature : Feature
     public override FeatureParts Attach(ServerContext server) => new()
     {
         Commands = CommandGroup.Transactions.Of(new TransactionCommands(new WatchedKeys(server.KeyspaceEvents), server).Definitions),
-        Forget = static session => session.EndTransaction(),
+        RemoveSession = static session => session.EndTransaction(),
     };
 }

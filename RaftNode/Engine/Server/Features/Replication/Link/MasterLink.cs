@@ -59,7 +59,7 @@ internal sealed class MasterLink : IDisposable
     public SnapshotTransfer? Transfer => _sync?.Transfer;
 
     /// <summary>Gets the hooks that connect the link to the event loop.</summary>
-    public FeatureParts Parts => new() { Alarm = _alarm, Tick = Wake, Forget = Forget, Close = Dispose };
+    public FeatureParts Parts => new() { Alarm = _alarm, Tick = Wake, RemoveSession = Forget, Close = Dispose };
 
     /// <summary>Gets the INFO replication fields that describe the link.</summary>
     public IEnumerable<(string Name, object Value)> Info

@@ -51,7 +51,7 @@ internal static class MasterSide
                 watch.EndIteration();
                 guard.CountReplicas();
             },
-            Forget = session =>
+            RemoveSession = session =>
             {
                 feed.Forget(session);
                 guard.Forget(session);
