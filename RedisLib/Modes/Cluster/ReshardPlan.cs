@@ -51,8 +51,8 @@ internal sealed class ReshardPlan
     /// <summary>Returns the next step, or null if resharding is complete.</summary>
     /// <exception cref="RedisAdministrationException">A new node belongs to another cluster.</exception>
     public ReshardStep? Next() =>
-        Join() ?? WaitForEpochs() ?? CloseSlots() ?? WaitForSlotMaps() ?? CreateShard() ?? AttachReplicas() ?? MoveSlots()
-        ?? ReplaceMaster() ?? WaitForReplicas(Masters);
+        Join() ?? BumpEpoch() ?? WaitForEpochs() ?? CloseSlots() ?? WaitForSlotMaps() ?? CreateShard() ?? AttachReplicas()
+        ?? MoveSlots() ?? ReplaceMaster() ?? WaitForReplicas(Masters);
 
     private bool Stays(ClusterNodeReport node) => !_leaving.Contains(node.Endpoint);
 
@@ -72,6 +72,19 @@ internal sealed class ReshardPlan
         return ClusterPlan.GetMeetSteps(_specification, _up).ToList() is { Count: > 0 } steps
             ? new("introducing the nodes to each other", [.. steps.OfType<ClusterStep>()])
             : null;
+    }
+
+    /// <summary>Gives an empty master a new epoch if it has the same epoch as an owner and the owner can't detect that.</summary>
+    /// <remarks>
+    /// A replica announces its master's epoch, and other nodes never lower the epoch that they have recorded. After the replica becomes a
+    /// master, they can therefore have a higher epoch for it than its own, and Redis doesn't resolve a collision with it.
+    /// </remarks>
+    private ReshardStep.Run? BumpEpoch()
+    {
+        var hidden = _up.Find(node => node is { SlotCount: 0, Myself: { MasterId: null } myself } && _owners.Exists(owner =>
+            owner.Myself!.ConfigEpoch == myself.ConfigEpoch
+            && owner.Nodes.Any(seen => seen.Id == myself.Id && seen.MasterId is null && seen.ConfigEpoch > myself.ConfigEpoch)));
+        return hidden is null ? null : new($"giving {hidden.Endpoint} a new epoch", [ClusterStep.Create(hidden.Endpoint, "BUMPEPOCH")]);
     }
 
     /// <summary>Waits until every slot has a master, and the masters have distinct epochs and know each other's.</summary>

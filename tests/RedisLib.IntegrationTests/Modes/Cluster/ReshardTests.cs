@@ -41,6 +41,37 @@ public sealed class ReshardTests
         Assert.Equal("PONG", reply.AsString());
     }
 
+    [Fact]
+    public async Task A_former_replica_that_has_the_epoch_of_a_master_can_become_a_shard()
+    {
+        await using var servers = await ClusterServers.StartAsync(masters: 2, replicasPerMaster: 0);
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        var (owner, empty) = (servers.DataNodes[0], servers.DataNodes[1]);
+        await nodes.WaitUntilReadyAsync([owner.Endpoint, empty.Endpoint], CancellationToken.None);
+
+        // Both nodes have epoch 1. The owner has the lower ID, so it must resolve the collision, but it remembers epoch 2 for the other.
+        await RestartWithAsync(owner, FormatNode('a', owner, "myself,master", 1) + " 0-16383", FormatNode('b', empty, "master", 2));
+        await RestartWithAsync(empty, FormatNode('a', owner, "master", 1) + " 0-16383", FormatNode('b', empty, "myself,master", 1));
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+
+        await ((IClusterAdministrator)administrator).ReshardAsync(2, [], progress: null, CancellationToken.None);
+
+        await Eventually.Is(async () => (await administrator.DescribeAsync(CancellationToken.None)).Nodes
+            .All(node => node.Slots.Sum(range => range.Count) == HashSlot.Count / 2));
+
+        static string FormatNode(char id, RedisProcess node, string flags, int epoch) =>
+            $"{new string(id, 40)} {node.Endpoint}@{node.Endpoint.Port + 10000} {flags} - 0 0 {epoch} connected";
+
+        async Task RestartWithAsync(RedisProcess server, params string[] lines)
+        {
+            var setting = await nodes.RunAsync(server.Endpoint, RedisCommand.Create("CONFIG", "GET", "dir"), CancellationToken.None);
+            await server.KillAsync();
+            await File.WriteAllLinesAsync(
+                Path.Combine(setting.AsMap()["dir"].AsString(), "nodes.conf"), [.. lines, "vars currentEpoch 2 lastVoteEpoch 0"]);
+            await server.RestartAsync();
+        }
+    }
+
     [Theory]
     [InlineData("neither")]
     [InlineData("source")]
