@@ -14,6 +14,9 @@ internal sealed class CachingClients : IAsyncDisposable
     /// <summary>The maximum number of reads in flight. Reads accumulate while the group has no leader.</summary>
     private const int MaxOpenReads = 1024;
 
+    /// <summary>The rate limit for each client's rounds of reads, which gives the caches time to fill between writes.</summary>
+    private static readonly TimeSpan ReadInterval = TimeSpan.FromMilliseconds(8);
+
     private readonly Lock _lock = new();
     private readonly Counter[] _counters = [.. Enumerable.Range(0, 8).Select(number => new Counter($"cached:{number}"))];
     private readonly HangingLinks _links = new();
@@ -45,8 +48,8 @@ internal sealed class CachingClients : IAsyncDisposable
         ];
     }
 
-    public Task RunAsync(int seed, CancellationToken stopToken) => Task.WhenAll(
-        [HangAsync(new Random(seed), stopToken), .. _clients.Select((client, index) =>
+    public Task RunAsync(Traffic traffic, int seed, CancellationToken stopToken) => Task.WhenAll(
+        [HangAsync(traffic, new Random(seed), stopToken), .. _clients.Select((client, index) =>
             UseAsync(client, new Random(seed + index), stopToken))]);
 
     /// <summary>Compares the final counter values with the acknowledged increments after the group has recovered.</summary>
@@ -73,19 +76,17 @@ internal sealed class CachingClients : IAsyncDisposable
 
     private static long ParseCounter(ReadResult read) => long.Parse(read.Text ?? "0", CultureInfo.InvariantCulture);
 
-    private static Task PauseAsync(int milliseconds) => Task.Delay(TimeSpan.FromMilliseconds(milliseconds), TimeProvider.System);
-
     /// <summary>
     /// Periodically stalls one client's connections. On a single machine, invalidations are faster than disk writes, so only a stalled
     /// connection reveals whether writes wait for them.
     /// </summary>
-    private async Task HangAsync(Random random, CancellationToken stopToken)
+    private async Task HangAsync(Traffic traffic, Random random, CancellationToken stopToken)
     {
         while (!stopToken.IsCancellationRequested)
         {
-            await PauseAsync(random.Next(200, 2000));
+            await traffic.WaitForOperationsAsync(random.Next(100, 1000));
             _links.Hang();
-            await PauseAsync(random.Next(20, 700));
+            await traffic.WaitForOperationsAsync(random.Next(10, 350));
             _links.Resume();
         }
     }
@@ -93,7 +94,8 @@ internal sealed class CachingClients : IAsyncDisposable
     private async Task UseAsync(IRedisConnection writer, Random random, CancellationToken stopToken)
     {
         var reads = new List<Task>();
-        while (!stopToken.IsCancellationRequested)
+        using var rateLimit = new PeriodicTimer(ReadInterval);
+        while (!stopToken.IsCancellationRequested && await rateLimit.WaitForNextTickAsync(CancellationToken.None))
         {
             var counter = _counters[random.Next(_counters.Length)];
             if (random.Next(8) == 0)
@@ -104,7 +106,6 @@ internal sealed class CachingClients : IAsyncDisposable
             // Make all clients read right after a write. The reads aren't awaited, so a stalled client doesn't block the others.
             reads.RemoveAll(read => read.IsCompletedSuccessfully);
             reads.AddRange(_clients.Take(MaxOpenReads - reads.Count).Select(reader => ReadAsync(reader, counter)));
-            await PauseAsync(random.Next(1, 15));
         }
 
         await Task.WhenAll(reads);

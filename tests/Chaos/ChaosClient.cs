@@ -14,32 +14,44 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
     /// <summary>The time to wait for a server before switching to another one.</summary>
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>The rate limit for operations, which keeps the history small enough for the linearizability checker.</summary>
+    private static readonly TimeSpan OperationInterval = TimeSpan.FromMilliseconds(10);
+
     private TcpClient? _socket;
     private RespReader _reader = new();
     private byte[] _buffer = new byte[64 * 1024];
     private int _count;
     private int? _port;
+    private int _attempts;
+    private int _timeouts;
     private long _lastReplyAt = Stopwatch.GetTimestamp();
 
     /// <summary>Gets the longest interval during which the client received no reply.</summary>
     public TimeSpan LongestGap { get; private set; }
 
+    /// <summary>Gets the number of operations attempted so far, including those for which the client couldn't connect.</summary>
+    public int Attempts => Volatile.Read(ref _attempts);
+
+    /// <summary>Gets the number of times that a server didn't respond in time.</summary>
+    public int Timeouts => Volatile.Read(ref _timeouts);
+
     public async Task RunAsync(CancellationToken stopToken)
     {
         string? watched = null;
-        while (!stopToken.IsCancellationRequested)
+        using var rateLimit = new PeriodicTimer(OperationInterval);
+        while (!stopToken.IsCancellationRequested && await rateLimit.WaitForNextTickAsync(CancellationToken.None))
         {
+            Interlocked.Increment(ref _attempts);
+
             // Connect before recording the operation, so that a connection failure doesn't count as an unknown outcome.
             if (!await TryConnectAsync())
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, CancellationToken.None);
                 continue;
             }
 
             var operation = history.Begin(number, watched);
             await TryExecuteAsync(operation);
             watched = operation is { Watches: true, Result: { } read } && read.StartsWith('$') ? read[1..] : null;
-            await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1, 15)), TimeProvider.System, CancellationToken.None);
         }
 
         Dispose();
@@ -106,7 +118,7 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
             when (exception is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
         {
             // The operation may or may not have been applied.
-            Disconnect();
+            DisconnectAfter(exception);
         }
 
         return false;
@@ -151,9 +163,19 @@ internal sealed class ChaosClient(RaftGroupServers group, SharedHistory history,
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)
         {
-            Disconnect();
+            DisconnectAfter(exception);
             return false;
         }
+    }
+
+    private void DisconnectAfter(Exception exception)
+    {
+        if (exception is OperationCanceledException)
+        {
+            Interlocked.Increment(ref _timeouts);
+        }
+
+        Disconnect();
     }
 
     private void Disconnect()

@@ -8,7 +8,7 @@ namespace Chaos;
 /// Injects faults into a Raft group of real processes: kills, pauses, network partitions, full restarts, leadership transfers and node
 /// replacements.
 /// </summary>
-internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action<string> log)
+internal sealed class ChaosNemesis(RaftGroupServers group, Traffic traffic, Random random, Action<string> log)
 {
     /// <summary>The timeout for administrative commands. A membership change waits for a quorum, which may never be available.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(5);
@@ -56,11 +56,11 @@ internal sealed class ChaosNemesis(RaftGroupServers group, Random random, Action
                     break;
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(random.Next(300, 2500)), TimeProvider.System);
+            await traffic.WaitForOperationsAsync(random.Next(150, 1250));
             if (random.Next(3) > 0)
             {
                 await HealAsync();
-                await Task.Delay(TimeSpan.FromMilliseconds(random.Next(100, 2000)), TimeProvider.System);
+                await traffic.WaitForOperationsAsync(random.Next(50, 1000));
             }
         }
     }

@@ -51,9 +51,10 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         using var stop = new CancellationTokenSource();
         var clients = Enumerable.Range(1, Clients).Select(number => new ChaosClient(group, history, number, new Random(seed + number)))
             .ToArray();
+        var traffic = new Traffic(clients, stop.Token);
         await using var caching = new CachingClients(group, Log);
-        Task[] running = [.. clients.Select(client => client.RunAsync(stop.Token)), caching.RunAsync(seed, stop.Token)];
-        var nemesis = new ChaosNemesis(group, new Random(seed), Log);
+        Task[] running = [.. clients.Select(client => client.RunAsync(stop.Token)), caching.RunAsync(traffic, seed, stop.Token)];
+        var nemesis = new ChaosNemesis(group, traffic, new Random(seed), Log);
         try
         {
             await nemesis.RunAsync(duration);

@@ -35,10 +35,10 @@ public sealed partial class StyleTests
     [Fact]
     public void Tests_wait_for_conditions_and_never_sleep()
     {
-        // Delays are allowed in Eventually, which polls a condition until a timeout, and in Chaos, which waits between injected faults.
+        // Delays are allowed only in Eventually, which polls a condition until a timeout.
         var violations = Repository.CSharp("tests/")
-            .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal) && !file.StartsWith(
-                "tests/Tidy.Tests/", StringComparison.Ordinal) && !file.StartsWith("tests/Chaos/", StringComparison.Ordinal))
+            .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal)
+                && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
 
         Assert.Empty(violations);

@@ -10,6 +10,9 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
 {
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
+    /// <summary>The time within which the writers must write as many values as the data set has keys.</summary>
+    private static readonly TimeSpan WritesTimeout = TimeSpan.FromMinutes(2);
+
     // Keep the log small so that a node that was down needs a snapshot to catch up.
     private static readonly string[] SmallLog = ["--raft.log-max-file-size", "32mb", "--raft.log-max-cache-size", "16mb"];
 
@@ -28,13 +31,16 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         await using var group = await RaftGroupServers.FormAsync(nodes);
         var term = await GetTermAsync(group);
         await using var writers = new Writers(group);
-        await Task.Delay(duration, TimeProvider.System);
-        var count = writers.Count;
+
+        // The run ends early if a write fails.
+        var clock = Stopwatch.StartNew();
+        await Eventually.Is(() => writers.Failed > 0 || (clock.Elapsed >= duration && writers.Count > 0), duration + WritesTimeout);
+        var rate = writers.Count / clock.Elapsed.TotalSeconds;
         var lastTerm = await GetTermAsync(group);
         ViolationException.Require(lastTerm == term, "J20", $"unexpected election: the term changed from {term} to {lastTerm}");
         ViolationException.Require(writers.Failed == 0, "J6", writers.Errors);
         await writers.VerifyAsync();
-        return $"{count / duration.TotalSeconds:F0} writes/s of 1,000 bytes, no election, {writers.Errors}, "
+        return $"{rate:F0} writes/s of 1,000 bytes, no election, {writers.Errors}, "
             + $"max latency {writers.Slowest.TotalMilliseconds:F0} ms";
     }
 
@@ -48,22 +54,28 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         await using var writers = new Writers(group);
-        await Task.Delay(duration / 4, TimeProvider.System);
+        await WaitForFullPassAsync(writers);
         var before = GetWorkingSetMegabytes(leader);
         await follower.KillAsync();
+
+        // The follower stays down for half of the duration, and until it has missed more writes than the log holds.
         var highest = 0L;
-        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < duration / 2;)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
-            highest = Math.Max(highest, GetWorkingSetMegabytes(leader));
-        }
+        var target = writers.Count + Writers.Keys;
+        var downtime = Stopwatch.StartNew();
+        await Eventually.Is(
+            () =>
+            {
+                highest = Math.Max(highest, GetWorkingSetMegabytes(leader));
+                return writers.Count >= target && downtime.Elapsed >= duration / 2;
+            },
+            duration + WritesTimeout);
 
         var written = writers.Count;
         await group.RestartAsync(follower);
         var startedAt = Stopwatch.GetTimestamp();
         await Eventually.Is(async () => await GetCommitIndexAsync(leader) - await GetCommitIndexAsync(follower) < 100, CatchUpTimeout);
         var caughtUpAfter = Stopwatch.GetElapsedTime(startedAt);
-        await Task.Delay(duration / 4, TimeProvider.System);
+        await WaitForFullPassAsync(writers);
         await writers.VerifyAsync();
         await WaitForEqualDataAsync(group);
         return $"leader memory: {before} MB with all nodes up, peak {highest} MB with one down; {written * 1000L / 1_000_000} MB written; "
@@ -94,6 +106,13 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         ViolationException.Require(writers.Failed == 0, "B20", writers.Errors);
         return $"{rounds} restarts of all {nodes} nodes, {count} writes, {writers.Errors}, "
             + $"max latency {writers.Slowest.TotalMilliseconds:F0} ms";
+    }
+
+    /// <summary>Waits until as many additional writes have been acknowledged as the data set has keys.</summary>
+    private static Task WaitForFullPassAsync(Writers writers)
+    {
+        var target = writers.Count + Writers.Keys;
+        return Eventually.Is(() => writers.Count >= target, WritesTimeout);
     }
 
     /// <summary>Waits until all nodes have the same data (invariant I5).</summary>

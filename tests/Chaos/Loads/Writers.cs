@@ -13,6 +13,9 @@ namespace Chaos.Loads;
 /// </summary>
 internal sealed class Writers : IAsyncDisposable
 {
+    /// <summary>The number of keys in the data set.</summary>
+    public const int Keys = Callers * KeysPerCaller;
+
     /// <summary>
     /// The number of concurrent callers needed to saturate a Raft group. Together, their keys make up a data set of about 50 MB.
     /// </summary>
