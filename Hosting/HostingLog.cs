@@ -103,4 +103,10 @@ internal static partial class HostingLog
         "{Topology}: the published application will use existing servers because {Reason}. "
         + "To publish new, empty servers instead, call PublishAsContainer().")]
     public static partial void ExistingServersKept(ILogger logger, string topology, string reason);
+
+    [LoggerMessage(
+        45,
+        LogLevel.Warning,
+        "{Container} can't follow Sentinel, Cluster or Raft redirections, because the port forwarder didn't start in it: {Reason}")]
+    public static partial void ForwarderNotStarted(ILogger logger, string container, string reason);
 }

@@ -16,10 +16,4 @@ internal static class Platform
     /// <summary>Gets a value indicating whether the kernel can look up a socket by its addresses, through netlink.</summary>
     [SupportedOSPlatformGuard("linux")]
     public static bool HasSocketDiagnostics => OperatingSystem.IsLinux() && !IsPortable;
-
-    /// <summary>
-    /// Gets a value indicating whether containers run directly on the host kernel. On other platforms, containers and their bridge network
-    /// run inside a virtual machine.
-    /// </summary>
-    public static bool HasNativeContainers => OperatingSystem.IsLinux() && !IsPortable;
 }

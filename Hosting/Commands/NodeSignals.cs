@@ -51,6 +51,14 @@ internal static class NodeSignals
         var engine = Machine.ContainerRuntime.Command;
         var verb = signal switch { NodeSignal.Kill => "kill", NodeSignal.Pause => "pause", _ => "unpause" };
         var result = ProcessRunner.Run(CommandTimeout, engine, verb, id);
+
+        // Freezing a container requires control groups, which a rootless engine may not have. Suspend the server itself in that case.
+        if (!result.Succeeded && signal != NodeSignal.Kill
+            && ProcessRunner.Run(CommandTimeout, engine, "kill", "--signal", signal == NodeSignal.Pause ? "STOP" : "CONT", id).Succeeded)
+        {
+            return null;
+        }
+
         var reason = result.Error.Length > 0 ? result.Error : $"exit code {result.ExitCode}";
         return result.Succeeded ? null : $"'{engine} {verb}' failed ({reason}). Check the container with '{engine} ps --all'.";
     }

@@ -40,7 +40,7 @@ internal static class ReplCommand
         var port = plan.GetDirectPorts(node.Name).Port;
 
         // The -c option makes redis-cli follow redirects from cluster nodes and Raft followers.
-        List<string> arguments = [.. command[1..], "-c", "-h", $"{plan.AnnounceAddress}", "-p", $"{port}"];
+        List<string> arguments = [.. command[1..], "-c", "-h", $"{plan.DirectAddress}", "-p", $"{port}"];
         if (topology.Settings.Tls == true)
         {
             var directory = containerId is null ? plan.WriteCaBundle(topology) : NodeConfiguration.ContainerConfigurationDirectory;

@@ -143,8 +143,8 @@ public static class RedisTopologySettingsExtensions
 
     /// <summary>Configures the IP address that the nodes announce to each other and to clients.</summary>
     /// <remarks>
-    /// By default, process nodes announce the loopback address, and container nodes announce a host address that is reachable from both
-    /// containers and local processes.
+    /// By default, nodes announce the loopback address and aren't reachable from the network. Any other address, except that of the Docker
+    /// bridge, opens their ports to the network.
     /// </remarks>
     /// <param name="builder">The topology resource builder.</param>
     /// <param name="address">The IP address to announce.</param>

@@ -31,14 +31,9 @@ internal sealed record KeyPair(string Certificate, string Key)
         var request = new CertificateRequest($"CN=Redis topology {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(Host);
-
-        // Containers connect to the relay through this host name or through the host address added below.
+        names.AddDnsName(AnnounceAddresses.GatewayHost);
         names.AddDnsName(AnnounceAddresses.ContainerHost);
-        foreach (var one in new[] { address, AnnounceAddresses.ForContainers() }.Distinct())
-        {
-            names.AddIpAddress(one);
-        }
-
+        names.AddIpAddress(address);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         Oid server = new("1.3.6.1.5.5.7.3.1"), client = new("1.3.6.1.5.5.7.3.2");
@@ -46,6 +41,13 @@ internal sealed record KeyPair(string Certificate, string Key)
         var now = TimeProvider.System.GetUtcNow();
         using var certificate = request.CreateSelfSigned(now - Validity, now + Validity);
         return new KeyPair(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+    }
+
+    /// <summary>Determines whether the certificate is valid for a host name.</summary>
+    public bool Matches(string host)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(Certificate);
+        return certificate.MatchesHostname(host);
     }
 
     /// <summary>Returns only the certificate, so that the private key isn't exposed.</summary>

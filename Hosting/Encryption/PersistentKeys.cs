@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Encryption;
 
@@ -23,9 +24,10 @@ internal static class PersistentKeys
     {
         var path = Path.Combine(GetDirectory(dataDirectory), $"{Convert.ToHexStringLower(address.GetAddressBytes())}.pem");
         if (File.Exists(path) && TimeProvider.System.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < RenewalAge
-            && File.ReadAllText(path).Split("\n\n") is [var certificate, var key])
+            && File.ReadAllText(path).Split("\n\n") is [var certificate, var key]
+            && new KeyPair(certificate, key) is var saved && saved.Matches(AnnounceAddresses.GatewayHost))
         {
-            return new KeyPair(certificate, key);
+            return saved;
         }
 
         var generated = KeyPair.Generate(address);

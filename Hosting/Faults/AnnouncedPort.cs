@@ -34,6 +34,8 @@ internal sealed class AnnouncedPort : IDisposable
 
     public int Number { get; }
 
+    public bool IsOpen => _listener.IsOpen;
+
     public required IRedisNodeResource Node { get; init; }
 
     /// <summary>Gets the address on which the node itself listens.</summary>

@@ -46,7 +46,7 @@ internal sealed class FaultConnection : IDisposable
             return;
         }
 
-        var replies = requests with { From = requests.To, To = requests.From };
+        var replies = requests.Reversed;
         _onRequests = [.. faults.Where(active => active.Fault.Affects(requests))];
         _onReplies = [.. faults.Where(active => active.Fault.Affects(replies))];
         Connection.Requests.Rule = NetworkFault.GetRule(faults.Select(active => active.Fault), requests);

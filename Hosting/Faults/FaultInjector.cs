@@ -7,11 +7,17 @@ namespace RedisTopologies.Hosting.Faults;
 /// <param name="topology">The topology.</param>
 /// <param name="relay">The topology's fault relay, or null if it has none.</param>
 /// <param name="repairs">The switch that keeps the watcher from repairing the topology during a fault.</param>
+/// <param name="verify">Throws if a fault would miss a link that it should affect.</param>
 /// <param name="publish">Shows the active faults in the dashboard.</param>
 /// <param name="logger">The topology's logger.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and a fault can end during shutdown.")]
 internal sealed class FaultInjector(
-    RedisTopologyResource topology, FaultRelay? relay, RepairSuspension repairs, Func<Task> publish, ILogger logger)
+    RedisTopologyResource topology,
+    FaultRelay? relay,
+    RepairSuspension repairs,
+    Func<NetworkFault, CancellationToken, Task> verify,
+    Func<Task> publish,
+    ILogger logger)
 {
     /// <summary>The maximum number of faults that can be active in a topology. Every connection is checked against each one.</summary>
     public const int MaxFaults = 64;
@@ -50,6 +56,7 @@ internal sealed class FaultInjector(
                 }
 
                 await available.IdentifyCallersAsync(cancellationToken).ConfigureAwait(false);
+                await verify(fault, cancellationToken).ConfigureAwait(false);
                 _active = [.. _active, injected];
                 HostingLog.FaultInjected(logger, topology.Name, fault.Description);
             },

@@ -2,7 +2,9 @@ using System.Net;
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Faults.Callers;
+using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Relay;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Faults;
 
@@ -11,7 +13,8 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
     : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly CallerLookup _callers = CallerLookup.Create(topology, notifications);
+    private readonly ProcessLookup? _processes = topology.Plan!.Decision.IsContainer ? null : ProcessLookup.Create(topology, notifications);
+    private readonly Dictionary<IResource, ForwarderTunnel> _tunnels = [];
     private readonly HashSet<FaultConnection> _connections = [];
     private readonly Lazy<TlsTerminator> _tls = new(() => new TlsTerminator(topology.Plan!.Tls!.Server));
     private ILookup<IResource, AnnouncedPort>? _ports;
@@ -23,20 +26,24 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
     /// <summary>Gets the number of bytes that are held back or delayed in the relay.</summary>
     public long QueuedBytes => GetConnections().Sum(one => (long)one.Connection.Requests.QueuedBytes + one.Connection.Replies.QueuedBytes);
 
+    /// <summary>Gets the links of the connections whose callers have been identified.</summary>
+    public IReadOnlyList<Link> Links => [.. GetConnections().Select(connection => connection.Requests).OfType<Link>()];
+
     /// <summary>Creates the announced ports, which stay closed until their node starts. Canceling the token stops the relay.</summary>
     public void Start(
         Func<IRedisNodeResource, NodeAddress> getAnnounced, Func<IRedisNodeResource, NodeAddress> getDirect, CancellationToken stopping)
     {
         var plan = topology.Plan!;
-        IPAddress[] addresses = plan.Decision.IsContainer ? [plan.AnnounceAddress]
-            : IPAddress.IsLoopback(plan.AnnounceAddress) ? [plan.AnnounceAddress, IPAddress.Loopback, IPAddress.IPv6Loopback]
+        IPAddress[] addresses =
+            IPAddress.IsLoopback(plan.AnnounceAddress) ? [plan.AnnounceAddress, IPAddress.Loopback, IPAddress.IPv6Loopback]
+            : plan.Decision.IsContainer ? [AnnounceAddresses.GetPublishAddress(plan.AnnounceAddress)]
             : [plan.AnnounceAddress, IPAddress.Loopback];
         var ports = (
             from node in topology.Nodes
             let announced = getAnnounced(node)
             let direct = getDirect(node)
             from pair in announced.Ports.Zip(direct.Ports)
-            select new AnnouncedPort(pair.First, addresses, ServeAsync, time, stopping)
+            select new AnnouncedPort(pair.First, addresses, (caller, port) => ServeAsync(caller, port, owner: null), time, stopping)
             {
                 Node = node,
                 Target = new RedisEndpoint(direct.Host, pair.Second),
@@ -44,6 +51,11 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
                 IsTls = pair.First == announced.Port && plan.Tls is not null,
             }).ToLookup(IResource (port) => port.Node);
         _ports = ports;
+        foreach (var node in topology.Nodes.Where(node => plan.Faults.Tunnels.ContainsKey(node.Name)))
+        {
+            _tunnels[node] = new(plan.Faults.Tunnels[node.Name], (caller, port) => ServeTunnelAsync(caller, port, node), time, stopping);
+        }
+
         _ = FollowNodesAsync(ports, stopping);
     }
 
@@ -56,7 +68,7 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
     {
         try
         {
-            await _callers.VerifyAsync(cancellationToken).ConfigureAwait(false);
+            await (_processes?.VerifyAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             lock (_gate)
             {
                 _identifiesCallers = true;
@@ -102,6 +114,7 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
     public void Dispose()
     {
         _ports?.SelectMany(node => node).ToList().ForEach(port => port.Dispose());
+        _tunnels.Values.ToList().ForEach(tunnel => tunnel.Dispose());
         if (_tls.IsValueCreated)
         {
             _tls.Value.Dispose();
@@ -113,6 +126,7 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
     {
         await foreach (var update in notifications.WatchAsync(stopping).ConfigureAwait(false))
         {
+            _tunnels.GetValueOrDefault(update.Resource)?.Follow(update.Snapshot);
             if (KnownResourceStates.TerminalStates.Contains(update.Snapshot.State?.Text))
             {
                 ports[update.Resource].ToList().ForEach(port => port.Close());
@@ -132,9 +146,25 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
         }
     }
 
-    private async Task ServeAsync(RelayConnection accepted, AnnouncedPort port)
+    /// <summary>Serves a connection that a container node opened. A reset takes the place of a refusal by a closed port.</summary>
+    private Task ServeTunnelAsync(RelayConnection accepted, int number, IRedisNodeResource owner)
     {
-        using var connection = new FaultConnection(accepted, port, () => IdentifyAsync(accepted, port));
+        if (_ports!.SelectMany(node => node).FirstOrDefault(port => port.Number == number) is { IsOpen: true } open)
+        {
+            return ServeAsync(accepted, open, owner);
+        }
+
+        accepted.Reset();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Forwards a connection to a node until it ends.</summary>
+    /// <param name="accepted">The connection.</param>
+    /// <param name="port">The port that the caller connected to.</param>
+    /// <param name="owner">The node whose tunnel the connection arrived through, or null if it arrived on the port itself.</param>
+    private async Task ServeAsync(RelayConnection accepted, AnnouncedPort port, IRedisNodeResource? owner)
+    {
+        using var connection = new FaultConnection(accepted, port, () => IdentifyAsync(accepted, port, owner));
         if (!TryAdd(connection))
         {
             await connection.IdentifyAsync().ConfigureAwait(false);
@@ -175,9 +205,9 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
         }
     }
 
-    private async Task<Link> IdentifyAsync(RelayConnection connection, AnnouncedPort port)
+    private async Task<Link> IdentifyAsync(RelayConnection connection, AnnouncedPort port, IRedisNodeResource? owner)
     {
-        var caller = await _callers.FindNodeAsync(connection.Remote, connection.Local).ConfigureAwait(false);
+        var caller = _processes is null ? owner : await _processes.FindNodeAsync(connection.Remote, connection.Local).ConfigureAwait(false);
         var canReplicate = caller is { IsSentinel: false } && !port.Node.IsSentinel && port.IsBus == topology.ReplicatesOverBus;
         return new Link(caller?.Name, port.Node.Name, canReplicate);
     }

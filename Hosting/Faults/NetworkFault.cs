@@ -11,6 +11,8 @@ internal readonly record struct Link(string? From, string? To, bool CanReplicate
 {
     public bool HasClient => From is null || To is null;
 
+    public Link Reversed => this with { From = To, To = From };
+
     public bool Touches(string node) => From == node || To == node;
 }
 

@@ -10,8 +10,8 @@ public static class RedisTopologyFaultExtensions
     /// lag, limit bandwidth, reset connections and drop replies.
     /// </summary>
     /// <remarks>
-    /// The relay needs no administrator rights, and it is never published. It supports process nodes, and container nodes under Docker
-    /// Engine on Linux. Elsewhere, and for persistent nodes, the topology starts without it, and the commands fail with the reason.
+    /// The relay needs no administrator rights, and it is never published. It supports process nodes and container nodes. A topology
+    /// with persistent nodes starts without it, and the commands fail with the reason.
     /// </remarks>
     /// <param name="builder">The topology resource builder.</param>
     /// <param name="enabled"><see langword="false"/> to turn fault injection off again.</param>

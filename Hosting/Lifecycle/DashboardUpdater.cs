@@ -6,6 +6,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Lifecycle;
@@ -250,7 +251,7 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
 
     /// <summary>Returns the address to show for a node. If TLS was enabled automatically, this is the non-TLS address.</summary>
     private RedisEndpoint GetDisplayEndpoint(IRedisNodeResource node) => topology.Plan!.Tls is { HasPlaintextPorts: true }
-        ? _endpoints[node.Name] with { Port = AnnouncedEndpoints.Of(node).GetEndpoint(RedisTopologyResource.EndpointName).Port }
+        ? _endpoints[node.Name] with { Port = AnnouncedEndpoints.GetPorts(node)[RedisTopologyResource.EndpointName] }
         : _endpoints[node.Name];
 
     private static string GetStatisticsKey(IRedisNodeResource node) => $"{node.Name}/figures";

@@ -4,8 +4,8 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Faults;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
@@ -77,10 +77,11 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
         return topology.BuildConfiguration(node, configuration);
     }
 
-    /// <summary>Computes a hash of a node's configuration and TLS files, excluding its replication role.</summary>
+    /// <summary>Computes a hash of a node's configuration, routes and TLS files, excluding its replication role.</summary>
     public async Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         var text = await BuildConfigurationAsync(node, master: null, cancellationToken).ConfigureAwait(false);
+        text += plan.HasForwarder ? ForwarderRoutes.ForNode(node).ToText() : string.Empty;
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + string.Concat(topology.TlsFiles.Values))));
     }
 
@@ -90,8 +91,7 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
     /// </summary>
     public NodeAddress GetAddress(IRedisNodeResource node)
     {
-        var ports = AnnouncedEndpoints.Of(node).Annotations.OfType<EndpointAnnotation>()
-            .ToDictionary(endpoint => endpoint.Name, endpoint => endpoint.Port ?? 0, StringComparer.Ordinal);
+        var ports = AnnouncedEndpoints.GetPorts(node);
         return new NodeAddress(
             plan.AnnounceAddress.ToString(),
             ports[topology.AnnouncedEndpointName],
@@ -102,8 +102,8 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
     /// <summary>Returns the address on which a node listens, which bypasses the fault relay.</summary>
     public NodeAddress GetDirectAddress(IRedisNodeResource node) => plan.Faults.DirectPorts.GetValueOrDefault(node.Name) is not { } ports
         ? GetAddress(node)
-        : plan.Tls is { HasPlaintextPorts: true } ? new($"{plan.AnnounceAddress}", ports.TlsPort!.Value, ports.BusPort ?? 0, ports.Port)
-        : new($"{plan.AnnounceAddress}", ports.Port, ports.BusPort ?? 0);
+        : plan.Tls is { HasPlaintextPorts: true } ? new($"{plan.DirectAddress}", ports.TlsPort!.Value, ports.BusPort ?? 0, ports.Port)
+        : new($"{plan.DirectAddress}", ports.Port, ports.BusPort ?? 0);
 
     /// <summary>Returns the endpoints on which the nodes listen, keyed by their announced endpoints.</summary>
     public Dictionary<RedisEndpoint, RedisEndpoint> GetDirectEndpoints() =>

@@ -5,6 +5,9 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// <summary><content>Contains the members that connect fault injection to the nodes and the dashboard.</content></summary>
 internal sealed partial class TopologyController
 {
+    /// <summary>The time that a link may be missing from the relay before a fault is rejected. Nodes reconnect every second.</summary>
+    private static readonly TimeSpan ReconnectTimeout = TimeSpan.FromSeconds(5);
+
     public FaultInjector Faults { get; }
 
     public RepairSuspension RepairSuspension { get; } = new();
@@ -34,6 +37,33 @@ internal sealed partial class TopologyController
         if (_faultRelay is { } relay)
         {
             await _configurator.WaitForPortsAsync(node, () => relay.TryOpen(node), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Rejects a fault that would have no effect on a link because the relay doesn't see it.</summary>
+    private async Task ThrowIfBypassedAsync(NetworkFault fault, CancellationToken cancellationToken)
+    {
+        string? FindNode(int port) => _topology.Nodes.FirstOrDefault(
+            node => _configurator.GetAddress(node).Ports.Concat(_configurator.GetDirectAddress(node).Ports).Contains(port))?.Name;
+
+        var start = _time.GetTimestamp();
+        for (var observed = Description; observed is not null; observed = await PollAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var expected = BypassCheck.GetExpectedLinks(observed, FindNode);
+            if (BypassCheck.FindMissing(fault, Faults.GetFaults(node: null), expected, _faultRelay!.Links) is not { } missing)
+            {
+                return;
+            }
+
+            if (_time.GetElapsedTime(start) > ReconnectTimeout)
+            {
+                throw new DistributedApplicationException(
+                    $"The fault wasn't injected, because the connection from {missing.From} to {missing.To} doesn't pass through the relay "
+                    + "and wouldn't be affected. Remove any setting or command that changes the addresses of the nodes, such as "
+                    + "replica-announce-ip or REPLICAOF, and restart them.");
+            }
+
+            await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -65,7 +65,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _time = time;
         _logger = new CompositeLogger(loggerFactory.CreateLogger(HostingLog.Category), loggers.GetLogger(topology));
         _faultRelay = plan.Faults.HasRelay ? new FaultRelay(topology, notifications, time) : null;
-        Faults = new FaultInjector(topology, _faultRelay, RepairSuspension, ShowFaultsAsync, _logger);
+        Faults = new FaultInjector(topology, _faultRelay, RepairSuspension, ThrowIfBypassedAsync, ShowFaultsAsync, _logger);
         _dashboard = new DashboardUpdater(topology, notifications, time) { GetFaults = Faults.GetFaults };
         _masterTracker = new MasterTracker(topology, plan, _logger, time);
         _configurator = new NodeConfigurator(topology, plan, _logger, time);
@@ -126,10 +126,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         {
             _plan.Directory.Acquire();
             PrivateFiles.CreateDirectory(_plan.Directory.GetNodePath(node.Name));
-        }
-        else
-        {
-            TemporaryVolumes.RemoveAtExit(_plan.Directory, node.Name);
         }
 
         await PrepareNetworkAsync(node, cancellationToken).ConfigureAwait(false);
@@ -315,6 +311,11 @@ internal sealed partial class TopologyController : IAsyncDisposable
         if (_plan.Directory.IsPersistent)
         {
             _plan.Directory.Acquire();
+        }
+        else if (_plan.Decision.IsContainer)
+        {
+            // Include the spare nodes, because the orchestrator creates their volumes even if they never start.
+            _topology.Nodes.ToList().ForEach(node => TemporaryVolumes.RemoveAtExit(_plan.Directory, node.Name));
         }
 
         if (_plan.Tls is { } tls)

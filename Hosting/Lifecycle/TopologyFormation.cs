@@ -22,6 +22,12 @@ internal sealed class TopologyFormation(
 
     private const string FormingState = "Forming";
 
+    /// <summary>Gets advice for containers that announce another address, which some engines and firewalls don't forward.</summary>
+    private string AddressAdvice => topology.Plan is { Decision.IsContainer: true, IsOnLoopback: false } plan
+        ? $" The nodes announce {plan.AnnounceAddress}. If this machine or its containers can't reach published ports at that address, "
+            + "remove WithAnnounceAddress or the AnnounceAddress setting."
+        : string.Empty;
+
     /// <summary>
     /// Waits until the topology is formed. Errors are shown in the dashboard, and formation is retried until the user fixes them.
     /// </summary>
@@ -44,7 +50,7 @@ internal sealed class TopologyFormation(
             }
             catch (RedisException exception)
             {
-                var error = NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names);
+                var error = NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names) + AddressAdvice;
                 if (error != lastError)
                 {
                     HostingLog.NotFormedYet(logger, topology.Name, error);

@@ -4,6 +4,7 @@ using RedisLib;
 using RedisLib.Administration.Migration;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Runtime;
 
@@ -20,7 +21,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     /// Gets the source of the migration. It is resolved on each access because an <c>AddRedis</c> resource can be converted to a topology
     /// after the migration is declared.
     /// </summary>
-    private IResourceWithConnectionString Source => RedisHandle.GetTopology(origin) ?? origin;
+    public IResourceWithConnectionString Source => RedisHandle.GetTopology(origin) ?? origin;
 
     /// <summary>
     /// Gets the path of the marker file that records that the source is retired. It is stored with the target's data so that both have the
@@ -77,7 +78,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
             var message = await command(run, context.CancellationToken).ConfigureAwait(false);
             return CommandResults.Success(message, message, CommandResultFormat.Markdown, displayImmediately: true);
         }
-        catch (RedisException exception)
+        catch (Exception exception) when (exception is RedisException or DistributedApplicationException)
         {
             return CommandResults.Failure(exception.Message);
         }
@@ -91,12 +92,17 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         ExecuteCommandContext context, IResourceWithConnectionString from, ProgressProperty? progress)
     {
         var to = from == target ? Source : target;
+        var gatewayPorts = IsInContainers(to)
+            ? await context.Services.GetRequiredService<Gateway>().StartAsync(context.CancellationToken).ConfigureAwait(false)
+            : null;
         var options = new MigrationOptions
         {
             Source = await GetOptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
             Target = await GetOptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
-            AddressForTarget = server =>
-                IsInContainers(to) && IsLocal(server) ? server with { Host = AnnounceAddresses.ContainerHost } : server,
+            AddressForTarget = server => gatewayPorts is null || !IsLocal(server) ? server : server with
+            {
+                Host = gatewayPorts.Contains(server.Port) ? AnnounceAddresses.GatewayHost : AnnounceAddresses.ContainerHost,
+            },
             Progress = progress,
         };
         var logger = context.Services.GetRequiredService<ResourceLoggerService>().GetLogger(target);

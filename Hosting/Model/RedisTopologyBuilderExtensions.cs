@@ -1,9 +1,11 @@
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.LivePage;
 using RedisTopologies.Hosting.Model;
@@ -50,6 +52,7 @@ public static partial class RedisTopologyBuilderExtensions
         topology.NodesInModel = new TopologyNodes(builder, topology);
         builder.Services.TryAddEventingSubscriber<DashboardPortCheck>();
         builder.Services.AddHostedService<LivePageService>();
+        builder.Services.TryAddSingleton<Gateway>();
         RuntimeDecisionLog.AddOnce(builder);
         TopologyHealthChecks.AddChecks(builder, topology);
         var resource = builder.AddResource(topology)

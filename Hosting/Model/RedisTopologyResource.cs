@@ -1,7 +1,6 @@
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Encryption;
-using RedisTopologies.Hosting.Faults;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Model;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Planning;
@@ -24,6 +25,8 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
 
     private readonly List<Action<IResourceBuilder<IRedisNodeResource>>> _customizations = [];
     private RuntimePlan? _runtime;
+
+    public IDistributedApplicationBuilder Builder => builder;
 
     /// <summary>Gets the nodes, or null if they haven't been created yet.</summary>
     public CreatedNodes? Created { get; private set; }
@@ -89,6 +92,10 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         {
             inherited.ForEach(node.Annotations.Add);
             _customizations.ForEach(customize => customize(builder.CreateResourceBuilder(node)));
+            if (node is RedisNodeContainerResource container && Created!.Plan.HasForwarder)
+            {
+                AddForwarder(builder.CreateResourceBuilder(container), Created.Plan);
+            }
         }
 
         var resource = builder.CreateResourceBuilder(topology);
@@ -145,7 +152,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         // A node without an image is never started, but the application model still requires an image name.
         var image = topology.Settings.PublishedImage;
         var resource = builder.AddResource(node).WithImage($"{image}");
-        ConfigureNode(resource, plan, AnnounceAddresses.GetPublishAddress(plan.AnnounceAddress));
+        ConfigureNode(resource, plan, $"{AnnounceAddresses.GetPublishAddress(plan.DirectAddress)}");
         resource.WithArgs($"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
         resource.WithArgs([.. topology.GetArguments(node)]);
         resource.WithContainerFiles(NodeConfiguration.ContainerConfigurationDirectory, async (context, cancellationToken) =>
@@ -167,6 +174,22 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         }
 
         return node;
+    }
+
+    /// <summary>Starts a container node through the forwarder, which listens on the announced addresses inside the container.</summary>
+    /// <remarks>This runs after the AppHost's code, so that it wraps an entrypoint that the AppHost has set.</remarks>
+    private static void AddForwarder(IResourceBuilder<RedisNodeContainerResource> node, TopologyPlan plan)
+    {
+        var tunnel = plan.Faults.Tunnels.GetValueOrDefault(node.Resource.Name);
+        var command = node.Resource.Entrypoint ?? plan.ContainerCommand;
+        node.WithEntrypoint(Forwarder.Executable)
+            .WithArgs(context =>
+            {
+                context.Args.Insert(0, Forwarder.Configuration);
+                context.Args.Insert(1, command);
+            })
+            .WithContainerFiles(Forwarder.Directory, (_, _) => Task.FromResult(Forwarder.GetFiles(ForwarderRoutes.ForNode(node.Resource))))
+            .WithContainerRuntimeArgs([.. tunnel?.PublishArguments ?? [], .. plan.IsOnLoopback ? [] : Forwarder.AddAddressArguments]);
     }
 
     /// <summary>Adds the annotations that are common to process nodes and container nodes.</summary>

@@ -2,9 +2,12 @@ using Aspire.Hosting.Eventing;
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Encryption;
-using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Migration;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
+using RedisTopologies.Hosting.Runtime;
 using RedisTopologies.Hosting.Tools;
 
 namespace RedisTopologies.Hosting.Model;
@@ -46,13 +49,14 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
 
         RejectSharedPorts(topologies);
         var containers = model.Resources.Where(resource => resource.IsContainer() && resource is not IRedisNodeResource).ToArray();
+        AddGateway(topologies, containers);
         foreach (var topology in topologies)
         {
             // AddRedis changes its endpoint in a BeforeStartEvent handler if a developer certificate is trusted.
             // Subscribing here ensures that this handler runs after that one.
             eventing.Subscribe<BeforeStartEvent>((_, _) =>
             {
-                topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, containers);
+                topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, containers.Length > 0);
                 if (topology.Handle is { } handle)
                 {
                     handle.AddConnectionProperties();
@@ -66,12 +70,26 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
         AspireTools.Connect(model, eventing, [.. topologies.Where(topology => topology.Handle is not null)]);
     }
 
+    /// <summary>Adds the gateway if a container might have to reach a server on the host's loopback address.</summary>
+    private static void AddGateway(RedisTopologyResource[] topologies, IResource[] containers)
+    {
+        // The package's own tools are left out of the application if there is no container runtime.
+        containers = Array.FindAll(containers, one => one is not RedisTopologyToolResource || Machine.ContainerRuntime.Error is null);
+        var sources = topologies.SelectMany(topology => topology.Annotations.OfType<HostedMigration>()).Select(one => one.Source).ToArray();
+        var local = Array.FindAll(topologies, topology => topology.Plan!.IsOnLoopback);
+        if ((containers.Length > 0 && local.Length > 0)
+            || (sources.Length > 0 && topologies.Any(topology => topology.Plan!.Decision is { IsContainer: true, Error: null })))
+        {
+            new GatewayResource(local) { OtherServers = [.. sources.OfType<IResourceWithEndpoints>()] }
+                .AddTo(topologies[0].NodesInModel!.Builder, containers);
+        }
+    }
+
     /// <summary>Throws if two nodes or relays are assigned the same port, because only one of them could start.</summary>
     private static void RejectSharedPorts(IEnumerable<RedisTopologyResource> topologies)
     {
         var ports = topologies.Where(topology => topology.StartProblem is null).SelectMany(topology => topology.Members
-            .SelectMany(node => AnnouncedEndpoints.Of(node).Annotations.OfType<EndpointAnnotation>()
-                .Select(endpoint => (endpoint.Port, node.Name)))
+            .SelectMany(node => AnnouncedEndpoints.GetPorts(node).Values.Select(port => (Port: (int?)port, node.Name)))
             .Append((Port: topology.Plan!.RelayPort, topology.Name)));
         if (ports.GroupBy(one => one.Port, one => one.Name).FirstOrDefault(port => port.Key is not null && port.Count() > 1) is { } shared)
         {

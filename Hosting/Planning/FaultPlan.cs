@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Runtime;
 
@@ -13,6 +15,9 @@ internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<
 {
     public bool HasRelay => UnavailableReason is null;
 
+    /// <summary>Gets the tunnel through which each container node's connections reach the relay, keyed by node name.</summary>
+    public IReadOnlyDictionary<string, TunnelAddress> Tunnels { get; private init; } = ImmutableDictionary<string, TunnelAddress>.Empty;
+
     /// <summary>Decides whether the relay can run, and reserves a direct port for each announced port if so.</summary>
     public static FaultPlan Create(RedisTopologyResource topology, RuntimePlan runtime, IReadOnlyDictionary<string, NodePorts> announced)
     {
@@ -26,7 +31,11 @@ internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<
         return new(UnavailableReason: null, announced.ToDictionary(
             node => node.Key,
             node => new NodePorts(FreePorts.Take(1)[0], TakeFor(node.Value.BusPort)) { TlsPort = TakeFor(node.Value.TlsPort) },
-            StringComparer.Ordinal));
+            StringComparer.Ordinal))
+        {
+            Tunnels = announced.Keys.Where(_ => runtime.Decision.IsContainer)
+                .ToDictionary(node => node, _ => new TunnelAddress(FreePorts.Take(1)[0]), StringComparer.Ordinal),
+        };
     }
 
     private static string? FindObstacle(RedisTopologyResource topology, RuntimePlan runtime) =>
@@ -35,8 +44,12 @@ internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<
         : runtime.Decision.Error is not null ? "because its nodes can't run on this machine"
         : runtime.IsPersistent
             ? "because its nodes keep running after the AppHost exits, and would then lose their network. Use a session lifetime"
-        : runtime.Decision.IsContainer && !runtime.AnnounceAddress.Equals(AnnounceAddresses.GetBridgeAddress())
-            ? "because the relay can tell containers apart only on the bridge network of Docker Engine on Linux. "
-                + "Run the nodes as processes with WithRuntime(RedisRuntime.Process)"
+        : runtime.Decision.IsContainer && !CanIntercept(topology.Settings, runtime.AnnounceAddress)
+            ? $"because its containers can't redirect the traffic for {runtime.AnnounceAddress} to the relay. "
+                + "Remove WithAnnounceAddress or the AnnounceAddress setting"
         : null;
+
+    /// <summary>Determines whether the forwarder can listen on an address. Only root can add an address to a container.</summary>
+    private static bool CanIntercept(TopologySettings settings, IPAddress address) =>
+        address.AddressFamily == AddressFamily.InterNetwork && (IPAddress.IsLoopback(address) || settings.ContainerUser is null);
 }

@@ -41,27 +41,17 @@ internal sealed record RuntimePlan(
             decision = decision.WithRaftNodeFallback(settings, executable => Machine.ServerProgram(executable).Error);
         }
 
-        var announced = settings.AnnounceAddress
-            ?? (decision.IsContainer ? AnnounceAddresses.ForContainers() : AnnounceAddresses.ForProcesses);
-        decision = decision with { Error = decision.Error ?? Validate(topology, decision, announced) };
+        var announced = settings.AnnounceAddress ?? IPAddress.Loopback;
+        decision = decision with { Error = decision.Error ?? ValidateModules(settings, decision) };
         return new RuntimePlan(decision, directory, saved, announced, new(() => TlsPlan.Decide(topology, decision, announced)))
         {
             IsPersistent = NodeLifetime.IsPersistent(topology),
         };
     }
 
-    private static string? Validate(RedisTopologyResource topology, RuntimeDecision decision, IPAddress announced)
-    {
-        if (decision.IsContainer)
-        {
-            return topology.Settings.AnnounceAddress is null && IPAddress.IsLoopback(announced) && topology.Shape.Nodes > 1
-                ? "this machine has no address that containers can use to reach each other. Connect to a network, or set AnnounceAddress"
-                : null;
-        }
-
-        return topology.Settings.Modules.Find(module => !File.Exists(module)) is { } missing
+    private static string? ValidateModules(TopologySettings settings, RuntimeDecision decision) =>
+        !decision.IsContainer && settings.Modules.Find(module => !File.Exists(module)) is { } missing
             ? $"the module {missing} doesn't exist on this machine, and the nodes run as processes. Install the module, or start a "
                 + "container runtime and use an image that includes it"
             : null;
-    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Encryption;
@@ -42,6 +43,15 @@ internal sealed class TopologyPlan
 
     /// <summary>Gets the address that the nodes announce to each other and to clients.</summary>
     public IPAddress AnnounceAddress { get; }
+
+    /// <summary>Gets the address at which the AppHost reaches the nodes without passing through the fault relay.</summary>
+    public IPAddress DirectAddress => Decision.IsContainer && Faults.HasRelay ? IPAddress.Loopback : AnnounceAddress;
+
+    /// <summary>Gets a value indicating whether containers need the forwarder and the gateway to reach the announced address.</summary>
+    public bool IsOnLoopback => AnnounceAddress.AddressFamily == AddressFamily.InterNetwork && IPAddress.IsLoopback(AnnounceAddress);
+
+    /// <summary>Gets a value indicating whether the nodes are containers that run the forwarder.</summary>
+    public bool HasForwarder => Decision.IsContainer && (Faults.HasRelay || (IsOnLoopback && _ports.Count > 1));
 
     /// <summary>Gets the server executable inside the container image.</summary>
     public string ContainerCommand { get; }

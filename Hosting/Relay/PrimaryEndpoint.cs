@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Relay;
 /// this class allocates it.
 /// </remarks>
 /// <param name="Port">The port of the endpoint.</param>
-/// <param name="ContainerAddress">The host address that containers connect to, or null if they use a host name.</param>
+/// <param name="ContainerAddress">The announced address if containers connect to it, or null if they use the gateway.</param>
 internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
 {
     private const string LocalHost = "localhost";
@@ -24,17 +24,17 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
     /// </summary>
     /// <param name="topology">The topology.</param>
     /// <param name="handle">The resource that represents the topology, or null.</param>
-    /// <param name="containers">
-    /// The containers in the model, excluding nodes. If there are none, the relay listens only on loopback.
-    /// </param>
-    public static PrimaryEndpoint Allocate(RedisTopologyResource topology, RedisResource? handle, IReadOnlyList<IResource> containers)
+    /// <param name="hasContainers">Whether the model has containers other than nodes. If not, the relay listens only on loopback.</param>
+    public static PrimaryEndpoint Allocate(RedisTopologyResource topology, RedisResource? handle, bool hasContainers)
     {
         var plan = topology.Plan!;
-        var isLocal = IPAddress.IsLoopback(plan.AnnounceAddress);
         var primary = new PrimaryEndpoint(
             plan.RelayPort ?? plan.GetPorts(topology.Members[0].Name).Port,
-            containers.Count == 0 ? null : !isLocal ? plan.AnnounceAddress : GetHostAddress(topology, containers));
-        var host = isLocal || plan.RelayPort is not null ? LocalHost : plan.AnnounceAddress.ToString();
+            hasContainers && !plan.IsOnLoopback ? plan.AnnounceAddress : null);
+
+        // An engine publishes a port only on IPv4, and a client that tries ::1 first loses two seconds on Windows.
+        var listensOnIPv6 = plan.RelayPort is not null || (IPAddress.IsLoopback(plan.AnnounceAddress) && !plan.Decision.IsContainer);
+        var host = listensOnIPv6 ? LocalHost : plan.AnnounceAddress.ToString();
         var endpoints = handle?.Annotations.OfType<EndpointAnnotation>() ?? [];
         foreach (var endpoint in endpoints.Append(topology.PrimaryReference.EndpointAnnotation).ToArray())
         {
@@ -47,8 +47,9 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
             (endpoint.UriScheme, endpoint.TlsEnabled, endpoint.TargetPort) = (topology.Scheme, topology.Settings.Tls == true, primary.Port);
             primary.Allocate(endpoint, KnownNetworkIdentifiers.LocalhostNetwork, host);
             primary.Allocate(
-                endpoint, KnownNetworkIdentifiers.DefaultAspireContainerNetwork, primary.ContainerAddress?.ToString()
-                    ?? AnnounceAddresses.ContainerHost);
+                endpoint,
+                KnownNetworkIdentifiers.DefaultAspireContainerNetwork,
+                plan.IsOnLoopback ? AnnounceAddresses.GatewayHost : $"{plan.AnnounceAddress}");
         }
 
         return primary;
@@ -66,20 +67,6 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
             new ContainerImageAnnotation { Image = "redis" },
         },
     }.PrimaryEndpoint;
-
-    /// <summary>
-    /// Returns the address at which containers reach the host, or null if they should use a host name that maps to loopback.
-    /// </summary>
-    private static IPAddress? GetHostAddress(RedisTopologyResource topology, IEnumerable<IResource> containers)
-    {
-        // Without the Docker bridge, only the machine's network address works. Listening there exposes the relay to the network,
-        // so do it only if a container references the topology.
-        var isReferenced = containers.SelectMany(container => container.Annotations.OfType<ResourceRelationshipAnnotation>())
-            .Any(relation => relation.Resource.Name == topology.Name);
-        var address = AnnounceAddresses.GetBridgeAddress()
-            ?? (Platform.HasNativeContainers && isReferenced ? AnnounceAddresses.ForContainers() : null);
-        return address is null || IPAddress.IsLoopback(address) ? null : address;
-    }
 
     private void Allocate(EndpointAnnotation endpoint, NetworkIdentifier network, string host) =>
         endpoint.AllAllocatedEndpoints.AddOrUpdateAllocatedEndpoint(

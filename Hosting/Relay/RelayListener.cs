@@ -31,6 +31,17 @@ internal sealed class RelayListener(
 
     public bool HasConnections => Volatile.Read(ref _connections) > 0;
 
+    public bool IsOpen
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _listeners.Count > 0;
+            }
+        }
+    }
+
     /// <summary>Starts listening, unless the listener is already listening.</summary>
     /// <exception cref="SocketException">The port is in use.</exception>
     public void Open()

@@ -10,7 +10,7 @@ internal static class Machine
 {
     /// <summary>The timeout for probing the container runtime, so that a hung runtime doesn't block the AppHost.</summary>
     /// <remarks>A running engine responds in about 100 ms, but Docker Desktop may have to resume its virtual machine first.</remarks>
-    private static readonly TimeSpan RuntimeProbeTimeout = TimeSpan.FromSeconds(Platform.HasNativeContainers ? 3 : 20);
+    private static readonly TimeSpan RuntimeProbeTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The timeout for looking up an image in a registry, which normally takes about a second. On timeout, the image is treated as
@@ -58,13 +58,15 @@ internal static class Machine
         var errors = new List<string>();
         foreach (var command in candidates)
         {
-            var system = command == "docker" && OperatingSystem.IsWindows() ? " {{.Server.Os}}" : "";
-            var format = "{{.Client.Version}} {{.Server.Version}}" + system;
+            // Podman without a remote service evaluates a template only if all of its fields are the server's.
+            var format = Path.GetFileNameWithoutExtension(command) == "podman"
+                ? "{{.Server.Version}} {{.Server.OsArch}}"
+                : "{{.Client.Version}} {{.Server.Arch}} {{.Server.Os}}";
             var result = ProcessRunner.Run(RuntimeProbeTimeout, command, "version", "--format", format);
             var error = RuntimeDecision.ValidateRuntime(command, result);
             if (error is null)
             {
-                return new ContainerRuntime(command, Error: null);
+                return new ContainerRuntime(command, Error: null) { IsArm = result.Output.Contains("arm64", StringComparison.Ordinal) };
             }
 
             errors.Add(error);
@@ -112,6 +114,9 @@ internal sealed record ContainerRuntime(string Command, string? Error)
 {
     /// <summary>Gets a value indicating whether the command is installed, even if its engine isn't running.</summary>
     public bool IsInstalled { get; init; } = true;
+
+    /// <summary>Gets a value indicating whether the engine runs on Arm64 instead of x64.</summary>
+    public bool IsArm { get; init; }
 }
 
 /// <summary>Describes a Redis server executable on this machine.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Tools;
 
@@ -19,7 +20,7 @@ internal static class ToolConnections
         foreach (var (index, server) in GetServers(topologies).Index())
         {
             var number = (index + firstNumber).ToString(CultureInfo.InvariantCulture);
-            var endpoint = server.GetEndpoint(RedisTopologyResource.EndpointName);
+            var endpoint = GetEndpoint(server);
             variables[$"RI_REDIS_HOST{number}"] = endpoint.Property(EndpointProperty.Host);
             variables[$"RI_REDIS_PORT{number}"] = endpoint.Property(EndpointProperty.Port);
             variables[$"RI_REDIS_ALIAS{number}"] = server.Name;
@@ -44,7 +45,7 @@ internal static class ToolConnections
         var hosts = new ReferenceExpressionBuilder();
         foreach (var (index, server) in GetServers(topologies).Index())
         {
-            var endpoint = server.GetEndpoint(RedisTopologyResource.EndpointName);
+            var endpoint = GetEndpoint(server);
             if (endpoint.TlsEnabled)
             {
                 throw new DistributedApplicationException(
@@ -65,6 +66,10 @@ internal static class ToolConnections
 
         variables["REDIS_HOSTS"] = hosts.Build();
     }
+
+    /// <summary>Returns the endpoint of a node's container, or the gateway's endpoint for a process.</summary>
+    private static EndpointReference GetEndpoint(IRedisNodeResource server) =>
+        new(server is ContainerResource ? server : AnnouncedEndpoints.Of(server), RedisTopologyResource.EndpointName);
 
     /// <summary>Returns the data nodes of the topologies. Sentinels are excluded because they have no data to browse.</summary>
     private static IEnumerable<IRedisNodeResource> GetServers(IEnumerable<RedisTopologyResource> topologies) =>

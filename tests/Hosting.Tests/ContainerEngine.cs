@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Runtime;
 
@@ -6,12 +9,29 @@ namespace Hosting.Tests;
 /// <summary>Provides access to the local container engine, if one is running.</summary>
 internal static class ContainerEngine
 {
-    public const string Image = "redis-topologies-test";
-    public const string Tag = "7.0";
+    public const string NodeImage = "localhost/node-test";
     public const string RaftNodeImage = "raftnode-test";
     public const string RaftNodeTag = "local";
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>The name and tag of the Redis image. The stand-in laptop in tests/desktop sets the variable.</summary>
+    private static readonly string[] RedisImage =
+        (Environment.GetEnvironmentVariable("TEST_REDIS_IMAGE") ?? "redis-topologies-test:7.0").Split(':');
+
+    public static string Image => RedisImage[0];
+
+    public static string Tag => RedisImage[1];
+
+    /// <summary>Gets the directory that contains the Node.js clients.</summary>
+    public static string NodeClients { get; } =
+        Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../../AppHost.Tests/node-clients"));
+
+    /// <summary>Gets an address of this machine that is private to it: that of the Docker bridge or of the stand-in laptop.</summary>
+    public static IPAddress? HostAddress { get; } = NetworkInterface.GetAllNetworkInterfaces()
+        .SelectMany(one => one.GetIPProperties().UnicastAddresses, (one, unicast) => (one.Name, unicast.Address))
+        .FirstOrDefault(one => one.Address.AddressFamily == AddressFamily.InterNetwork
+            && (one.Name == "docker0" || $"{one.Address}" == "192.168.77.20")).Address;
 
     /// <summary>Gets the reason that the Redis container tests can't run on this machine, or null if they can.</summary>
     public static string? SkipReason { get; } = GetSkipReason(new ContainerImage(Image, Tag), "build-image.sh");
@@ -19,6 +39,12 @@ internal static class ContainerEngine
     /// <summary>Gets the reason that the RaftNode container tests can't run on this machine, or null if they can.</summary>
     public static string? RaftNodeSkipReason { get; } = GetSkipReason(
         new ContainerImage(RaftNodeImage, RaftNodeTag), "build-project-images.sh RaftNode");
+
+    public static string? NodeSkipReason { get; } =
+        SkipReason ?? GetSkipReason(new ContainerImage(NodeImage, "local"), "../desktop/check-desktop.sh");
+
+    public static IResourceBuilder<T> WithTestImage<T>(this IResourceBuilder<T> topology)
+        where T : RedisTopologyResource => topology.WithImage(Image, Tag);
 
     /// <summary>Runs the container engine's CLI and returns its output. Fails the test if the command fails.</summary>
     public static async Task<string> RunAsync(params string[] arguments)
@@ -52,6 +78,21 @@ internal sealed class ContainerFactAttribute : FactAttribute
 internal sealed class RaftNodeContainerFactAttribute : FactAttribute
 {
     public RaftNodeContainerFactAttribute() => Skip = ContainerEngine.RaftNodeSkipReason;
+}
+
+/// <summary>Marks a test that also needs the Node.js image, which <c>./test --desktop</c> builds.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class NodeContainerTheoryAttribute : TheoryAttribute
+{
+    public NodeContainerTheoryAttribute() => Skip = ContainerEngine.NodeSkipReason;
+}
+
+/// <summary>Marks a test that also needs <see cref="ContainerEngine.HostAddress"/>.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class HostAddressContainerTheoryAttribute : TheoryAttribute
+{
+    public HostAddressContainerTheoryAttribute() =>
+        Skip = ContainerEngine.SkipReason ?? (ContainerEngine.HostAddress is null ? "This machine has no private address." : null);
 }
 
 /// <inheritdoc cref="ContainerFactAttribute"/>

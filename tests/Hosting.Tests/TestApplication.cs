@@ -38,6 +38,8 @@ internal sealed class TestApplication : IAsyncDisposable
 
     public IServiceProvider Services => _application.Services;
 
+    public string Report => $"{_kit.Report}";
+
     public CancellationToken Deadline => _timeout.Token;
 
     /// <summary>Starts an application without waiting for startup to complete.</summary>
@@ -116,6 +118,13 @@ internal sealed class TestApplication : IAsyncDisposable
     /// <summary>Returns the connection string that an app would receive if it started now.</summary>
     public Task<string?> ConnectionStringAsync(string topology) =>
         Resource<RedisTopologyResource>(topology).ConnectionStringExpression.GetValueAsync(Deadline).AsTask();
+
+    /// <summary>Connects RedisLib to a topology through its connection string.</summary>
+    public async Task<IRedisConnection> ConnectAsync(string topology) => RedisConnection.Create(
+        RedisConnectionString.Parse(Resource<RedisTopologyResource>(topology).Mode, (await ConnectionStringAsync(topology))!) with
+        {
+            OperationTimeout = TimeSpan.FromMinutes(1),
+        });
 
     /// <summary>Executes a dashboard command on a resource. Fails the test if the command fails.</summary>
     public async Task<ExecuteCommandResult> ExecuteAsync(string resource, string command)

@@ -1,23 +1,31 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 
 namespace RedisTopologies.Hosting.Faults.Callers;
 
-/// <summary>Identifies a process node as the owner of the caller's socket.</summary>
+/// <summary>Determines which process node, if any, opened a connection to the relay, by finding the owner of the caller's socket.</summary>
+/// <remarks>Container nodes need no lookup, because each one's connections arrive through its own tunnel.</remarks>
 internal abstract class ProcessLookup(RedisTopologyResource topology, ResourceNotificationService notifications)
-    : CallerLookup(topology, notifications)
 {
+    /// <summary>The name of the resource property that holds a node's process ID.</summary>
+    private const string IdProperty = "executable.pid";
+
+    /// <summary>
+    /// The maximum time to wait for Aspire to report the ID of a starting node. A node can open connections before its ID is known.
+    /// </summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(2);
+
     private volatile bool _isVerified;
 
-    protected override string IdProperty => "executable.pid";
+    public static ProcessLookup Create(RedisTopologyResource topology, ResourceNotificationService notifications) =>
+        Platform.HasSocketDiagnostics
+            ? new LinuxProcessLookup(topology, notifications)
+            : new PortableProcessLookup(topology, notifications);
 
-    /// <summary>Returns the ID of the process that owns the caller's socket, or null if none of the candidates does.</summary>
-    /// <exception cref="IOException">The lookup failed.</exception>
-    internal abstract Task<string?> FindOwnerAsync(IReadOnlyCollection<string> candidates, IPEndPoint remote, IPEndPoint local);
-
-    /// <summary>Opens a connection within this process, and checks that the lookup finds this process as its owner.</summary>
-    protected override async Task VerifyAsync(
-        IReadOnlyDictionary<string, IRedisNodeResource> nodesById, CancellationToken cancellationToken)
+    /// <summary>Checks that lookups work, by opening a connection within this process and looking up its owner.</summary>
+    /// <exception cref="IOException">Lookups don't work on this machine.</exception>
+    public async Task VerifyAsync(CancellationToken cancellationToken)
     {
         if (_isVerified)
         {
@@ -33,7 +41,49 @@ internal abstract class ProcessLookup(RedisTopologyResource topology, ResourceNo
         _isVerified = owner is not null ? true : throw new IOException("The operating system doesn't report the owners of sockets.");
     }
 
-    protected override async Task<IRedisNodeResource?> FindNodeAsync(
-        IReadOnlyDictionary<string, IRedisNodeResource> nodesById, IPEndPoint remote, IPEndPoint local) =>
-        await FindOwnerAsync([.. nodesById.Keys], remote, local).ConfigureAwait(false) is { } id ? nodesById[id] : null;
+    /// <summary>Returns the node that opened a connection, or null for a client or a caller that has already disconnected.</summary>
+    /// <param name="remote">The caller's end of the connection.</param>
+    /// <param name="local">The relay's end of the connection.</param>
+    /// <exception cref="IOException">The lookup failed.</exception>
+    public async Task<IRedisNodeResource?> FindNodeAsync(IPEndPoint remote, IPEndPoint local)
+    {
+        var starting = topology.Nodes.Where(node => notifications.TryGetCurrentState(node.Name, out var now) && IsStarting(now)).ToArray();
+        var node = await FindRunningNodeAsync(remote, local).ConfigureAwait(false);
+        if (node is not null || starting.Length == 0)
+        {
+            return node;
+        }
+
+        using var timeout = new CancellationTokenSource(StartTimeout);
+        Task started = Task.WhenAll(
+            starting.Select(one => notifications.WaitForResourceAsync(one.Name, now => !IsStarting(now), timeout.Token)));
+        await started.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await FindRunningNodeAsync(remote, local).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the ID of the process that owns the caller's socket, or null if none of the candidates does.</summary>
+    /// <exception cref="IOException">The lookup failed.</exception>
+    internal abstract Task<string?> FindOwnerAsync(IReadOnlyCollection<string> candidates, IPEndPoint remote, IPEndPoint local);
+
+    private static bool IsStarting(ResourceEvent now) => now.Snapshot.State?.Text == KnownResourceStates.Starting
+        || (now.Snapshot.State?.Text == KnownResourceStates.Running && GetId(now) is null);
+
+    private static string? GetId(ResourceEvent now) =>
+        Convert.ToString(now.Snapshot.Properties.FirstOrDefault(one => one.Name == IdProperty)?.Value, CultureInfo.InvariantCulture)
+            is { Length: > 0 } id and not "0" ? id : null;
+
+    private async Task<IRedisNodeResource?> FindRunningNodeAsync(IPEndPoint remote, IPEndPoint local)
+    {
+        var nodes = new Dictionary<string, IRedisNodeResource>(StringComparer.Ordinal);
+        foreach (var node in topology.Nodes)
+        {
+            if (notifications.TryGetCurrentState(node.Name, out var now) && GetId(now) is { } id
+                && !KnownResourceStates.TerminalStates.Contains(now.Snapshot.State?.Text))
+            {
+                nodes[id] = node;
+            }
+        }
+
+        return await FindOwnerAsync([.. nodes.Keys], remote, local).ConfigureAwait(false) is { } owner ? nodes[owner] : null;
+    }
 }

@@ -40,8 +40,8 @@ internal static class RaftConfiguration
         if (node.Name is null)
         {
             // Enable debug commands for the dashboard's partition command. Allow remote clients to run them only if a password is set
-            // and the node announces a non-loopback address.
-            text.Add("enable-debug-command", node.IsOnLoopback || node.Password is null ? "local" : "yes");
+            // and the AppHost doesn't connect from the node's own loopback address.
+            text.Add("enable-debug-command", (node.IsOnLoopback && !node.IsContainer) || node.Password is null ? "local" : "yes");
         }
     }
 }

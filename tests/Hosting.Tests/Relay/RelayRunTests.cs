@@ -83,8 +83,6 @@ public sealed class RelayRunTests
     {
         await using var application = await TestApplication.BeginAsync(builder =>
         {
-            // Disable the container tunnel. It requires pulling an image, and the relay doesn't use it.
-            builder.Configuration["ASPIRE_ENABLE_CONTAINER_TUNNEL"] = "false";
             var redis = builder.AddRedis("cache").WithImage(ContainerEngine.Image, ContainerEngine.Tag)
                 .WithReplication(topology => topology.WithRuntime(runtime), replicas: 1);
             builder.AddContainer("app", ContainerEngine.Image, ContainerEngine.Tag).WithEnvironment("URI", redis.Resource.UriExpression)

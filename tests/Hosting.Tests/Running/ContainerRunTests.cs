@@ -13,7 +13,7 @@ public sealed class ContainerRunTests
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task A_container_topology_forms_and_is_reachable_from_the_host_and_from_containers(RedisMode mode)
+    public async Task A_container_topology_is_reachable_at_the_loopback_address_of_the_host_and_of_its_nodes(RedisMode mode)
     {
         await using var application = await StartAsync(mode);
         var topology = application.Resource<RedisTopologyResource>("cache");
@@ -23,25 +23,48 @@ public sealed class ContainerRunTests
         {
             Assert.Equal("PONG", (await application.RunAsync(node.Name, "PING")).AsString());
             var endpoint = node.GetEndpoint(RedisTopologyResource.EndpointName);
+            Assert.Equal("127.0.0.1", endpoint.Host);
             Assert.Equal("PONG", await ContainerEngine.RunAsync(
                 "exec", "-e", $"REDISCLI_AUTH={password}", inside, "redis-cli", "-h", endpoint.Host, "-p", $"{endpoint.Port}", "PING"));
         }
     }
 
-    [ContainerFact]
-    public async Task A_client_in_a_container_follows_the_redirections_of_a_cluster()
+    [HostAddressContainerTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Any_container_can_use_a_cluster_that_announces_a_host_address(bool hasFaults)
     {
-        await using var application = await StartAsync(RedisMode.Cluster);
-        var topology = application.Resource<RedisTopologyResource>("cache");
-        var endpoint = topology.DataNodes[0].GetEndpoint(RedisTopologyResource.EndpointName);
-        var password = await topology.PasswordParameter!.GetValueAsync(application.Deadline);
-        foreach (var number in Enumerable.Range(0, 10))
+        var address = $"{ContainerEngine.HostAddress}";
+        await using var application = await TestApplication.StartAsync(
+            builder => builder.AddRedisCluster("cache").WithTestImage().WithPassword(null).WithAnnounceAddress(address)
+                .WithFaultInjection(hasFaults),
+            RedisRuntime.Container);
+        var seed = RedisConnectionString.Parse(RedisMode.Cluster, (await application.ConnectionStringAsync("cache"))!).Endpoints[0];
+
+        Assert.Equal("OK\nOK\nOK", await ContainerEngine.RunAsync(
+            "run", "--rm", $"{ContainerEngine.Image}:{ContainerEngine.Tag}",
+            "sh", "-c", $"for key in a b c; do redis-cli -c -h {address} -p {seed.Port} SET $key value; done"));
+        if (hasFaults)
         {
-            var set = await ContainerEngine.RunAsync(
-                "run", "--rm", "-e", $"REDISCLI_AUTH={password}", $"{ContainerEngine.Image}:{ContainerEngine.Tag}",
-                "redis-cli", "-c", "-h", endpoint.Host, "-p", $"{endpoint.Port}", "SET", $"key:{number}", "value");
-            Assert.Equal("OK", set);
+            await application.ExecuteAsync("cache-1", "partition");
+            await application.WaitForRoleAsync("cache-4", "master");
         }
+    }
+
+    [ContainerFact]
+    public async Task A_cluster_keeps_its_keys_when_a_shard_is_added_and_removed()
+    {
+        await using var application = await TestApplication.StartAsync(
+            builder => builder.AddRedisCluster("cache", replicasPerMaster: 0).WithSpareNodes(1).WithTestImage(), RedisRuntime.Container);
+        await using var redis = await application.ConnectAsync("cache");
+        var keys = Enumerable.Range(0, 200).Select(number => $"key:{number}").ToArray();
+        await Task.WhenAll(keys.Select(async key => await redis.WriteAsync(key, "value"u8.ToArray())));
+
+        await application.ExecuteAsync("cache", "add-shard");
+        Assert.NotEqual(0, (await application.RunAsync("cache-4", "DBSIZE")).AsInt64());
+        await application.ExecuteAsync("cache", "remove-shard");
+
+        Assert.All(await Task.WhenAll(keys.Select(async key => (await redis.ReadAsync(key)).Text)), text => Assert.Equal("value", text));
     }
 
     [ContainerTheory]

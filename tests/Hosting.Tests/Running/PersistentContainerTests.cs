@@ -1,3 +1,5 @@
+using System.Net;
+using RedisLib;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Runtime;
 using TestServers;
@@ -58,6 +60,55 @@ public sealed class PersistentContainerTests : IDisposable
         await using var second = await StartAsync(topology => topology.WithDataDirectory(_path));
         Assert.Equal("value", (await second.RunAsync("kept-1", "GET", "key")).AsString());
         Assert.Equal("value", (await second.RunAsync("kept-2", "GET", "key")).AsString());
+    }
+
+    [HostAddressContainerTheory]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task Containers_that_announced_a_host_address_keep_their_data_on_loopback(RedisMode mode)
+    {
+        foreach (var address in (IPAddress[])[ContainerEngine.HostAddress!, IPAddress.Loopback])
+        {
+            await using var application = await TestApplication.StartAsync(
+                builder => TestTopologies.Add(builder, mode).WithTestImage().WithDataDirectory(_path).WithAnnounceAddress($"{address}"),
+                RedisRuntime.Container);
+            await using var redis = await application.ConnectAsync("cache");
+            foreach (var key in (string[])["a", "b", "c"])
+            {
+                var count = await redis.ExecuteAsync(RedisCommand.Create("INCR", key));
+                Assert.Equal(address.Equals(IPAddress.Loopback) ? 2 : 1, count.AsInt64());
+            }
+        }
+    }
+
+    [ContainerFact]
+    public async Task Persistent_containers_keep_replicating_without_the_AppHost_and_are_reused()
+    {
+        Task<TestApplication> StartPersistentAsync() =>
+            StartAsync(topology => topology.WithDataDirectory(_path).WithLifetime(ContainerLifetime.Persistent));
+        string[] containers = [];
+        try
+        {
+            int port;
+            await using (var first = await StartPersistentAsync())
+            {
+                containers =
+                    [(await first.PropertyAsync("kept-1", "container.id"))!, (await first.PropertyAsync("kept-2", "container.id"))!];
+                port = first.Resource<IRedisNodeResource>("kept-1").GetDirectEndpoint().Port;
+            }
+
+            // The replica must connect again to acknowledge the write.
+            Assert.EndsWith("OK\n1", await ContainerEngine.RunAsync(
+                "exec", "-e", $"REDISCLI_AUTH={TestApplication.Password}", containers[0], "sh", "-c",
+                $"printf 'CLIENT KILL TYPE replica\\nSET key value\\nWAIT 1 20000\\n' | redis-cli -p {port}"), StringComparison.Ordinal);
+
+            await using var second = await StartPersistentAsync();
+            Assert.Equal(containers[1], await second.PropertyAsync("kept-2", "container.id"));
+        }
+        finally
+        {
+            await ContainerEngine.RunAsync(["rm", "--force", .. containers]);
+        }
     }
 
     [ContainerFact]

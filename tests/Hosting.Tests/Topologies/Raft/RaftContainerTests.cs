@@ -1,3 +1,4 @@
+using System.Net;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Files;
@@ -10,11 +11,12 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftContainerTests
 {
     [RaftNodeContainerFact]
-    public async Task A_container_group_is_reachable_from_the_host_and_containers_and_replaces_a_killed_leader()
+    public async Task A_container_group_partitions_a_node_and_replaces_a_killed_leader()
     {
         await using var application = await StartAsync();
         await application.RunAsync("cache-1", "SET", "key", "value");
-        await AssertReachedFromContainersAsync(application);
+        await application.ExecuteAsync("cache-3", "partition");
+        await application.ExecuteAsync("cache-3", "heal");
 
         await application.ExecuteAsync("cache-1", NodeCommands.Kill);
 
@@ -50,7 +52,10 @@ public sealed class RaftContainerTests
         try
         {
             string group;
-            await using (var first = await StartAsync(name: "group", persist: topology => topology.WithDataVolume()))
+
+            // Change the announced address between the runs, because the group stores it.
+            var address = $"{ContainerEngine.HostAddress ?? IPAddress.Loopback}";
+            await using (var first = await StartAsync(name: "group", persist: nodes => nodes.WithDataVolume().WithAnnounceAddress(address)))
             {
                 state = first.Resource<RedisTopologyResource>("group").Settings.DataDirectory;
                 await first.RunAsync("group-1", "SET", "key", "value");
@@ -80,17 +85,6 @@ public sealed class RaftContainerTests
 
     private static async Task<string> GetGroupIdAsync(TestApplication application) =>
         ReplyFields.ParseInfo(await application.RunAsync("group-1", "RAFT.INFO"))["raft_dbid"];
-
-    private static async Task AssertReachedFromContainersAsync(TestApplication application)
-    {
-        foreach (var node in application.Resource<RedisTopologyResource>("cache").Nodes)
-        {
-            var endpoint = node.GetEndpoint(RedisTopologyResource.EndpointName);
-            Assert.Equal("PONG", await ContainerEngine.RunAsync(
-                "run", "--rm", "-e", $"REDISCLI_AUTH={TestApplication.Password}", $"{ContainerEngine.Image}:{ContainerEngine.Tag}",
-                "redis-cli", "-h", endpoint.Host, "-p", $"{endpoint.Port}", "PING"));
-        }
-    }
 
     private static Task<TestApplication> StartAsync(
         string name = "cache",

@@ -1,0 +1,84 @@
+using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Runtime;
+
+namespace RedisTopologies.Hosting.Forwarding;
+
+/// <summary>Starts the forwarder in a container that uses a topology, so that it can follow redirections to the loopback address.</summary>
+/// <remarks>The container's entrypoint can't be wrapped, because it isn't known until the image has been pulled or built.</remarks>
+internal sealed class ClientContainer(IResource resource, ResourceNotificationService notifications, ILogger logger)
+{
+    /// <summary>The timeout for <c>docker exec</c>, which normally takes a fraction of a second.</summary>
+    private static readonly TimeSpan ExecTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly Lock _gate = new();
+    private Task<string?> _attempt = Task.FromResult<string?>(null);
+    private volatile bool _needsForwarder;
+    private string? _state;
+
+    /// <summary>Records that a new container with the forwarder's files is about to be created.</summary>
+    public void OnCreating() => _needsForwarder = true;
+
+    /// <summary>Starts the forwarder when Aspire reports that the container is running. Must not be called concurrently.</summary>
+    public void Follow(CustomResourceSnapshot snapshot)
+    {
+        var previous = _state;
+        _state = snapshot.State?.Text;
+        if (_state != previous && KnownResourceStates.TerminalStates.Contains(_state))
+        {
+            _needsForwarder = false;
+        }
+        else if (_state != previous && _state == KnownResourceStates.Running)
+        {
+            // The engine can also restart the container itself.
+            _needsForwarder |= KnownResourceStates.TerminalStates.Contains(previous);
+            _ = ReportAsync();
+        }
+    }
+
+    /// <summary>
+    /// Starts the forwarder if the container is running without it. Returns the reason for a failure, which is usually that the container
+    /// hasn't started yet.
+    /// </summary>
+    public async Task<string?> TryStartForwarderAsync()
+    {
+        // An attempt that is already in progress may have begun before the container started.
+        await GetAttempt(start: false).ConfigureAwait(false);
+        return _needsForwarder ? await GetAttempt(start: true).ConfigureAwait(false) : null;
+    }
+
+    private Task<string?> GetAttempt(bool start)
+    {
+        lock (_gate)
+        {
+            return _attempt = start && _attempt.IsCompleted ? Task.Run(Exec) : _attempt;
+        }
+    }
+
+    private async Task ReportAsync()
+    {
+        // A container that has already exited, such as a short job, doesn't need a warning.
+        if (await TryStartForwarderAsync().ConfigureAwait(false) is { } error && await Task.Run(IsRunning).ConfigureAwait(false))
+        {
+            _needsForwarder = false;
+            HostingLog.ForwarderNotStarted(logger, resource.Name, error);
+        }
+    }
+
+    private string? Exec()
+    {
+        var result = RunEngine("exec", GetContainerName(), Forwarder.Executable, Forwarder.Configuration);
+        if (result.Succeeded)
+        {
+            _needsForwarder = false;
+        }
+
+        return result.Succeeded ? null : result.Error;
+    }
+
+    private bool IsRunning() => RunEngine("inspect", "--format", "{{.State.Running}}", GetContainerName()).Output == "true";
+
+    private string GetContainerName() => notifications.TryGetCurrentState(resource.Name, out var now) ? now.ResourceId : resource.Name;
+
+    private static ProcessRunner.Result RunEngine(params string[] arguments) =>
+        ProcessRunner.Run(ExecTimeout, Machine.ContainerRuntime.Command, arguments);
+}

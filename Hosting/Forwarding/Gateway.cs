@@ -1,0 +1,141 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using RedisLib;
+using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Relay;
+
+namespace RedisTopologies.Hosting.Forwarding;
+
+/// <summary>Connects containers to the topologies that announce a loopback address.</summary>
+/// <remarks>
+/// A container receives the gateway's host name in its connection string. The nodes then redirect it to the loopback address, where its
+/// own forwarder listens. The gateway holds each connection until that forwarder is running, so a redirection is never refused.
+/// </remarks>
+internal sealed class Gateway(
+    DistributedApplicationModel model,
+    DistributedApplicationExecutionContext execution,
+    ResourceNotificationService notifications,
+    ResourceCommandService commands,
+    ResourceLoggerService loggers,
+    ILoggerFactory loggerFactory) : IDisposable
+{
+    private readonly ConcurrentDictionary<IResource, ClientContainer> _clients = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly SemaphoreSlim _starting = new(1, 1);
+    private Dictionary<int, string>? _destinations;
+
+    private GatewayResource? Resource => model.Resources.OfType<GatewayResource>().FirstOrDefault();
+
+    /// <summary>
+    /// Returns the forwarder's files for a container that is about to be created, after starting the gateway. Returns no files if the
+    /// container doesn't use a topology.
+    /// </summary>
+    public async Task<IEnumerable<ContainerFileSystemItem>> ConnectAsync(IResource container, CancellationToken cancellationToken)
+    {
+        // Aspire has already evaluated the container's variables and arguments, so this uses the cached values.
+        var options = new ResourceDependencyDiscoveryOptions
+        {
+            DiscoveryMode = ResourceDependencyDiscoveryMode.DirectOnly,
+            CacheAnnotationCallbackResults = true,
+        };
+        var dependencies = await container.GetResourceDependenciesAsync(execution, options, cancellationToken).ConfigureAwait(false);
+
+        // Compare names, because several resources outside the model stand for a topology or a node.
+        var names = dependencies.Select(resource => resource.Name).ToHashSet(StringComparer.Ordinal);
+        var used = Resource!.Topologies
+            .Where(topology => names.Contains(topology.Name) || topology.Nodes.Any(node => names.Contains(node.Name)))
+            .ToArray();
+        if (used.Length == 0)
+        {
+            return [];
+        }
+
+        await StartAsync(cancellationToken).ConfigureAwait(false);
+        var logger = new CompositeLogger(loggerFactory.CreateLogger(HostingLog.Category), loggers.GetLogger(container));
+        _clients.GetOrAdd(container, _ => new ClientContainer(container, notifications, logger)).OnCreating();
+        return Forwarder.GetFiles(ForwarderRoutes.ForClient(used));
+    }
+
+    /// <summary>Starts the gateway unless it is running, and returns its ports. There are none if the model has no gateway.</summary>
+    /// <exception cref="DistributedApplicationException">The gateway failed to start.</exception>
+    public async Task<IReadOnlyCollection<int>> StartAsync(CancellationToken cancellationToken)
+    {
+        if (Resource is not { } gateway)
+        {
+            return [];
+        }
+
+        await _starting.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (_destinations is null)
+            {
+                _destinations = await gateway.GetDestinationsAsync(cancellationToken).ConfigureAwait(false);
+                _ = FollowAsync(gateway, _stopping.Token);
+            }
+
+            await StartContainerAsync(gateway, cancellationToken).ConfigureAwait(false);
+            return _destinations.Keys;
+        }
+        finally
+        {
+            _starting.Release();
+        }
+    }
+
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _stopping.Dispose();
+        _starting.Dispose();
+    }
+
+    private async Task StartContainerAsync(GatewayResource gateway, CancellationToken cancellationToken)
+    {
+        // The start command has no effect until the orchestrator has reported the resource.
+        var before = await notifications.WaitForResourceAsync(gateway.Name, now => now.Snapshot.State is not null, cancellationToken)
+            .ConfigureAwait(false);
+        if (IsRunning(before))
+        {
+            return;
+        }
+
+        var result = await commands.ExecuteCommandAsync(gateway, KnownResourceCommands.StartCommand, cancellationToken)
+            .ConfigureAwait(false);
+        if (!result.Success
+            || !IsRunning(await notifications.WaitForResourceAsync(gateway.Name, HasSettled, cancellationToken).ConfigureAwait(false)))
+        {
+            throw new DistributedApplicationException(
+                $"{gateway.Name}, which connects containers to the Redis topologies, failed to start. "
+                + "Show hidden resources in the dashboard, and check its console log.");
+        }
+
+        static bool IsRunning(ResourceEvent now) => now.Snapshot.State?.Text == KnownResourceStates.Running;
+        bool HasSettled(ResourceEvent now) =>
+            IsRunning(now) || (KnownResourceStates.TerminalStates.Contains(now.Snapshot.State?.Text) && now.Snapshot != before.Snapshot);
+    }
+
+    private async Task FollowAsync(GatewayResource gateway, CancellationToken stopping)
+    {
+        using var tunnel = new ForwarderTunnel(gateway.Tunnel, ServeAsync, TimeProvider.System, stopping);
+        await foreach (var update in notifications.WatchAsync(stopping).ConfigureAwait(false))
+        {
+            if (update.Resource == gateway)
+            {
+                tunnel.Follow(update.Snapshot);
+            }
+
+            _clients.GetValueOrDefault(update.Resource)?.Follow(update.Snapshot);
+        }
+    }
+
+    private async Task ServeAsync(RelayConnection connection, int port)
+    {
+        // The caller can be any client, and it can connect before Aspire reports that it is running.
+        await Task.WhenAll(_clients.Values.Select(client => client.TryStartForwarderAsync())).ConfigureAwait(false);
+        if (_destinations!.TryGetValue(port, out var host))
+        {
+            await connection.ForwardAsync(new RedisEndpoint(host, port)).ConfigureAwait(false);
+        }
+    }
+}

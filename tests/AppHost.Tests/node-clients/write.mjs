@@ -1,0 +1,17 @@
+// Increments three counters in turn until it's stopped, using the variables that WithReference sets for a Sentinel or Cluster topology.
+// The client waits and retries during a failover. The process exits if a write fails nevertheless.
+import Redis from "ioredis";
+
+const { CACHE_MODE: mode, CACHE_ENDPOINTS: endpoints, CACHE_PASSWORD: password, CACHE_SERVICENAME: name } = process.env;
+const nodes = endpoints.split(",").map((text) => text.split(":")).map(([host, port]) => ({ host, port: Number(port) }));
+const client = mode === "cluster"
+  ? new Redis.Cluster(nodes, { redisOptions: { password }, maxRedirections: 200 })
+  : new Redis({ sentinels: nodes, name, password, sentinelPassword: password, maxRetriesPerRequest: null });
+client.on("error", (error) => console.error(error.message));
+
+for (;;) {
+  for (const key of ["a", "b", "c"]) {
+    await client.incr(key);
+  }
+  await new Promise((resolve) => setTimeout(resolve, 20));
+}
