@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
-release=${1:-2a7e919a} port=${PORT:-30400} writers=4
+release=${1:-ca136c21} port=${PORT:-30400} writers=4
 work=$(mktemp -d)
 nodes=() jobs=()
 trap 'touch "$work/stop"; kill -9 "${nodes[@]}" "${jobs[@]}" 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
@@ -90,6 +90,7 @@ fill &
 jobs+=($!)
 keep_writing
 ask 0 SET before 1 >/dev/null
+old_hsetex=$(ask 0 COMMAND INFO HSETEX)
 wait_until 'moment=$(ask 0 RAFT.BACKUP); [[ $moment == [0-9]* ]]'
 
 for node in 0 1 2; do
@@ -102,7 +103,8 @@ for node in 0 1 2; do
   keep_writing
   if [ $node = 1 ]; then
     wait_until "ask 0 INFO raft | grep -q raft_role:leader || { for n in 1 2; do ask \$n RAFT.TRANSFER_LEADER 1 >/dev/null; done; false; }"
-    wait_until "ask 0 HSETEX hash FIELDS 1 field 1 | grep -q 'update all members first'"
+    # The new leader must reject a command that the remaining old node doesn't have.
+    [ -n "$old_hsetex" ] || wait_until "ask 0 HSETEX hash FIELDS 1 field 1 | grep -q 'update all members first'"
     keep_writing
   fi
 done

@@ -1,7 +1,7 @@
 # A deployment that the latest release published is upgraded in place under load, and keeps its data.
 # RELEASE_SOURCE can name a checkout of the release that is already built.
 
-release=2a7e919a
+release=ca136c21
 
 build_release() {
   git -C "$repository" archive $release | tar --extract --directory "$1"
