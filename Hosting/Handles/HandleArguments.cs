@@ -21,7 +21,7 @@ internal static class HandleArguments
         ["dbfilename"] = "Rename the file to dump.rdb and remove the argument.",
         ["replicaof"] = "The topology assigns roles itself. To copy another server, use WithMigrationFrom.",
         ["slaveof"] = "The topology assigns roles itself. To copy another server, use WithMigrationFrom.",
-        ["cluster-enabled"] = "Use WithCluster.",
+        ["cluster-enabled"] = "Use RunAsCluster or WithCluster.",
     };
 
     /// <summary>Evaluates the command-line arguments of an <c>AddRedis</c> resource and adds them to the topology's settings.</summary>

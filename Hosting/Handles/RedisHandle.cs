@@ -59,13 +59,8 @@ internal sealed class RedisHandle : IResourceAnnotation
     {
         ArgumentNullException.ThrowIfNull(redis);
         var (application, name) = (redis.ApplicationBuilder, redis.Resource.Name);
-        if (!application.Resources.Remove(redis.Resource))
-        {
-            throw new DistributedApplicationException(GetTopology(redis.Resource) is null
-                ? $"{name} can't become a topology because it isn't in the application model. Use the resource that AddRedis returns."
-                : $"{name} is already a topology. Call only one of WithReplication, WithSentinel, WithCluster and WithRaft.");
-        }
-
+        ThrowIfNotConvertible(redis);
+        application.Resources.Remove(redis.Resource);
         var topology = add(application, name);
         topology.Resource.UpgradedFrom = redis.Resource;
         var handle = new RedisHandle(redis, topology);
@@ -74,6 +69,32 @@ internal sealed class RedisHandle : IResourceAnnotation
         configure?.Invoke(topology);
         handle.SharePassword();
         return redis;
+    }
+
+    /// <summary>
+    /// Replaces an <c>AddRedis</c> resource with a topology that has fault injection in run mode. In publish mode, the application model
+    /// isn't changed.
+    /// </summary>
+    /// <inheritdoc cref="Upgrade" path="/exception"/>
+    public static IResourceBuilder<RedisResource> RunAs<T>(
+        IResourceBuilder<RedisResource> redis,
+        Func<IDistributedApplicationBuilder, string, IResourceBuilder<T>> add,
+        Action<IResourceBuilder<T>>? configure)
+        where T : RedisTopologyResource
+    {
+        if (redis.ApplicationBuilder.ExecutionContext.IsPublishMode)
+        {
+            ThrowIfNotConvertible(redis);
+            LocalTopologies.Add(redis.Resource);
+            return redis;
+        }
+
+        return Upgrade(redis, add, topology =>
+        {
+            LocalTopologies.Add(redis.Resource);
+            topology.WithFaultInjection();
+            configure?.Invoke(topology);
+        });
     }
 
     /// <summary>
@@ -190,6 +211,24 @@ internal sealed class RedisHandle : IResourceAnnotation
             || annotation is ResourceIconAnnotation { IconName: "Database" }
             || (annotation as CertificateTrustConfigurationCallbackAnnotation)?.Callback.Method.Module == typeof(RedisResource).Module)
         .DistinctBy(annotation => annotation.GetType());
+
+    private static void ThrowIfNotConvertible(IResourceBuilder<RedisResource> redis)
+    {
+        var name = redis.Resource.Name;
+        if (GetTopology(redis.Resource) is not null || LocalTopologies.Contains(redis.Resource))
+        {
+            throw new DistributedApplicationException(
+                $"{name} is already a topology. Call only one of RunAsReplication, RunAsSentinel, RunAsCluster, RunAsRaft, "
+                + "WithReplication, WithSentinel, WithCluster and WithRaft. To run one topology and publish another, choose the call "
+                + "based on builder.ExecutionContext.IsRunMode.");
+        }
+
+        if (!redis.ApplicationBuilder.Resources.Contains(redis.Resource))
+        {
+            throw new DistributedApplicationException(
+                $"{name} can't become a topology because it isn't in the application model. Use the resource that AddRedis returns.");
+        }
+    }
 
     private void SharePassword()
     {

@@ -24,9 +24,10 @@ public static class RedisTopologyHandleExtensions
     /// <summary>
     /// Gets the topology that a <see cref="RedisResource"/> represents, for use with topology methods such as <c>AsUser</c>.
     /// </summary>
-    /// <param name="builder">
-    /// A resource builder returned by <c>WithSentinel</c>, <c>WithReplication</c>, <c>WithCluster</c> or <c>WithRaft</c>.
-    /// </param>
+    /// <remarks>
+    /// A method such as <c>RunAsSentinel</c> creates no topology in publish mode. Configure that topology in the method's callback instead.
+    /// </remarks>
+    /// <param name="builder">A resource builder returned by a method such as <c>WithSentinel</c> or <c>RunAsSentinel</c>.</param>
     /// <returns>A resource builder for the topology.</returns>
     /// <exception cref="DistributedApplicationException">The resource doesn't represent a topology.</exception>
     [AspireExport]
@@ -34,7 +35,11 @@ public static class RedisTopologyHandleExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.ApplicationBuilder.CreateResourceBuilder(RedisHandle.GetTopology(builder.Resource)
-            ?? throw new DistributedApplicationException(
-                $"{builder.Resource.Name} is a single Redis server. Call WithReplication, WithSentinel, WithCluster or WithRaft first."));
+            ?? throw new DistributedApplicationException(LocalTopologies.Contains(builder.Resource)
+                ? $"{builder.Resource.Name} is published as a single Redis server, because the RunAs methods apply only in run mode. "
+                    + "Configure the topology in the callback of the RunAs method, or call AsTopology only if "
+                    + "builder.ExecutionContext.IsRunMode is true."
+                : $"{builder.Resource.Name} is a single Redis server. First call RunAsReplication, RunAsSentinel, RunAsCluster, "
+                    + "RunAsRaft, WithReplication, WithSentinel, WithCluster or WithRaft."));
     }
 }

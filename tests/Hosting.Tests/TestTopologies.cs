@@ -29,6 +29,17 @@ internal static class TestTopologies
         };
     }
 
+    /// <summary>Calls the <c>RunAs...</c> method of a mode.</summary>
+    public static IResourceBuilder<RedisResource> RunAs(
+        IResourceBuilder<RedisResource> redis, RedisMode mode, Action<IResourceBuilder<RedisTopologyResource>>? configure = null) =>
+        mode switch
+        {
+            RedisMode.Sentinel => redis.RunAsSentinel(configure),
+            RedisMode.Cluster => redis.RunAsCluster(configure),
+            RedisMode.Raft => redis.RunAsRaft(configure),
+            _ => redis.RunAsReplication(configure),
+        };
+
     /// <summary>Waits until the dashboard shows a leader for the Raft group, and returns the leader's name.</summary>
     public static async Task<string> LeaderAsync(TestApplication application, string group = "cache")
     {

@@ -23,8 +23,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int masters = 3, int replicasPerMaster = 1)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ArgumentOutOfRangeException.ThrowIfLessThan(masters, MinClusterMasters);
-        ArgumentOutOfRangeException.ThrowIfNegative(replicasPerMaster);
+        ValidateClusterSize(masters, replicasPerMaster);
         return Add(builder, new RedisClusterResource(name, masters, replicasPerMaster));
     }
 
@@ -42,4 +41,32 @@ public static partial class RedisTopologyBuilderExtensions
         int masters = 3,
         int replicasPerMaster = 1) =>
         RedisHandle.Upgrade(builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
+
+    /// <summary>
+    /// Runs an <c>AddRedis</c> resource locally as a Redis Cluster, with fault injection turned on.
+    /// </summary>
+    /// <remarks>Unlike <see cref="WithCluster"/>, this method doesn't change what is published.</remarks>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
+    /// <param name="configure">An optional callback that configures the topology. It isn't called in publish mode.</param>
+    /// <param name="masters">The number of shards. Must be at least 3.</param>
+    /// <param name="replicasPerMaster">The number of replicas in each shard.</param>
+    /// <returns>The same builder. In run mode, all references to it and calls on it apply to the topology.</returns>
+    /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
+    [AspireExport(RunSyncOnBackgroundThread = true)]
+    public static IResourceBuilder<RedisResource> RunAsCluster(
+        this IResourceBuilder<RedisResource> builder,
+        Action<IResourceBuilder<RedisClusterResource>>? configure = null,
+        int masters = 3,
+        int replicasPerMaster = 1)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ValidateClusterSize(masters, replicasPerMaster);
+        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
+    }
+
+    private static void ValidateClusterSize(int masters, int replicasPerMaster)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(masters, MinClusterMasters);
+        ArgumentOutOfRangeException.ThrowIfNegative(replicasPerMaster);
+    }
 }

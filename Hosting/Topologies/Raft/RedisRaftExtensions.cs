@@ -27,8 +27,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int nodes = 3, int spareNodes = 0)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
-        ArgumentOutOfRangeException.ThrowIfNegative(spareNodes);
+        ValidateRaftSize(nodes, spareNodes);
         var group = new RedisRaftResource(name, nodes, spareNodes);
         RaftNodeServer.Enable(group.Settings);
         group.SecretParameter = ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(
@@ -53,4 +52,32 @@ public static partial class RedisTopologyBuilderExtensions
         int nodes = 3,
         int spareNodes = 0) =>
         RedisHandle.Upgrade(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
+
+    /// <summary>
+    /// Runs an <c>AddRedis</c> resource locally as a Raft group of RaftNode servers, with fault injection turned on.
+    /// </summary>
+    /// <remarks>Unlike <see cref="WithRaft"/>, this method doesn't change what is published.</remarks>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
+    /// <param name="configure">An optional callback that configures the topology. It isn't called in publish mode.</param>
+    /// <param name="nodes">The number of nodes. At least three are needed to tolerate the loss of one.</param>
+    /// <param name="spareNodes">The number of additional nodes that the <c>add-node</c> command can start.</param>
+    /// <returns>The same builder. In run mode, all references to it and calls on it apply to the topology.</returns>
+    /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
+    [AspireExport(RunSyncOnBackgroundThread = true)]
+    public static IResourceBuilder<RedisResource> RunAsRaft(
+        this IResourceBuilder<RedisResource> builder,
+        Action<IResourceBuilder<RedisRaftResource>>? configure = null,
+        int nodes = 3,
+        int spareNodes = 0)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ValidateRaftSize(nodes, spareNodes);
+        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
+    }
+
+    private static void ValidateRaftSize(int nodes, int spareNodes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
+        ArgumentOutOfRangeException.ThrowIfNegative(spareNodes);
+    }
 }

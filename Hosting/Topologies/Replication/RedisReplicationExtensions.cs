@@ -17,7 +17,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int replicas = 2)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ArgumentOutOfRangeException.ThrowIfNegative(replicas);
+        ValidateReplicationSize(replicas);
         return Add(builder, new RedisReplicationResource(name, replicas));
     }
 
@@ -36,4 +36,26 @@ public static partial class RedisTopologyBuilderExtensions
         Action<IResourceBuilder<RedisReplicationResource>>? configure = null,
         int replicas = 2) =>
         RedisHandle.Upgrade(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
+
+    /// <summary>
+    /// Runs an <c>AddRedis</c> resource locally as a master with replicas, with fault injection turned on.
+    /// </summary>
+    /// <remarks>Unlike <see cref="WithReplication"/>, this method doesn't change what is published.</remarks>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
+    /// <param name="configure">An optional callback that configures the topology. It isn't called in publish mode.</param>
+    /// <param name="replicas">The number of replicas. Can be 0.</param>
+    /// <returns>The same builder. In run mode, all references to it and calls on it apply to the topology.</returns>
+    /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
+    [AspireExport(RunSyncOnBackgroundThread = true)]
+    public static IResourceBuilder<RedisResource> RunAsReplication(
+        this IResourceBuilder<RedisResource> builder,
+        Action<IResourceBuilder<RedisReplicationResource>>? configure = null,
+        int replicas = 2)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ValidateReplicationSize(replicas);
+        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
+    }
+
+    private static void ValidateReplicationSize(int replicas) => ArgumentOutOfRangeException.ThrowIfNegative(replicas);
 }

@@ -18,8 +18,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int replicas = 2, int sentinels = 3)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(replicas);
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(sentinels);
+        ValidateSentinelSize(replicas, sentinels);
         return Add(builder, new RedisSentinelResource(name, replicas, sentinels));
     }
 
@@ -39,4 +38,32 @@ public static partial class RedisTopologyBuilderExtensions
         int replicas = 2,
         int sentinels = 3) =>
         RedisHandle.Upgrade(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
+
+    /// <summary>
+    /// Runs an <c>AddRedis</c> resource locally as a master with replicas and sentinels, with fault injection turned on.
+    /// </summary>
+    /// <remarks>Unlike <see cref="WithSentinel"/>, this method doesn't change what is published.</remarks>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
+    /// <param name="configure">An optional callback that configures the topology. It isn't called in publish mode.</param>
+    /// <param name="replicas">The number of replicas. Must be at least 1.</param>
+    /// <param name="sentinels">The number of sentinels. At least three are needed to tolerate the loss of one.</param>
+    /// <returns>The same builder. In run mode, all references to it and calls on it apply to the topology.</returns>
+    /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
+    [AspireExport(RunSyncOnBackgroundThread = true)]
+    public static IResourceBuilder<RedisResource> RunAsSentinel(
+        this IResourceBuilder<RedisResource> builder,
+        Action<IResourceBuilder<RedisSentinelResource>>? configure = null,
+        int replicas = 2,
+        int sentinels = 3)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ValidateSentinelSize(replicas, sentinels);
+        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
+    }
+
+    private static void ValidateSentinelSize(int replicas, int sentinels)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(replicas);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(sentinels);
+    }
 }
