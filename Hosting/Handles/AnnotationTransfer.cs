@@ -8,7 +8,8 @@ namespace RedisTopologies.Hosting.Handles;
 /// <summary>
 /// Copies the annotations of an <c>AddRedis</c> resource to its topology or to the nodes, according to <see cref="AnnotationRules"/>.
 /// </summary>
-internal sealed class AnnotationTransfer(RedisResource redis, IResourceBuilder<RedisTopologyResource> topology, ILogger logger)
+internal sealed class AnnotationTransfer(
+    RedisResource redis, RedisDefaults defaults, IResourceBuilder<RedisTopologyResource> topology, ILogger logger)
 {
     private const int RedisPort = 6379;
 
@@ -43,7 +44,7 @@ internal sealed class AnnotationTransfer(RedisResource redis, IResourceBuilder<R
     /// </summary>
     private void CheckContainer()
     {
-        if (redis.Entrypoint != "/bin/sh")
+        if (redis.Entrypoint != defaults.Entrypoint)
         {
             throw AnnotationRules.Unsupported(redis, "WithEntrypoint", "Use WithExecutable on the topology.");
         }

@@ -12,6 +12,7 @@ internal sealed class RedisHandle : IResourceAnnotation
 {
     private readonly IResourceBuilder<RedisResource> _redis;
     private readonly IResourceBuilder<RedisTopologyResource> _topology;
+    private readonly RedisDefaults _defaults;
     private readonly HashSet<IResourceAnnotation> _builtIn;
 
     /// <summary>
@@ -21,16 +22,16 @@ internal sealed class RedisHandle : IResourceAnnotation
     private HandleSettings _applied;
     private bool _isApplying;
 
-    private RedisHandle(IResourceBuilder<RedisResource> redis, IResourceBuilder<RedisTopologyResource> topology)
+    private RedisHandle(IResourceBuilder<RedisResource> redis, IResourceBuilder<RedisTopologyResource> topology, RedisDefaults defaults)
     {
-        (_redis, _topology) = (redis, topology);
+        (_redis, _topology, _defaults) = (redis, topology, defaults);
         if (!redis.Resource.HasAnnotationOfType<ConnectionStringRedirectAnnotation>())
         {
             redis.WithConnectionStringRedirection(topology.Resource);
         }
 
         redis.WithAnnotation(this);
-        _builtIn = [.. BuiltInAnnotations(redis.Resource), this];
+        _builtIn = [.. defaults.FindBuiltIn(redis.Resource), this];
         _earlierPublishChoice = PublishChoice;
         _applied = HandleSettings.None;
         topology.Resource.Handle = this;
@@ -61,9 +62,10 @@ internal sealed class RedisHandle : IResourceAnnotation
         var (application, name) = (redis.ApplicationBuilder, redis.Resource.Name);
         ThrowIfNotConvertible(redis);
         application.Resources.Remove(redis.Resource);
+        var defaults = RedisDefaults.Probe(application, name);
         var topology = add(application, name);
         topology.Resource.UpgradedFrom = redis.Resource;
-        var handle = new RedisHandle(redis, topology);
+        var handle = new RedisHandle(redis, topology, defaults);
         topology.Resource.PasswordParameter = redis.Resource.PasswordParameter;
         handle.ApplyChanges();
         configure?.Invoke(topology);
@@ -113,7 +115,7 @@ internal sealed class RedisHandle : IResourceAnnotation
         resources.Remove(redis.Resource);
         resources.Insert(index, topology.Resource);
 
-        var handle = new RedisHandle(redis, topology);
+        var handle = new RedisHandle(redis, topology, RedisDefaults.Read(redis.Resource));
         handle._applied = HandleSettings.Read(redis, handle.UserAnnotations);
         handle.SharePassword();
         return handle;
@@ -165,7 +167,7 @@ internal sealed class RedisHandle : IResourceAnnotation
         ApplyChanges();
         var acceptsNewNodes = Topology.Publication?.HasOwnServersOnAzure is not null || PublishChoice != _earlierPublishChoice;
         await HandleArguments.ApplyAsync(Resource, _topology, cancellationToken).ConfigureAwait(false);
-        await new AnnotationTransfer(Resource, _topology, logger).RunAsync(UserAnnotations).ConfigureAwait(false);
+        await new AnnotationTransfer(Resource, _defaults, _topology, logger).RunAsync(UserAnnotations).ConfigureAwait(false);
         HandleReferences.Redirect(model, Resource, Topology, context);
         if (Topology is { UpgradedFrom: not null, Publication: { Existing: null } } && !acceptsNewNodes && _applied.Data is { } data)
         {
@@ -199,18 +201,6 @@ internal sealed class RedisHandle : IResourceAnnotation
             Resource.Annotations.Insert(index, new ConnectionPropertyAnnotation(property.Key, property.Value));
         }
     }
-
-    /// <summary>Returns the annotations that <c>AddRedis</c> itself added to a resource.</summary>
-    /// <remarks>
-    /// For each type that <c>AddRedis</c> adds, the first annotation is returned. The icon and certificate trust annotations are matched by
-    /// content because later calls replace them.
-    /// </remarks>
-    private static IEnumerable<IResourceAnnotation> BuiltInAnnotations(RedisResource redis) => redis.Annotations
-        .Where(annotation => AnnotationRules.GetName(annotation) is "Endpoint" or "HealthCheck" or "EnvironmentCallback"
-            or "HttpsCertificateConfigurationCallback"
-            || annotation is ResourceIconAnnotation { IconName: "Database" }
-            || (annotation as CertificateTrustConfigurationCallbackAnnotation)?.Callback.Method.Module == typeof(RedisResource).Module)
-        .DistinctBy(annotation => annotation.GetType());
 
     private static void ThrowIfNotConvertible(IResourceBuilder<RedisResource> redis)
     {
