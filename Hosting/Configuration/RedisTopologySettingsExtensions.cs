@@ -79,7 +79,7 @@ public static class RedisTopologySettingsExtensions
         where T : RedisTopologyResource => Change(builder, settings =>
         {
             settings.RaftNode = null;
-            settings.Image = new ContainerImage("valkey/valkey", tag);
+            settings.Image = new ContainerImage(TopologySettings.ValkeyImageName, tag);
             settings.Executable = TopologySettings.ValkeyExecutable;
         });
 

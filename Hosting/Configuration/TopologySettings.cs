@@ -7,6 +7,8 @@ internal sealed class TopologySettings
 {
     public const string RedisExecutable = "redis-server";
     public const string ValkeyExecutable = "valkey-server";
+    public const string RedisImageName = "redis";
+    public const string ValkeyImageName = "valkey/valkey";
     public const int MaxSpareNodes = 100;
 
     /// <summary>The path of the executable in the image built by RaftNode's Dockerfile.</summary>
@@ -14,10 +16,10 @@ internal sealed class TopologySettings
     private const int RaftNodeUserId = 999;
 
     /// <summary>
-    /// The default Redis image, which is the same image and tag that Aspire's <c>AddRedis</c> uses. The container engine supplies the
-    /// registry.
+    /// The default Redis image, which is the same image and tag that Aspire's <c>AddRedis</c> uses. The registry is added only to
+    /// local containers.
     /// </summary>
-    public static readonly ContainerImage RedisImage = new("redis", "8.6");
+    public static readonly ContainerImage RedisImage = new(RedisImageName, "8.6");
 
     public RedisRuntime Runtime { get; set; } = RedisRuntime.Auto;
 

@@ -91,6 +91,7 @@ internal sealed record HandleSettings(
         var image = redis.Annotations.OfType<ContainerImageAnnotation>().Last();
         var name = image switch
         {
+            // Publish the standard image under its short name. DefaultRegistry restores the registry for local containers.
             { Registry: null or "docker.io", Image: "library/redis" } => TopologySettings.RedisImage.Name,
             { Registry: null } => image.Image,
             _ => $"{image.Registry}/{image.Image}",

@@ -12,6 +12,8 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     /// <summary>The timeout for container runtime commands. It is long enough to pull the image or copy several gigabytes.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(10);
 
+    private string Image => DefaultRegistry.Qualify(image).ToString();
+
     /// <summary>Determines whether a volume exists.</summary>
     /// <exception cref="IOException">The container runtime reported an error.</exception>
     public static bool Exists(string name) =>
@@ -48,7 +50,7 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     /// <summary>Lists the name, size and modification time of each file that matches the shell patterns, one file per line.</summary>
     /// <inheritdoc cref="Exists"/>
     public string List(string patterns) => Run(
-        "run", "--rm", "--network", "none", "--volume", $"{name}:{MountPath}:ro", "--entrypoint", "/bin/sh", $"{image}",
+        "run", "--rm", "--network", "none", "--volume", $"{name}:{MountPath}:ro", "--entrypoint", "/bin/sh", Image,
         "-c", $"cd {MountPath} && for file in {patterns}; do [ ! -f \"$file\" ] || stat -c '%n %s %Y' \"$file\" || exit; done");
 
     /// <summary>Copies all files from the volume to a local directory.</summary>
@@ -68,7 +70,7 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
 
     private void WithContainer(Action<string> use)
     {
-        var container = Run("create", "--volume", $"{name}:{MountPath}", "--entrypoint", "/bin/sh", $"{image}");
+        var container = Run("create", "--volume", $"{name}:{MountPath}", "--entrypoint", "/bin/sh", Image);
         try
         {
             use(container);

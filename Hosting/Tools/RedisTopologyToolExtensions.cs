@@ -28,7 +28,7 @@ public static class RedisTopologyToolExtensions
         With(
             builder,
             containerName ?? "redis-insight",
-            new ContainerTool("redis/redisinsight", "3.4", 5540, ToolConnections.ConfigureRedisInsight),
+            new ContainerTool(DefaultRegistry.RedisInsightImage, "3.4", 5540, ToolConnections.ConfigureRedisInsight),
             configureContainer);
 
     /// <summary>
@@ -48,7 +48,7 @@ public static class RedisTopologyToolExtensions
         With(
             builder,
             containerName ?? "redis-commander",
-            new ContainerTool("rediscommander/redis-commander", "latest", 8081, ToolConnections.ConfigureRedisCommander),
+            new ContainerTool(DefaultRegistry.RedisCommanderImage, "latest", 8081, ToolConnections.ConfigureRedisCommander),
             configureContainer);
 
     /// <summary>Configures the host port on which the tool is exposed.</summary>
@@ -93,6 +93,8 @@ public static class RedisTopologyToolExtensions
         container.WithEnvironment(context => tool.Describe(context.EnvironmentVariables, container.Resource.Topologies));
         application.OnBeforeStart((starting, _) =>
         {
+            // Set the registry only now, so that it isn't combined with an image that the AppHost has chosen.
+            DefaultRegistry.Apply(container.Resource);
             if (Machine.ContainerRuntime.Error is { } problem)
             {
                 application.Resources.Remove(container.Resource);
