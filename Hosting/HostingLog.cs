@@ -8,6 +8,16 @@ internal static partial class HostingLog
     /// <summary>The logger category used for these messages in the AppHost log.</summary>
     public const string Category = "Aspire.Hosting.RedisTopologies";
 
+    [LoggerMessage(
+        33,
+        LogLevel.Warning,
+        "{Topology}: starting with no data, because {Source} contains no snapshot or append-only file. AddRedis saves only at its "
+        + "snapshot interval, and can be stopped without saving. To keep recent writes, run SAVE before you stop the AppHost.")]
+    public static partial void NothingToImport(ILogger logger, string topology, object source);
+
+    [LoggerMessage(34, LogLevel.Information, "{Topology}: no data is imported from {Source}, because {Reason}.")]
+    public static partial void ImportSkipped(ILogger logger, string topology, object source, string reason);
+
     [LoggerMessage(1, LogLevel.Information, "{Topologies}: the nodes run as {Reason}.")]
     public static partial void RuntimeDecided(ILogger logger, string topologies, string reason);
 
@@ -57,7 +67,8 @@ internal static partial class HostingLog
     [LoggerMessage(12, LogLevel.Information, "{Tool}: skipped because it requires a container runtime, but {Reason}.")]
     public static partial void ToolLeftOut(ILogger logger, string tool, string reason);
 
-    [LoggerMessage(19, LogLevel.Information, "{Topology}: imported the data from {Source}. The source was not modified.")]
+    [LoggerMessage(
+        19, LogLevel.Information, "{Topology}: imported the data that was last saved in {Source}. The source was not modified.")]
     public static partial void DataImported(ILogger logger, string topology, object source);
 
     [LoggerMessage(

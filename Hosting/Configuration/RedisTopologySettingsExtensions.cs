@@ -256,7 +256,7 @@ public static class RedisTopologySettingsExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(path);
-        return Change(builder, settings =>
+        return ChangeStorage(builder, settings =>
         {
             settings.DataDirectory = Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory);
             settings.UseDataVolumes = false;
@@ -307,7 +307,8 @@ public static class RedisTopologySettingsExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return Change(builder, settings => settings.UseDefaultStorage(builder.ApplicationBuilder.AppHostDirectory, builder.Resource.Name));
+        return ChangeStorage(
+            builder, settings => settings.UseDefaultStorage(builder.ApplicationBuilder.AppHostDirectory, builder.Resource.Name));
     }
 
     /// <summary>Persists the data of each node in a volume, or in a directory if the nodes run as processes.</summary>
@@ -370,6 +371,14 @@ public static class RedisTopologySettingsExtensions
                 $"{builder.Resource.Name}: {method} can't be read-only because the nodes must write their roles and data. "
                 + "Remove the isReadOnly argument.");
         }
+    }
+
+    private static IResourceBuilder<T> ChangeStorage<T>(IResourceBuilder<T> builder, Action<TopologySettings> change)
+        where T : RedisTopologyResource
+    {
+        Change(builder, change);
+        builder.Resource.Handle?.OnStorageConfigured();
+        return builder;
     }
 
     internal static IResourceBuilder<T> Change<T>(IResourceBuilder<T> builder, Action<TopologySettings> change)

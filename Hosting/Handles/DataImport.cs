@@ -42,8 +42,13 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private string? FirstNodeVolume => topology.DataNodes[0].Annotations.OfType<ContainerMountAnnotation>()
         .FirstOrDefault(mount => DataMount.IsData(mount) && mount.Type == ContainerMountType.Volume)?.Source;
 
-    private string SkipAdvice =>
-        $"To start the topology without that data, move the {source.Method} call into the callback that configures the topology.";
+    /// <summary>
+    /// Gets the advice for starting without the source data. With a <c>RunAs...</c> method, moving the call would also remove the storage
+    /// from the published server.
+    /// </summary>
+    private string SkipAdvice => LocalTopologies.Contains(topology.UpgradedFrom!)
+        ? $"To start the topology without that data, repeat the {source.Method} call in the callback of the RunAs method."
+        : $"To start the topology without that data, move the {source.Method} call into the callback that configures the topology.";
 
     /// <summary>Imports the source data if it exists and the topology has no data yet.</summary>
     /// <exception cref="DistributedApplicationException">The source has data that can't be imported.</exception>
@@ -64,9 +69,14 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
                     $"The container {container} is still using that data. Run SAVE on it, stop the container, and try again.");
             }
 
-            if (ListSource() is { Length: > 0 } files)
+            var files = ListSource();
+            if (files is { Length: > 0 })
             {
                 Import(files);
+            }
+            else if (Plan.SavedState is null)
+            {
+                LogNothingToImport(sourceExists: files is not null);
             }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -97,13 +107,30 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         return false;
     }
 
+    private void LogNothingToImport(bool sourceExists)
+    {
+        if (sourceExists)
+        {
+            HostingLog.NothingToImport(logger, topology.Name, source);
+        }
+        else
+        {
+            HostingLog.ImportSkipped(logger, topology.Name, source, "it doesn't exist");
+        }
+    }
+
     /// <summary>Lists the name, size and modification time of each data file in the source, one file per line.</summary>
-    private string ListSource()
+    /// <returns>The list, or null if the source doesn't exist.</returns>
+    private string? ListSource()
     {
         if (source.IsVolume)
         {
-            return ContainerVolume.Exists(source.Source)
-                ? Volume(source.Source).List($"{Snapshot} {LegacyAof} {AofDirectory}/*") : string.Empty;
+            return ContainerVolume.Exists(source.Source) ? Volume(source.Source).List($"{Snapshot} {LegacyAof} {AofDirectory}/*") : null;
+        }
+
+        if (!Directory.Exists(source.Source))
+        {
+            return null;
         }
 
         var aof = new DirectoryInfo(Path.Combine(source.Source, AofDirectory));

@@ -22,6 +22,9 @@ internal sealed class RedisHandle : IResourceAnnotation
     private HandleSettings _applied;
     private bool _isApplying;
 
+    /// <summary>Whether the topology of a <c>RunAs...</c> method was given storage that replaces the storage of the resource.</summary>
+    private bool _hasOwnStorage;
+
     private RedisHandle(IResourceBuilder<RedisResource> redis, IResourceBuilder<RedisTopologyResource> topology, RedisDefaults defaults)
     {
         (_redis, _topology, _defaults) = (redis, topology, defaults);
@@ -145,7 +148,7 @@ internal sealed class RedisHandle : IResourceAnnotation
         _isApplying = true;
         try
         {
-            current.ApplyTo(_topology, _applied);
+            current.ApplyTo(_topology, _hasOwnStorage ? _applied with { Data = current.Data } : _applied);
         }
         finally
         {
@@ -155,6 +158,12 @@ internal sealed class RedisHandle : IResourceAnnotation
         _applied = current;
         SharePassword();
     }
+
+    /// <summary>Records that a method such as <c>WithDataVolume</c> was called on the topology.</summary>
+    /// <remarks>
+    /// This is how the user of a <c>RunAs...</c> method skips the import, because the resource must keep its own storage for publishing.
+    /// </remarks>
+    public void OnStorageConfigured() => _hasOwnStorage |= !_isApplying && LocalTopologies.Contains(Resource);
 
     /// <summary>
     /// Applies all remaining configuration from the <see cref="RedisResource"/> to the topology and redirects references in the model to
@@ -180,7 +189,11 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// </summary>
     public void ImportData(ILogger logger)
     {
-        if (Topology.UpgradedFrom is not null && _applied.Data is { } data)
+        if (_hasOwnStorage && _applied.Data is { } skipped)
+        {
+            HostingLog.ImportSkipped(logger, Topology.Name, skipped, "the topology has its own storage");
+        }
+        else if (Topology.UpgradedFrom is not null && _applied.Data is { } data)
         {
             new DataImport(Topology, data, _applied.Image!, logger).Run();
         }

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using RedisLib;
 using TestServers;
 
@@ -83,6 +85,50 @@ public sealed class DataImportTests : IDisposable
         Assert.Empty(Directory.GetDirectories(_directory.Path));
     }
 
+    [Theory]
+    [InlineData("", LogLevel.Warning, "run SAVE before you stop the AppHost")]
+    [InlineData("missing", LogLevel.Information, "because it doesn't exist")]
+    public async Task A_source_without_data_is_reported(string subdirectory, LogLevel level, string text)
+    {
+        var source = Path.Combine(_directory.Path, subdirectory);
+        var log = await PrepareAsync(builder => TestTopologies.Upgrade(
+            builder.AddRedis("cache").WithDataBindMount(source), RedisMode.Sentinel));
+
+        var line = Assert.Single(log, line => line.Fields.ContainsKey("Source"));
+        Assert.Equal(level, line.Level);
+        Assert.Contains(text, line.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Storage_in_a_RunAs_callback_skips_the_import_as_the_error_advises(bool isMountedFirst)
+    {
+        await SaveAsync("first");
+        var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => PrepareAsync(builder => AddRaft(builder, null)));
+        Assert.Contains("repeat the WithDataBindMount call in the callback", failure.Message, StringComparison.Ordinal);
+
+        var own = Path.Combine(_directory.Path, "own");
+        RedisTopologyResource? topology = null;
+        var log = await PrepareAsync(builder => AddRaft(builder, raft => topology = raft.WithDataBindMount(own).Resource));
+
+        Assert.Equal(own, topology!.Plan!.Directory.Path);
+        Assert.Contains(log, line => line.Text.Contains("the topology has its own storage", StringComparison.Ordinal));
+
+        void AddRaft(IDistributedApplicationBuilder builder, Action<IResourceBuilder<RedisRaftResource>>? configure) => _ = isMountedFirst
+            ? builder.AddRedis("cache").WithDataBindMount(_directory.Path).RunAsRaft(configure)
+            : builder.AddRedis("cache").RunAsRaft(configure).WithDataBindMount(_directory.Path);
+    }
+
+    [Fact]
+    public async Task Storage_in_a_With_callback_does_not_skip_the_import()
+    {
+        await SaveAsync("first");
+
+        await Assert.ThrowsAsync<DistributedApplicationException>(() => PrepareAsync(builder => builder.AddRedis("cache")
+            .WithDataBindMount(_directory.Path).WithRaft(raft => raft.WithDataBindMount(_directory.Path))));
+    }
+
     [ContainerTheory]
     [InlineData(RedisRuntime.Container)]
     [InlineData(RedisRuntime.Process)]
@@ -112,6 +158,17 @@ public sealed class DataImportTests : IDisposable
     }
 
     public void Dispose() => _directory.Dispose();
+
+    /// <summary>Prepares an application and returns its log.</summary>
+    private static async Task<RecordedLine[]> PrepareAsync(Action<IDistributedApplicationBuilder> configure)
+    {
+        using var logs = new RecordedLogs();
+        var builder = TestApplication.NewBuilder();
+        builder.Services.AddSingleton<ILoggerProvider>(logs);
+        configure(builder);
+        await using var application = await builder.PrepareAsync();
+        return [.. logs.Entries];
+    }
 
     private IResourceBuilder<RedisResource> Add(IDistributedApplicationBuilder builder, RedisMode mode) =>
         TestTopologies.Upgrade(builder.AddRedis("cache").WithDataBindMount(_directory.Path), mode);
