@@ -11,8 +11,8 @@ internal static partial class HostingLog
     [LoggerMessage(
         33,
         LogLevel.Warning,
-        "{Topology}: starting with no data, because {Source} contains no snapshot or append-only file. AddRedis saves only at its "
-        + "snapshot interval, and can be stopped without saving. To keep recent writes, run SAVE before you stop the AppHost.")]
+        "{Topology}: no data is imported from {Source}, because it contains no snapshot or append-only file. A plain AddRedis server "
+        + "saves periodically, but not when it stops. To keep its latest writes, run SAVE before you stop the AppHost.")]
     public static partial void NothingToImport(ILogger logger, string topology, object source);
 
     [LoggerMessage(34, LogLevel.Information, "{Topology}: no data is imported from {Source}, because {Reason}.")]

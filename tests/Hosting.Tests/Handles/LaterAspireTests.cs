@@ -1,15 +1,21 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Aspire.Hosting.Eventing;
+using Aspire.Hosting.Pipelines;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+
+// The builder interface has experimental members.
+#pragma warning disable ASPIREPIPELINES001, ASPIREUSERSECRETS001
 
 namespace Hosting.Tests.Handles;
 
 /// <summary>Tests conversions with an <c>AddRedis</c> that adds more annotations than the current Aspire version does.</summary>
 public sealed class LaterAspireTests
 {
-    private readonly IDistributedApplicationBuilder _builder = LaterBuilder.Wrap(TestApplication.NewBuilder());
+    private readonly LaterBuilder _builder = new(TestApplication.NewBuilder());
 
     [Fact]
     public async Task Annotations_that_AddRedis_adds_do_not_prevent_a_conversion()
@@ -47,34 +53,40 @@ public sealed class LaterAspireTests
     }
 
     /// <summary>A builder that gives every Redis resource one annotation without a rule and one that topologies reject.</summary>
-    [SuppressMessage("Performance", "CA1852:Seal internal types", Justification = "DispatchProxy derives from this class.")]
-    private class LaterBuilder : DispatchProxy
+    private sealed class LaterBuilder(IDistributedApplicationBuilder inner) : IDistributedApplicationBuilder
     {
-        private IDistributedApplicationBuilder? _inner;
+        public ConfigurationManager Configuration => inner.Configuration;
 
-        public static IDistributedApplicationBuilder Wrap(IDistributedApplicationBuilder inner)
+        public string AppHostDirectory => inner.AppHostDirectory;
+
+        public Assembly? AppHostAssembly => inner.AppHostAssembly;
+
+        public IHostEnvironment Environment => inner.Environment;
+
+        public IServiceCollection Services => inner.Services;
+
+        public IDistributedApplicationEventing Eventing => inner.Eventing;
+
+        public DistributedApplicationExecutionContext ExecutionContext => inner.ExecutionContext;
+
+        public IResourceCollection Resources => inner.Resources;
+
+        public IDistributedApplicationPipeline Pipeline => inner.Pipeline;
+
+        public IUserSecretsManager UserSecretsManager => inner.UserSecretsManager;
+
+        public IResourceBuilder<T> AddResource<T>(T resource)
+            where T : IResource
         {
-            var proxy = Create<IDistributedApplicationBuilder, LaterBuilder>();
-            ((LaterBuilder)proxy)._inner = inner;
-            return proxy;
+            var added = inner.AddResource(resource);
+            (added as IResourceBuilder<RedisResource>)?.WithAnnotation(new ReplicaAnnotation(1)).WithContainerNetworkAlias("later");
+            return new LaterResource<T>(this, added);
         }
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
-        {
-            var result = targetMethod!.Invoke(_inner, args);
-            if (result is IResourceBuilder<RedisResource> added && targetMethod.Name == nameof(_inner.AddResource))
-            {
-                added.WithAnnotation(new ReplicaAnnotation(1)).WithContainerNetworkAlias("later");
-            }
+        public IResourceBuilder<T> CreateResourceBuilder<T>(T resource)
+            where T : IResource => new LaterResource<T>(this, inner.CreateResourceBuilder(resource));
 
-            return result switch
-            {
-                IResourceBuilder<RedisResource> redis => new LaterResource<RedisResource>((IDistributedApplicationBuilder)this, redis),
-                IResourceBuilder<RedisRaftResource> raft =>
-                    new LaterResource<RedisRaftResource>((IDistributedApplicationBuilder)this, raft),
-                _ => result,
-            };
-        }
+        public DistributedApplication Build() => inner.Build();
     }
 
     private sealed class LaterResource<T>(IDistributedApplicationBuilder application, IResourceBuilder<T> inner) : IResourceBuilder<T>

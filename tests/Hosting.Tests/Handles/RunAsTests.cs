@@ -1,4 +1,5 @@
 using Hosting.Tests.Publishing;
+using Microsoft.Extensions.Configuration;
 using RedisLib;
 
 namespace Hosting.Tests.Handles;
@@ -73,8 +74,10 @@ public sealed class RunAsTests
                 var name = mode.ToString().ToLowerInvariant();
                 Reference(call(builder.AddRedis(name), mode));
                 Reference(call(builder.AddRedis($"{name}-stored").WithDataVolume(), mode));
+#pragma warning disable CS0618 // PublishAsConnectionString is obsolete, but existing AppHosts call it.
                 Reference(call(builder.AddRedis($"{name}-before").PublishAsConnectionString(), mode));
                 Reference(call(builder.AddRedis($"{name}-after"), mode).PublishAsConnectionString());
+#pragma warning restore CS0618
             }
 
             if (hasOtherTopology)
