@@ -10,7 +10,8 @@ namespace RedisTopologies.Testing;
 /// and disposing it stops all of its resources.
 /// </summary>
 /// <remarks>
-/// The test project must reference <c>&lt;Sdk Name="Aspire.AppHost.Sdk" Version="..." /&gt;</c>, which provides the Aspire orchestrator.
+/// Unless the tests start an existing AppHost, the test project must reference
+/// <c>&lt;Sdk Name="Aspire.AppHost.Sdk" Version="..." /&gt;</c>, which provides the Aspire orchestrator.
 /// </remarks>
 public sealed class TestApplication : IAsyncDisposable
 {

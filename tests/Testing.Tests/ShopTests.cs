@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Aspire.Hosting.Testing;
+using RedisTopologies;
 using RedisTopologies.Testing;
 using TestServers;
 using Xunit.Abstractions;
@@ -17,6 +18,36 @@ public sealed class ShopTests(ITestOutputHelper output)
         using var api = shop.CreateHttpClient("api");
         var outage = await Outage.MeasureAsync(shop.Topology("cache").KillMasterAsync, () => api.PostAsync("/orders", content: null));
         Assert.True(outage.LongestGap < TimeSpan.FromSeconds(10), $"{outage}");
+    }
+
+    [Fact]
+    public async Task A_test_adds_a_topology_to_an_AppHost_that_has_a_plain_Redis_resource()
+    {
+        var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>();
+        builder.CreateResourceBuilder<RedisResource>("cache").RunAsSentinel();
+
+        await using var shop = await TestApplication.StartAsync(builder, output.WriteLine);
+        using var api = shop.CreateHttpClient("api");
+        var outage = await Outage.MeasureAsync(shop.Topology("cache").KillMasterAsync, () => api.PostAsync("/orders", content: null));
+        Assert.True(outage.LongestGap < TimeSpan.FromSeconds(10), $"{outage}");
+    }
+
+    [Fact]
+    public async Task A_test_removes_the_data_volume_and_gets_network_faults()
+    {
+        var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>(["--DataVolume=shop"]);
+
+        var cache = builder.CreateResourceBuilder<RedisResource>("cache");
+        cache.Resource.Annotations.Remove(cache.Resource.Annotations.OfType<ContainerMountAnnotation>().Single());
+        cache.RunAsRaft();
+
+        await using var shop = await TestApplication.StartAsync(builder, output.WriteLine);
+        using var api = shop.CreateHttpClient("api");
+        var report = await shop.Topology("cache").CheckWritesAsync(Fault.DropReply("RPUSH"),
+            write: n => api.PostAsJsonAsync("/orders", new { id = n }),
+            readBack: () => api.GetFromJsonAsync<int[]>("/orders/ids"));
+        report.AssertNoneLostOrDuplicated();
+        Assert.False(Directory.Exists(Path.Combine(builder.AppHostDirectory, ".aspire", "redis")));
     }
 
     [Fact]

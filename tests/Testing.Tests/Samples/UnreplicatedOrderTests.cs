@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Aspire.Hosting.Testing;
 using RedisLib;
 using RedisTopologies;
 using RedisTopologies.Testing;
@@ -48,8 +49,9 @@ public sealed class UnreplicatedOrderTests(SampleTopologies topologies, ITestOut
 
     private static async Task CheckShopAsync()
     {
-        await using var shop = await TestApplication.StartAsync(app =>
-            app.AddProject<Projects.Shop>("api").WithReference(app.AddRedisReplication("cache").WithFaultInjection()));
+        var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>();
+        builder.CreateResourceBuilder<RedisResource>("cache").RunAsReplication();
+        await using var shop = await TestApplication.StartAsync(builder);
         using var api = shop.CreateHttpClient("api");
 
         var report = await shop.Topology("cache").CheckWritesAsync(Fault.IsolatePrimary(TimeSpan.FromSeconds(5)),
