@@ -121,7 +121,7 @@ run_block() {
       [[ $introduction =~ \`([^\`]+)\`:$ ]] || fail_with_log "there is no file name at the end of '$introduction'."
       [ "$PWD" = "$tutorial" ] || fail_with_log "the current directory is $PWD instead of the tutorial's directory."
       local file=${BASH_REMATCH[1]}
-      [ ! -f "$file" ] || [ "$(<"$file")" = "${text/.WithRaft()/}" ] || fail_with_log "the new $file changes more than one call."
+      [ ! -f "$file" ] || [ "$(<"$file")" = "${text/.RunAsRaft()/}" ] || fail_with_log "the new $file changes more than one call."
       printf '%s\n' "$text" >"$file"
       ;;
   esac
