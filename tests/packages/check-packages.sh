@@ -3,7 +3,8 @@
 # AppHost starts a Sentinel topology, a cluster and a Raft group, an API reads and writes to them, and a test kills the API's master.
 #
 # For each version of Aspire, the packages are installed from a local feed, and check-upgrade.sh migrates an existing solution to each
-# topology. Finally, the examples are built with this repository's last commit as a Git submodule.
+# topology. The packages are also installed into a solution that restricts its package sources and manages versions centrally. Finally, the
+# examples are built with this repository's last commit as a Git submodule.
 #   tests/packages/check-packages.sh [ASPIRE_VERSION...]      the default is all supported versions
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -12,7 +13,11 @@ need_dotnet
 install redis-server redis-server
 install redis-cli redis-tools
 install curl curl
-[ $# -gt 0 ] || set -- 13.6.5 17.0.0
+install unzip unzip
+oldest_aspire=13.6.4
+# The version of the Aspire CLI and of the client integration for all AppHosts on Aspire 13. Neither has to match the AppHost's version.
+aspire_13_tools=13.6.5
+[ $# -gt 0 ] || set -- $oldest_aspire 17.0.0
 
 repository=$PWD
 work=$(mktemp -d)
@@ -63,8 +68,26 @@ free_port() {
   printf '%s' "$port"
 }
 
-# Prints the first C# code block in a project's README.
-code_of() { sed -n '/^```csharp/,/^```/ { /^```$/q; /^```/!p }' "$repository/$1/README.md"; }
+# code_of PAGE TEXT: prints the first code block on a page that contains TEXT.
+code_of() {
+  awk -v text="$2" '/^```/ { if (inside && index(code, text)) { printf "%s", code; found = 1; exit } inside = !inside; code = ""; next }
+    { code = code $0 "\n" } END { exit !found }' "$repository/$1"
+}
+
+# write_build_properties DIRECTORY
+write_build_properties() {
+  cat >"$1/Directory.Build.props" <<PROPS
+<Project>
+  <PropertyGroup>
+    <TargetFramework>net10.0</TargetFramework>
+    <Nullable>enable</Nullable>
+    <ImplicitUsings>enable</ImplicitUsings>
+    <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
+    <NoWarn>\$(NoWarn);ASPIRE010</NoWarn>
+  </PropertyGroup>
+</Project>
+PROPS
+}
 
 # new_solution DIRECTORY ASPIRE_VERSION CLIENT HOSTING TESTING: creates a solution from the README examples. The last three arguments are
 # the MSBuild items that reference RedisLib, the hosting package and the test kit.
@@ -76,17 +99,7 @@ new_solution() {
   <packageSources><add key="redis-topologies" value="$feed" /></packageSources>
 </configuration>
 CONFIG
-  cat >"$folder/Directory.Build.props" <<PROPS
-<Project>
-  <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
-    <Nullable>enable</Nullable>
-    <ImplicitUsings>enable</ImplicitUsings>
-    <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
-    <NoWarn>\$(NoWarn);ASPIRE010</NoWarn>
-  </PropertyGroup>
-</Project>
-PROPS
+  write_build_properties "$folder"
 
   cat >"$folder/Shop/Shop.csproj" <<PROJECT
 <Project Sdk="Microsoft.NET.Sdk.Web">
@@ -101,7 +114,7 @@ PROJECT
 PROFILE
   # Use a second client to check that HybridCache wrote to Redis, because its in-memory cache could serve the value on its own.
   {
-    code_of RedisLib | sed '/^app.Run/d'
+    code_of RedisLib/README.md app.Run | sed '/^app.Run/d'
     cat <<'CODE'
 app.MapGet("/entries/{key}", async (string key) =>
 {
@@ -129,7 +142,7 @@ CODE
 </Project>
 PROJECT
   # Disable the dashboard, which this check doesn't use.
-  code_of Hosting | sed -e "$adapt" \
+  code_of Hosting/README.md CreateBuilder | sed -e "$adapt" \
     -e 's|CreateBuilder(args)|CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true, AllowUnsecuredTransport = true })|' \
     >"$folder/AppHost/Program.cs"
 
@@ -158,7 +171,7 @@ public class ShopTests(ITestOutputHelper output)
     public async Task Orders_are_taken_again_soon_after_the_death_of_the_master()
     {
 CODE
-    code_of Testing | sed -e "$adapt" \
+    code_of Testing/README.md 'AddProject<Projects.Shop>' | sed -e "$adapt" \
       -e 's|"/orders"|"/orders/7?item=pen"|' \
       -e 's|"cache"|"orders"|' \
       -e 's|\.WithReference(.*"))|&.WithReference(app.AddRedisServer("visits")).WithReference(app.AddRedisServer("cache"))|'
@@ -183,8 +196,85 @@ check_solution() {
   printf '%s: passed\n' "$name"
 }
 
+# Checks that the packages depend on the oldest supported version of Aspire, so that they don't force an AppHost to upgrade.
+check_dependencies() {
+  local package versions
+  for package in Hosting Testing; do
+    versions=$(unzip -p "$feed/RedisTopologies.$package.$version.nupkg" '*.nuspec' |
+      sed -n 's/.*<dependency id="Aspire[^"]*" version="\([^"]*\)".*/\1/p' | sort --unique)
+    [ "$versions" = $oldest_aspire ] || fail "RedisTopologies.$package depends on Aspire $versions instead of $oldest_aspire."
+  done
+}
+
+# check_restricted_solution DIRECTORY: installs the packages into a solution whose nuget.config clears sources and maps packages, and which
+# uses central package management. It then runs the test guide's example, which adds a topology to the solution's plain AppHost.
+check_restricted_solution() (
+  local sources= mappings= index=0 source
+  mkdir -p "$1"/{Shop,Shop.AppHost,Shop.Tests}
+  cd "$1"
+  cp -r "$feed" redis-packages
+  cp -r "$repository"/tests/Shop/{*.cs,Properties} Shop
+  cp "$repository/tests/Shop.AppHost/Program.cs" Shop.AppHost
+  code_of docs/guides/test-failures.md RunAsSentinel >Shop.Tests/FailoverTests.cs
+
+  # Use this machine's package sources as the solution's existing sources.
+  while read -r source; do
+    index=$((index + 1))
+    sources+="<add key=\"existing-$index\" value=\"$source\" />"
+    mappings+="<packageSource key=\"existing-$index\"><package pattern=\"*\" /></packageSource>"
+  done < <(dotnet nuget list source --format short | sed -n 's/^E[A-Z]* //p')
+  code_of docs/reference/packages.md packageSourceMapping |
+    sed -e "s|<!-- Your existing sources -->|$sources|" -e "s|<!-- Your existing mappings -->|$mappings|" >nuget.config
+
+  write_build_properties .
+  cat >Directory.Packages.props <<PROPS
+<Project>
+  <PropertyGroup>
+    <ManagePackageVersionsCentrally>true</ManagePackageVersionsCentrally>
+    <CentralPackageTransitivePinningEnabled>true</CentralPackageTransitivePinningEnabled>
+  </PropertyGroup>
+  <ItemGroup>
+    <PackageVersion Include="Aspire.Hosting.Redis" Version="$oldest_aspire" />
+    <PackageVersion Include="Aspire.Hosting.Testing" Version="$oldest_aspire" />
+    <PackageVersion Include="Microsoft.NET.Test.Sdk" Version="18.11.0" />
+    <PackageVersion Include="xunit" Version="2.9.3" />
+    <PackageVersion Include="xunit.runner.visualstudio" Version="4.0.1" />
+  </ItemGroup>
+</Project>
+PROPS
+  echo '<Project Sdk="Microsoft.NET.Sdk.Web" />' >Shop/Shop.csproj
+  sed "s|Aspire.AppHost.Sdk/[0-9.]*|Aspire.AppHost.Sdk/$oldest_aspire|" "$repository/tests/Shop.AppHost/Shop.AppHost.csproj" \
+    >Shop.AppHost/Shop.AppHost.csproj
+  cat >Shop.Tests/Shop.Tests.csproj <<PROJECT
+<Project Sdk="Microsoft.NET.Sdk">
+  <ItemGroup>
+    <ProjectReference Include="../Shop.AppHost/Shop.AppHost.csproj" />
+    <PackageReference Include="Microsoft.NET.Test.Sdk" />
+    <PackageReference Include="xunit" />
+    <PackageReference Include="xunit.runner.visualstudio" />
+  </ItemGroup>
+</Project>
+PROJECT
+
+  add_package Shop RedisLib
+  add_package Shop.Tests RedisTopologies.Testing
+  dotnet test Shop.Tests --configuration Release --nologo --verbosity quiet --logger 'console;verbosity=minimal' || fail "$name: its test failed."
+  add_package Shop.AppHost RedisTopologies.Hosting
+  sed -i 's/AddRedis("cache")/&.RunAsSentinel()/' Shop.AppHost/Program.cs
+  build Shop.AppHost
+  printf '%s: passed\n' "$name"
+)
+
+# add_package PROJECT PACKAGE
+add_package() { dotnet add "$1" package "$2" --prerelease >"$work/log" 2>&1 || fail "$name: failed: $(tail -n 20 "$work/log")"; }
+
 scripts/pack.sh "$feed" "$version"
 port=$(free_port)
+check_dependencies
+
+# This runs first, because NuGet doesn't check the source of a package that it has already cached.
+name='A solution with restricted sources and central package management'
+check_restricted_solution "$work/restricted"
 
 name='RaftNode as a tool'
 dotnet tool install RaftNode --version "$version" --add-source "$feed" --tool-path "$work/tools" --verbosity quiet
@@ -198,15 +288,17 @@ tests/packages/check-in-process.sh "$work/in-process" "<PackageReference Include
 
 for aspire in "$@"; do
   name="The packages with Aspire $aspire"
-  # Aspire 17 builds an AppHost only if its CLI is on the PATH, and check-upgrade.sh uses the CLI of each version.
-  dotnet tool install Aspire.Cli --version "$aspire" --tool-path "$work/cli-$aspire" --verbosity quiet
+  # Aspire 17 builds an AppHost only if its CLI is on the PATH, and check-upgrade.sh runs commands with the CLI.
+  tools=$aspire
+  [ "${aspire%%.*}" -ne 13 ] || tools=$aspire_13_tools
+  dotnet tool install Aspire.Cli --version "$tools" --tool-path "$work/cli-$aspire" --verbosity quiet
   export PATH="$work/cli-$aspire:$PATH"
   new_solution "$work/$aspire" "$aspire" \
     "<PackageReference Include=\"RedisLib\" Version=\"$version\" />" \
     "<PackageReference Include=\"RedisTopologies.Hosting\" Version=\"$version\" />" \
     "<PackageReference Include=\"RedisTopologies.Testing\" Version=\"$version\" />"
   check_solution "$work/$aspire"
-  tests/packages/check-upgrade.sh "$feed" "$version" "$aspire"
+  ASPIRE_CLIENT_VERSION=$tools tests/packages/check-upgrade.sh "$feed" "$version" "$aspire"
 done
 
 name='This repository as a submodule'

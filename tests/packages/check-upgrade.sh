@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Checks that one added call moves an existing Aspire solution from AddRedis to a topology. The solution in upgrade/ has apps that use
 # Aspire.StackExchange.Redis, Orleans, ioredis, node-redis and redis-py. Each app writes before, during and after a failover.
-# check-packages.sh runs this script with the Aspire CLI of the same version on the PATH.
+# check-packages.sh runs this script with the Aspire CLI of the same major version on the PATH.
+# ASPIRE_CLIENT_VERSION sets the version of Aspire.StackExchange.Redis. The default is ASPIRE_VERSION.
 #   tests/packages/check-upgrade.sh FEED PACKAGE_VERSION ASPIRE_VERSION [SCENARIO...]      the default is all scenarios
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -92,12 +93,18 @@ create_solution() {
 CONFIG
   cat >"$solution/Versions.props" <<PROPS
 <Project>
-  <PropertyGroup><AspireVersion>$aspire</AspireVersion><TopologiesVersion>$version</TopologiesVersion></PropertyGroup>
+  <PropertyGroup>
+    <AspireVersion>$aspire</AspireVersion>
+    <AspireClientVersion>${ASPIRE_CLIENT_VERSION:-$aspire}</AspireClientVersion>
+    <TopologiesVersion>$version</TopologiesVersion>
+  </PropertyGroup>
 </Project>
 PROPS
   if [ "${aspire%%.*}" -ge 17 ]; then
     sed -i '/<Sdk /d' "$solution/AppHost/AppHost.csproj"
     sed -i 's/AddProject(/AddDotnetProject(/' "$solution/AppHost/Program.cs"
+  else
+    sed -i "/<Sdk /s/Version=\"[^\"]*\"/Version=\"$aspire\"/" "$solution/AppHost/AppHost.csproj"
   fi
   cp "$solution/AppHost/Program.cs" "$work/Program.cs"
   (cd "$solution/node" && npm install --ignore-scripts --no-audit --no-fund >/dev/null)
