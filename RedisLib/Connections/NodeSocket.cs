@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using RedisLib.Connections.Tls;
+using RedisTopologies.Shared;
 
 namespace RedisLib.Connections;
 
@@ -171,10 +172,11 @@ internal sealed class NodeSocket : IDisposable
         var socket = new Socket(address.AddressFamily, SocketType.Stream, protocol) { Blocking = false };
         try
         {
-            if (protocol == ProtocolType.Tcp)
+            if (address is IPEndPoint remote)
             {
                 socket.NoDelay = true;
                 SetKeepAlive(socket);
+                SynRetransmission.DisableForLoopback(socket, remote.Address);
             }
 
             StartConnect(socket, address);

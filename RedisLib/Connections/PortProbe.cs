@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using RedisTopologies.Shared;
 
 namespace RedisLib.Connections;
 
@@ -20,6 +21,7 @@ internal static class PortProbe
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(deadline.Remaining);
         using var client = new TcpClient();
+        SynRetransmission.DisableForLoopback(client.Client, node.Host);
         try
         {
             await client.ConnectAsync(node.Host, node.Port, limit.Token).ConfigureAwait(false);

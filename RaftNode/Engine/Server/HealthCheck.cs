@@ -6,6 +6,7 @@ using System.Text;
 using RaftNode.Network.Tls;
 using RaftNode.Network.Tls.Files;
 using RaftNode.Server.Configuration;
+using RedisTopologies.Shared;
 
 namespace RaftNode.Server;
 
@@ -92,6 +93,11 @@ internal static class HealthCheck
             ? new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
             : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         socket.ReceiveTimeout = socket.SendTimeout = TimeoutMilliseconds;
+        if (endpoint is IPEndPoint remote)
+        {
+            SynRetransmission.DisableForLoopback(socket, remote.Address);
+        }
+
         socket.Connect(endpoint);
         return socket;
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RedisTopologies.Shared;
 
 namespace RaftNode.Network.Portable;
 
@@ -31,6 +32,7 @@ internal sealed class PortableNetwork : INetwork
             // Bind explicitly, because .NET then allows a listener to reuse the port.
             // The ephemeral port may be the configured port of a node that starts later.
             socket.Bind(new IPEndPoint(endpoint.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0));
+            SynRetransmission.DisableForLoopback(socket, endpoint.Address);
             socket.Connect(endpoint);
         }
         catch (SocketException exception) when (exception.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)

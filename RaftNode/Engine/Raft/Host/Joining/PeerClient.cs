@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using RaftNode.Network.Tls;
 using RaftNode.Raft.Core.Membership;
 using RedisLib.Resp;
+using RedisTopologies.Shared;
 
 namespace RaftNode.Raft.Host.Joining;
 
@@ -76,6 +77,7 @@ internal sealed class PeerClient : IDisposable
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {
+                SynRetransmission.DisableForLoopback(socket, candidate);
                 await socket.ConnectAsync(candidate, address.Port, attempt.Token);
                 return socket;
             }
